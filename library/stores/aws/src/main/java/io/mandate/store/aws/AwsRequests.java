@@ -188,7 +188,8 @@ public final class AwsRequests<C> implements AutoCloseable {
             }
             if (attempts < Repeats.ATTEMPTS_MAX && repeats.test(failure)) {
                 earlierFailure = failure;
-                CompletableFuture.delayedExecutor(Repeats.pauseMillis(attempts), TimeUnit.MILLISECONDS, Runnable::run)
+                long pauseMillis = Repeats.pauseMillisAfter(failure, attempts);
+                CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS, Runnable::run)
                         .execute(this::enqueue);
             } else {
                 started = true;

@@ -18,6 +18,14 @@ public final class Repeats {
 
     private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(25), Duration.ofMillis(100));
 
+    private static final int TOO_MANY_REQUESTS = 429;
+
+    /**
+     * Cloudflare R2 answers 429 to a second write of an object within a second, so the pauses between all attempts add
+     * up to more than that. S3 and DynamoDB throttle with other statuses.
+     */
+    private static final long RATE_LIMIT_PAUSE_MILLIS = 1_050 / (ATTEMPTS_MAX - 1);
+
     private static final Set<String> OF_CREDENTIALS = Set.of(
             "UnrecognizedClientException",
             "InvalidSignatureException",
@@ -67,5 +75,11 @@ public final class Repeats {
     /** Random, and up to 25, 50 and from then on 100 ms. */
     public static long pauseMillis(int attempts) {
         return PAUSES.pause(attempts - 1, ThreadLocalRandom.current()).toMillis();
+    }
+
+    static long pauseMillisAfter(Throwable failure, int attempts) {
+        boolean rateLimited =
+                failure instanceof AwsServiceException refused && refused.statusCode() == TOO_MANY_REQUESTS;
+        return pauseMillis(attempts) + (rateLimited ? RATE_LIMIT_PAUSE_MILLIS : 0);
     }
 }

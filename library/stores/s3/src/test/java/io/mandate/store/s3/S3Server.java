@@ -29,6 +29,8 @@ final class S3Server implements AutoCloseable {
     private final Set<String> expired = new HashSet<>();
     private final Map<String, Integer> writes = new HashMap<>();
     private final List<Integer> clientPorts = new ArrayList<>();
+    private final Map<String, Long> writtenNanos = new HashMap<>();
+    private boolean limitsWrites;
 
     S3Server() {
         server.everyRequest = this::intercept;
@@ -38,6 +40,16 @@ final class S3Server implements AutoCloseable {
     synchronized S3Server refuse(int status, String code) {
         errors.add(new Refusal(status, code));
         return this;
+    }
+
+    /** From now on allows one write a second to each object, as Cloudflare R2 does. */
+    synchronized void limitWrites() {
+        limitsWrites = true;
+    }
+
+    private boolean isTooSoon(String path) {
+        Long written = writtenNanos.get(path);
+        return limitsWrites && written != null && System.nanoTime() - written < 1_000_000_000;
     }
 
     /** Writes an object as another application does. */
@@ -78,9 +90,12 @@ final class S3Server implements AutoCloseable {
             sendError(exchange, 404, "NoSuchKey");
         } else if (reads) {
             return true;
+        } else if (isTooSoon(path)) {
+            sendError(exchange, 429, "TooManyRequests");
         } else if (put.apply() == 412) {
             sendError(exchange, 412, "PreconditionFailed");
         } else {
+            writtenNanos.put(path, System.nanoTime());
             writes.merge(keyId, 1, Integer::sum);
             reply(exchange, 200, "");
         }

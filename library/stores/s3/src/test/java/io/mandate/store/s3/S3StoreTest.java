@@ -113,6 +113,17 @@ class S3StoreTest {
     }
 
     @Test
+    void aServerThatAllowsOneWriteASecondToAnObjectPassesTheProbe() {
+        server.limitWrites();
+        String address = "s3:elections?region=eu-central-1&endpoint=" + Clients.url(server.address());
+
+        try (LeaseStore store =
+                Stores.open(address, Duration.ofSeconds(30), getClass().getClassLoader())) {
+            assertThat(get(store.read("key"))).isEmpty();
+        }
+    }
+
+    @Test
     void missingRightsAreNamed() {
         server.refuse(403, "AccessDenied");
 
