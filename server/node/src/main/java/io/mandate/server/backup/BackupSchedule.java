@@ -10,7 +10,8 @@ import java.time.Duration;
  *     share it
  * @param interval the time between backups, from 1 s to one year
  * @param filesMax the number of this node's backups to keep, at least 1
- * @param ageMax the age after which a backup is deleted, or zero for no limit
+ * @param ageMax the age after which a backup is deleted, or zero for no limit. Whatever the clock says, this limit
+ *     leaves as many backups as the interval yields in that time
  */
 public record BackupSchedule(Path directory, Duration interval, int filesMax, Duration ageMax) {
     /**

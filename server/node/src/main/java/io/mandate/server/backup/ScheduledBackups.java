@@ -108,7 +108,7 @@ public final class ScheduledBackups implements AutoCloseable {
                 failures::doubleValue);
     }
 
-    /** Deletes what an earlier process has not finished, and finds the newest file. */
+    /** Deletes what an earlier process has not finished, and finds the newest file that is not dated in the future. */
     private Instant prepare() throws IOException {
         begin("list");
         try {
@@ -116,7 +116,11 @@ public final class ScheduledBackups implements AutoCloseable {
             for (Path unfinished : newestFirst("\\.\\d+\\.part")) {
                 Files.delete(unfinished);
             }
-            latest = newestFirst("").stream().map(this::timeOf).findFirst().orElse(Instant.EPOCH);
+            Instant now = Instant.now();
+            latest = savedTimes().stream()
+                    .filter(time -> !time.isAfter(now))
+                    .findFirst()
+                    .orElse(Instant.EPOCH);
             return latest;
         } finally {
             progress.idle();
@@ -198,7 +202,7 @@ public final class ScheduledBackups implements AutoCloseable {
                         keyspace -> keyspace.revision() == 1 && keyspace.auth().equals(AuthState.INITIAL))) {
             return false;
         }
-        Path file = schedule.directory().resolve(TIME.format(now) + suffix);
+        Path file = fileOf(now);
         begin("open");
         disk.write(file, out -> {
             if (spools) {
@@ -211,7 +215,9 @@ public final class ScheduledBackups implements AutoCloseable {
         latest = now;
         begin("list-and-delete");
         LOG.info("backup-saved file={} bytes={}", file, Files.size(file));
-        deleteOlder(file, now);
+        for (Instant expired : Retention.expired(schedule, now, savedTimes())) {
+            Files.deleteIfExists(fileOf(expired));
+        }
         return true;
     }
 
@@ -250,16 +256,12 @@ public final class ScheduledBackups implements AutoCloseable {
         }
     }
 
-    private void deleteOlder(Path newest, Instant now) throws IOException {
-        List<Path> others =
-                newestFirst("").stream().filter(file -> !file.equals(newest)).toList();
-        for (int i = 0; i < others.size(); i++) {
-            boolean tooOld = !schedule.ageMax().isZero()
-                    && Duration.between(timeOf(others.get(i)), now).compareTo(schedule.ageMax()) > 0;
-            if (tooOld || i + 1 >= schedule.filesMax()) {
-                Files.deleteIfExists(others.get(i));
-            }
-        }
+    private Path fileOf(Instant time) {
+        return schedule.directory().resolve(TIME.format(time) + suffix);
+    }
+
+    private List<Instant> savedTimes() throws IOException {
+        return newestFirst("").stream().map(this::timeOf).toList();
     }
 
     private List<Path> newestFirst(String endPattern) throws IOException {

@@ -145,6 +145,61 @@ class BackupTest {
     }
 
     @Test
+    void aClockThatJumpsAheadCostsOnlyTheOldestBackup() throws IOException {
+        assertThat(daysKept(100, Duration.ofDays(3), 1, 2, 3, 25)).containsExactly(2, 3, 25);
+    }
+
+    @Test
+    void backupsFromBeforeAJumpStillExpire() throws IOException {
+        assertThat(daysKept(100, Duration.ofDays(3), 1, 2, 3, 25, 26, 27)).containsExactly(25, 26, 27);
+    }
+
+    @Test
+    void backupsDatedInTheFutureDoNotPushOutLaterOnes() throws IOException {
+        assertThat(daysKept(3, Duration.ZERO, 25, 26, 27, 4, 5)).containsExactly(4, 5, 27);
+    }
+
+    @Test
+    void backupsDatedInTheFutureExpireOneByOne() throws IOException {
+        assertThat(daysKept(100, Duration.ofDays(3), 25, 26, 27, 4)).containsExactly(4, 26, 27);
+    }
+
+    /** Saves daily backups while the clock shows these days of one month. */
+    private List<Integer> daysKept(int filesMax, Duration ageMax, int... days) throws IOException {
+        Path files = directory.resolve("backups");
+        BackupSchedule daily = new BackupSchedule(files, Duration.ofDays(1), filesMax, ageMax);
+        try (RaftHost host = new RaftHost(member("data"));
+                ScheduledBackups backups = new ScheduledBackups(daily, host.replicas(), new TextMetrics())) {
+            host.start();
+            host.replicas().get(0).propose(put()).join();
+            for (int day : days) {
+                backups.save(Instant.EPOCH.plus(Duration.ofDays(day - 1)));
+            }
+        }
+        try (Stream<Path> kept = Files.list(files)) {
+            return kept.map(file ->
+                            Integer.valueOf(file.getFileName().toString().substring(6, 8)))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** It would silence the alert on missing backups, and each restart would put off the next one. */
+    @Test
+    void aBackupDatedInTheFutureIsNotTheLastSuccess() throws IOException {
+        Path files = Files.createDirectory(directory.resolve("backups"));
+        Files.createFile(files.resolve("19700101T000042Z-1.snapshot"));
+        Files.createFile(files.resolve("29990101T000000Z-1.snapshot"));
+        TextMetrics metrics = new TextMetrics();
+        BackupSchedule hourly = new BackupSchedule(files, Duration.ofHours(1), 2, Duration.ZERO);
+        try (RaftHost host = new RaftHost(member("data"))) {
+            new ScheduledBackups(hourly, host.replicas(), metrics).close();
+        }
+
+        assertThat(metrics.text()).contains("mandate_backup_last_success_timestamp_seconds 42");
+    }
+
+    @Test
     @Tag("integration")
     void aDirectoryThatHangsLosesItsPinIsReportedAndGetsBackupsWhenItIsBack() throws IOException {
         Path files = directory.resolve("backups");
