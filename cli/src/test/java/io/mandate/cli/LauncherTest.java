@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnJre;
+import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -33,7 +35,10 @@ class LauncherTest {
     private static final String JAVA = """
             #!/bin/sh
             for argument in "$@"; do
-                case $argument in *ClassesAtExit=* | *AOTCacheOutput=*) echo classes >"${argument#*=}" ;; esac
+                case $argument in
+                *ClassesAtExit=* | *AOTCacheOutput=* | *ClassList=*) echo classes >"${argument#*=}" ;;
+                -XX:SharedArchiveFile=*) [ "$1" != -Xshare:dump ] || echo classes >"${argument#*=}" ;;
+                esac
                 printf '<%s>\\n' "$argument"
             done
             printf 'LC_ALL=%s version=%s ' "${LC_ALL-}" "${version-}"
@@ -313,6 +318,21 @@ class LauncherTest {
                 .filteredOn(line -> line.matches("<-XX:.*/commands-.*"))
                 .map(line -> line.split("=", 2)[0])
                 .containsExactly("<-XX:SharedArchiveFile", "<-XX:AOTCache");
+    }
+
+    /** With the real JVM, and the distribution that the build has prepared. */
+    @Test
+    @EnabledOnJre(JRE.JAVA_17)
+    void theArchiveOfCommandsHasTheOldClassesOfPicocli() throws Exception {
+        environment = Map.of("JAVA_HOME", System.getProperty("java.home"), "MANDATE_JAVA_OPTS", "-verbose:class");
+        ShellScript.Outcome outcome = run(
+                "\"$1\"/mandate-*/mandate-*/mandate get --help",
+                Path.of("target").toAbsolutePath().toString());
+        assertThat(outcome.lines())
+                .filteredOn(line -> line.contains(" picocli.CommandLine$Model$CommandSpec source:"))
+                .singleElement()
+                .asString()
+                .contains("shared objects file");
     }
 
     @Test
