@@ -42,6 +42,15 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
     </dependency>
+    <!-- Named, so that applications get our version of all of Netty's jars, and not the older one of grpc-netty. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http2</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-unix-common</artifactId>
+    </dependency>
     <!-- Comes with grpc-netty for the run time only, but a module must be able to require it. -->
     <dependency>
       <groupId>io.netty</groupId>

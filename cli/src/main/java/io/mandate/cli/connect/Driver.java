@@ -18,11 +18,11 @@ public enum Driver {
             "dynamodb",
             "io.mandate:mandate-store-dynamodb",
             "software.amazon.awssdk.services.dynamodb.DynamoDbAsyncClient"),
-    H2("H2", "jdbc:h2", "com.h2database:h2:2.5.252", "org.h2.Driver"),
+    H2("H2", "jdbc:h2", "com.h2database:h2:2.6.260", "org.h2.Driver"),
     MARIADB("MariaDB", "jdbc:mariadb", "org.mariadb.jdbc:mariadb-java-client:4.0.0", "org.mariadb.jdbc.Driver"),
     MONGODB("MongoDB", "mongodb|mongodb\\+srv", "io.mandate:mandate-store-mongodb", "com.mongodb.client.MongoClient"),
-    MYSQL("MySQL", "jdbc:mysql|jdbc:mysql\\+srv", "com.mysql:mysql-connector-j:9.7.0", "com.mysql.cj.jdbc.Driver"),
-    ORACLE("Oracle", "jdbc:oracle", "com.oracle.database.jdbc:ojdbc11:23.9.0.25.07", "oracle.jdbc.OracleDriver"),
+    MYSQL("MySQL", "jdbc:mysql|jdbc:mysql\\+srv", "com.mysql:mysql-connector-j:26.10.0", "com.mysql.cj.jdbc.Driver"),
+    ORACLE("Oracle", "jdbc:oracle", "com.oracle.database.jdbc:ojdbc11:23.26.4.0.0", "oracle.jdbc.OracleDriver"),
     S3("S3", "s3", "io.mandate:mandate-store-s3", "software.amazon.awssdk.services.s3.S3AsyncClient"),
     SPANNER(
             "Spanner",
@@ -32,7 +32,7 @@ public enum Driver {
     SQLSERVER(
             "SQL Server",
             "jdbc:sqlserver",
-            "com.microsoft.sqlserver:mssql-jdbc:13.2.1.jre11",
+            "com.microsoft.sqlserver:mssql-jdbc:13.6.2.jre11",
             "com.microsoft.sqlserver.jdbc.SQLServerDriver"),
     ZOOKEEPER("ZooKeeper", "zk|zookeeper", "io.mandate:mandate-store-zookeeper", "org.apache.zookeeper.ZooKeeper");
 

@@ -36,7 +36,7 @@ final class DriverProject {
               <dependencies>%s</dependencies>
               <build><plugins><plugin>
                 <artifactId>maven-dependency-plugin</artifactId>
-                <version>3.9.0</version>
+                <version>3.11.0</version>
                 <executions><execution>
                   <phase>package</phase>
                   <goals><goal>copy-dependencies</goal></goals>

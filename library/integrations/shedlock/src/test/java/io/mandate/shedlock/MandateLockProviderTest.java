@@ -92,8 +92,8 @@ class MandateLockProviderTest {
     void keepAliveMovesTheDeadlineFromItsOwnThread() {
         ScheduledExecutorService hasty = new ScheduledThreadPoolExecutor(1) {
             @Override
-            public ScheduledFuture<?> scheduleAtFixedRate(Runnable task, long delay, long period, TimeUnit unit) {
-                return super.scheduleAtFixedRate(task, 10, 10, TimeUnit.MILLISECONDS);
+            public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+                return super.schedule(task, 10, TimeUnit.MILLISECONDS);
             }
         };
         SimpleLock lock = new KeepAliveLockProvider(provider, hasty)

@@ -79,7 +79,8 @@ class VendorDriversTest {
                 url,
                 "CREATE SCHEMA app_owner",
                 "CREATE SCHEMA shop1owner",
-                "CREATE VIEW all_users (username) AS SELECT schema_name FROM information_schema.schemata");
+                "CREATE SCHEMA sys",
+                "CREATE VIEW sys.all_users (username) AS SELECT schema_name FROM information_schema.schemata");
         DataSource disguised = new Disguise(StandIn.ORACLE, url).source();
         DataSource database = Fake.source(() -> withSchemasOfOraclesDriver(disguised.getConnection()));
 
