@@ -313,6 +313,7 @@ final class PeerLink {
 
     private final class ResponseReader extends SimpleChannelInboundHandler<ByteBuf> {
         private final FrameDecoder decoder;
+        private final CompletableFuture<Void> established = new CompletableFuture<>();
         private boolean welcomed;
         private boolean refused;
         private boolean pinging;
@@ -356,9 +357,10 @@ final class PeerLink {
                 } else if (id == Frame.COPY) {
                     endpoint.notifyListeners(listener -> listener.refusedAsCopy(reason));
                 }
-            } else if (kind == Frame.KIND_PRESENT && establishedChannel == context.channel()) {
+            } else if (kind == Frame.KIND_PRESENT && welcomed) {
                 // Through the channel, so that the frame gets its checksums.
-                context.channel().writeAndFlush(Frame.begin(context.alloc(), Frame.KIND_PRESENT, 0, 0, 0));
+                established.thenRun(() ->
+                        context.channel().writeAndFlush(Frame.begin(context.alloc(), Frame.KIND_PRESENT, 0, 0, 0)));
             } else if (establishedChannel == context.channel()) {
                 handleResponse(context.channel(), kind, id, frame);
             } else {
@@ -379,6 +381,12 @@ final class PeerLink {
                 refuse(channel, "member " + Long.toHexString(hello.memberId()) + " is at this address");
                 return;
             }
+            // The other node may send at once, while this one still validates it.
+            boolean checksums = FrameChecksums.areUsed(endpoint.hello().versions(), highest);
+            decoder.handshakeDone(checksums);
+            if (checksums) {
+                channel.pipeline().addLast(new FrameChecksums());
+            }
             endpoint.validate(hello)
                     .whenComplete((rejection, failure) -> channel.eventLoop().execute(() -> {
                         if (failure != null) {
@@ -386,15 +394,10 @@ final class PeerLink {
                         } else if (rejection.isPresent()) {
                             refuse(channel, rejection.get());
                         } else if (channel.isActive()) {
-                            boolean checksums =
-                                    FrameChecksums.areUsed(endpoint.hello().versions(), highest);
-                            decoder.handshakeDone(checksums);
-                            if (checksums) {
-                                channel.pipeline().addLast(new FrameChecksums());
-                            }
                             failures = 0;
                             reached = hello;
                             establishedChannel = channel;
+                            established.complete(null);
                             meters.connected();
                             pingLater(channel);
                             channel.pipeline().addFirst(new SilenceDetector());

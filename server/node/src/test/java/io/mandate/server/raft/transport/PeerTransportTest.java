@@ -23,6 +23,7 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -163,6 +164,34 @@ class PeerTransportTest {
 
         transports.close(original);
         expect(ofClone, "connected");
+    }
+
+    @Test
+    @Timeout(120)
+    void aMemberThatStillValidatesItsPeerUnderstandsTheQuestionWhetherItRuns() throws Exception {
+        int port = FreePorts.one();
+        transport(CLUSTER, port);
+        PeerHello member = hello(PeerVersions.SUPPORTED, CLUSTER, 7);
+        CompletableFuture<Boolean> validating = new CompletableFuture<>();
+        CompletableFuture<Optional<String>> verdict = new CompletableFuture<>();
+        PeerTransport original = transports.create(
+                member,
+                other -> {
+                    validating.complete(true);
+                    return verdict.join();
+                },
+                port);
+        try (LoggedLines logged = LoggedLines.of(PeerEndpoint.class)) {
+            original.connect();
+            validating.join();
+            long welcomeBytes = original.meters().of(port).receivedBytes();
+            transports.create(member, new OneCluster(CLUSTER), port).connect();
+            Eventually.eventually(
+                    "the next frame", () -> original.meters().of(port).receivedBytes() > welcomeBytes);
+            assertThat(logged.all()).noneMatch(line -> line.startsWith("WARN"));
+        } finally {
+            verdict.complete(Optional.empty());
+        }
     }
 
     /** A replaced member has the URL of its successor until it has left the groups, or for a node that is behind. */
