@@ -14,15 +14,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Which nodes may connect: those of this cluster that are members, each with the disk that it had. Thread-safe. */
 final class PeerAdmission implements PeerRules {
-    private static final int URLS_SEEN_MAX = 8;
-
     private final Identity identity;
     private final RestoredFounders founders;
     private final ReplicaOptions flags;
@@ -31,9 +27,6 @@ final class PeerAdmission implements PeerRules {
     private volatile @Nullable PeerDirectory directory;
 
     private volatile Set<Long> givenUp = Set.of();
-
-    /** The peer URLs that each member has had, the oldest first. */
-    private final Map<Long, List<String>> urlsSeen = new ConcurrentHashMap<>();
 
     /** @param flags the options as the operator has given them */
     PeerAdmission(Identity identity, RestoredFounders founders, ReplicaOptions flags) {
@@ -91,22 +84,11 @@ final class PeerAdmission implements PeerRules {
         if (deferred) {
             founders.accepted(other);
         }
-        Optional<String> lastUrl = identity.disks().lastUrlOf(id);
         Optional<String> otherDisk = identity.disks().rejectionOf(other, members.isMember(id) && !deferred);
         if (otherDisk.isEmpty()) {
-            lastUrl.ifPresent(url -> seenAt(id, url));
-            seenAt(id, other.peerUrl());
             members.isAt(id, other.peerUrl());
         }
         return otherDisk;
-    }
-
-    private void seenAt(long member, String url) {
-        List<String> urls = Stream.concat(urlsSeen.getOrDefault(member, List.of()).stream(), Stream.of(url))
-                .distinct()
-                .toList();
-        urlsSeen.put(member, urls.subList(Math.max(0, urls.size() - URLS_SEEN_MAX), urls.size()));
-        urlsSeen.keySet().removeIf(other -> !directory().isMember(other));
     }
 
     /**
@@ -118,7 +100,7 @@ final class PeerAdmission implements PeerRules {
         if (process.peerUrl().isEmpty()) {
             return Integer.MAX_VALUE;
         }
-        List<String> urls = new ArrayList<>(urlsSeen.getOrDefault(process.memberId(), List.of()));
+        List<String> urls = new ArrayList<>(identity.disks().urlsOf(process.memberId()));
         urls.add(0, directory().peerUrls().getOrDefault(process.memberId(), ""));
         return (int) urls.stream()
                 .takeWhile(url -> !Members.isSameUrl(url, process.peerUrl()))

@@ -4,12 +4,14 @@ import io.mandate.server.files.DurableProperties;
 import io.mandate.server.files.SmallFile;
 import io.mandate.server.raft.ClusterMember;
 import io.mandate.server.raft.transport.PeerHello;
+import java.net.URL;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The file {@code members}: what this node knows of each member that has connected. Thread-safe.
@@ -17,6 +19,7 @@ import java.util.UUID;
  * <pre>
  *   ID              the incarnation of its disk
  *   ID.url          its peer URL, where a damaged node asks for its repair
+ *   ID.urls         if that has changed: its latest peer URLs, in the order in which it first had them
  *   ID.unanswered   present until the member has accepted this node's disk in turn
  * </pre>
  */
@@ -24,10 +27,12 @@ public final class KnownDisks {
     static final String FILE = "members";
 
     private static final String URL = ".url";
+    private static final String URLS = ".urls";
+    private static final int URLS_MAX = 8;
     private static final String UNANSWERED = ".unanswered";
 
     private final SmallFile file;
-    private Map<String, String> values = Map.of();
+    private volatile Map<String, String> values = Map.of();
 
     /** Whether the file exists. Until then the node takes no part in Raft, and what it learns can wait in memory. */
     private boolean stored;
@@ -81,15 +86,30 @@ public final class KnownDisks {
             }
             if (ClusterMember.isPeerUrl(other.peerUrl())) {
                 next.put(member + URL, other.peerUrl());
+                List<String> urls = Stream.concat(urlsOf(other.memberId()).stream(), Stream.of(other.peerUrl()))
+                        .distinct()
+                        .toList();
+                if (urls.size() > 1) {
+                    next.put(
+                            member + URLS,
+                            String.join(" ", urls.subList(Math.max(0, urls.size() - URLS_MAX), urls.size())));
+                }
             }
             change(next);
         }
         return Optional.empty();
     }
 
-    /** The peer URL that a member had when it last connected. */
-    public synchronized Optional<String> lastUrlOf(long member) {
-        return Optional.ofNullable(values.get(Long.toHexString(member) + URL));
+    /** The peer URLs that a member has had, the oldest first. Does not block. */
+    public List<String> urlsOf(long member) {
+        String id = Long.toHexString(member);
+        Map<String, String> present = values;
+        return words(present.getOrDefault(id + URLS, present.getOrDefault(id + URL, "")))
+                .toList();
+    }
+
+    private static Stream<String> words(String line) {
+        return Stream.of(line.split(" ", -1)).filter(word -> !word.isEmpty());
     }
 
     /** Whether a member's disk is stored. */
@@ -99,9 +119,10 @@ public final class KnownDisks {
 
     /** Returns the rejection of an unknown disk at a peer URL at which a member has had another one, under any id. */
     public synchronized Optional<String> rejectionAtItsUrl(PeerHello other) {
-        boolean replacesAKnownDisk = values.containsValue(other.peerUrl())
-                && ClusterMember.isPeerUrl(other.peerUrl())
-                && !values.containsValue(other.incarnation().toString());
+        boolean replacesAKnownDisk =
+                values.values().stream().flatMap(KnownDisks::words).anyMatch(other.peerUrl()::equals)
+                        && ClusterMember.isPeerUrl(other.peerUrl())
+                        && !values.containsValue(other.incarnation().toString());
         return replacesAKnownDisk ? Optional.of(rejectionAsWiped(other)) : Optional.empty();
     }
 

@@ -84,7 +84,7 @@ class CopiedDiskTest {
     }
 
     private void startMember() {
-        cluster.start(3, false);
+        awaitConnectionsOf(cluster.start(3, false));
         assertServes(3);
     }
 
@@ -95,11 +95,10 @@ class CopiedDiskTest {
         cluster.stop(COPY);
     }
 
-    private void startCopyAndAwaitItsConnections(ReplicaOptions copy) {
-        RaftHost host = cluster.start(COPY, copy);
+    private static void awaitConnectionsOf(RaftHost host) {
         for (long member : List.of(1L, 2L)) {
             eventually(
-                    "the copy to reach " + member,
+                    "a connection to " + member,
                     () -> host.reportOf(member)
                             .handle((report, failure) -> failure == null)
                             .join());
@@ -116,6 +115,13 @@ class CopiedDiskTest {
         }
         cluster.start(COPY, copy(true));
         assertServes(COPY);
+        for (long peer : List.of(1L, 2L)) {
+            awaitConnectionsOf(cluster.host(COPY));
+            cluster.stop(peer);
+            cluster.start(peer, false);
+            assertServes(peer);
+        }
+        awaitConnectionsOf(cluster.host(COPY));
 
         cluster.start(3, false);
         assertCopyEnds();
@@ -124,7 +130,7 @@ class CopiedDiskTest {
 
     @Test
     void aCopyWithTheMembersOwnUrlGivesWayToo() throws IOException {
-        startCopyAndAwaitItsConnections(copy(false));
+        awaitConnectionsOf(cluster.start(COPY, copy(false)));
         startMember();
     }
 
@@ -135,7 +141,7 @@ class CopiedDiskTest {
         assertCopyEnds();
         cluster.stop(3);
 
-        startCopyAndAwaitItsConnections(copy(true));
+        awaitConnectionsOf(cluster.start(COPY, copy(true)));
         assertThatThrownBy(() -> TestCluster.put(cluster.get(COPY), "k", "from the copy"))
                 .hasCauseInstanceOf(ReplicationException.class);
 
