@@ -145,6 +145,17 @@ class NodeStartTest {
     }
 
     @Test
+    void aNewDefaultDirectoryBesideThatOfTheSameMemberIsLogged() throws Exception {
+        startAndStop(
+                options(directory.resolve("old.mandate"), clientPort, peerPort).build());
+        try (LoggedLines logged = LoggedLines.of(Class.forName("io.mandate.server.raft.identity.MistakenDirectory"))) {
+            startAndStop(options(directory.resolve("new.mandate"), clientPort, peerPort)
+                    .build());
+            assertThat(logged.all()).singleElement().asString().contains("data-dir-left-behind", "old.mandate");
+        }
+    }
+
+    @Test
     void theClusterTokenMayChange() throws Exception {
         startAndStop(options().build());
         NodeOptions changed = options().clusterToken("another").build();

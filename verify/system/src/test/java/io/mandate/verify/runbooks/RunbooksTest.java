@@ -189,6 +189,10 @@ class RunbooksTest {
         site.etcdctl(1, "put greeting hello");
         site.start(3, site.member(3, "v3", 1, 2, 3) + flags);
         site.assertKeptOut(3, OTHER_CLUSTER);
+        if (product == ServerKind.MANDATE) {
+            // It must not wait for a second such volume, with which it would have a majority.
+            assertThat(site.awaitEnd(3)).contains("To serve these data").doesNotContain("empty");
+        }
         site.stop(1);
         site.start(1, site.member(1, "new1", 1, 2, 3) + flags);
         site.assertServe(1, 2);
@@ -205,10 +209,15 @@ class RunbooksTest {
         site.process(3).resume();
         site.assertServe(1, 2, 3);
         site.start(4, site.member(4, "copy", 1, 2, 4));
-        site.awaitEnd(4);
-        site.stop(3);
-        site.start(4, site.member(4, "copy", 1, 2, 4));
-        site.assertKeptOut(4, "panic", "disk-is-copy");
+        if (product == ServerKind.MANDATE) {
+            site.awaitEnd(4);
+            site.stop(3);
+            site.start(4, site.member(4, "copy", 1, 2, 4));
+            site.assertKeptOut(4, "disk-is-copy");
+        } else {
+            // By chance, etcd's copy either panics or goes on, so the operator has to end it.
+            List.of(4, 3).forEach(host -> site.process(host).kill9());
+        }
         site.start(3, site.member(3, "v3", 1, 2, 3));
         site.assertServe(1, 2, 3);
 

@@ -397,6 +397,7 @@ public final class RaftHost implements AutoCloseable {
         if (isFounder) {
             handshake.requireAccepted(options);
         }
+        handshake.requireOneCluster(flags, identity);
         identity.beginInitializing();
         SegmentLog opened = openLog();
         log = opened;

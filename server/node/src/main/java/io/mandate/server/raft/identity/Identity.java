@@ -399,7 +399,7 @@ public final class Identity implements AutoCloseable {
     /** Returns why a node cannot belong to this cluster, if it cannot. Both nodes print the reason. */
     public Optional<String> rejectionReason(PeerHello other) {
         if (other.clusterId() != options.clusterId()) {
-            return Optional.of("one node belongs to cluster " + Long.toHexString(other.clusterId()) + ", the other to "
+            return Optional.of(JoinHandshake.OTHER_CLUSTER + Long.toHexString(other.clusterId()) + ", the other to "
                     + Long.toHexString(options.clusterId())
                     + ": check --initial-cluster and --initial-cluster-token on both; a member that was added needs"
                     + " --initial-cluster-state existing");

@@ -6,7 +6,9 @@ import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.transport.PeerListener;
 import io.mandate.server.raft.transport.PeerTransport;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +24,9 @@ public final class JoinHandshake {
 
     /** How the rejection of a replaced disk ends. The node recognizes it by that, so it is part of the protocol. */
     public static final String REPLACED = ", and another disk has taken its place";
+
+    /** How the rejection of another cluster's node begins, which is part of the protocol too. */
+    static final String OTHER_CLUSTER = "one node belongs to cluster ";
 
     private final CompletableFuture<Void> acceptedByOne = new CompletableFuture<>();
 
@@ -40,8 +45,7 @@ public final class JoinHandshake {
      */
     public void requireAccepted(ReplicaOptions node) {
         responses.forEach((member, response) -> {
-            String rejection = response.completeOnTimeout("", RESPONSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                    .join();
+            String rejection = await(response);
             if (rejection.startsWith(KnownDisks.hadAnotherDisk(node.memberId()))) {
                 throw RefusedDisk.mark(node, member);
             }
@@ -69,6 +73,33 @@ public final class JoinHandshake {
                 throw new DamagedFileException(node.dataDirectory() + " is out of date: " + rejection);
             }
         }
+    }
+
+    /**
+     * Makes a node with a new name or cluster token wait for the members in its flags. If one of them belongs to
+     * another cluster, the flags may be that cluster's, and a majority of such directories would serve beside it.
+     *
+     * @throws IdentityException if one does
+     */
+    public void requireOneCluster(ReplicaOptions flags, Identity identity) {
+        String former = identity.formerName().orElse(null);
+        List<String> named =
+                flags.others().values().stream().map(flags::peerUrl).toList();
+        responses.forEach((member, response) -> {
+            String url = flags.peerUrl(
+                    Objects.requireNonNull(identity.options().peers().get(member)));
+            if (former != null && named.contains(url) && await(response).startsWith(OTHER_CLUSTER)) {
+                throw new IdentityException("data directory " + flags.dataDirectory() + " is that of " + former
+                        + ", but this is " + flags.node() + ", and the node at " + url + " belongs to another cluster"
+                        + " than the directory. Check --data-dir on both. To serve these data, stop that node, or start"
+                        + " this one with its former --name and --initial-cluster-token");
+            }
+        });
+    }
+
+    private static String await(CompletableFuture<String> response) {
+        return response.completeOnTimeout("", RESPONSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                .join();
     }
 
     private CompletableFuture<String> responseOf(long peer, PeerTransport transport) {

@@ -54,6 +54,7 @@ final class MistakenDirectory {
             check.lookAbove();
             check.lookInto(check.directory, LEVELS_BELOW);
             check.warnOfOtherFiles();
+            check.warnOfFormerName();
         }
     }
 
@@ -128,6 +129,19 @@ final class MistakenDirectory {
                     "data-dir-not-empty data-dir={} files={} remedy=\"check --data-dir: a new store begins here\"",
                     directory,
                     Quoted.of(String.join(" ", names)));
+        }
+    }
+
+    /** The default directory is named after the node, so a new name leaves the data behind. */
+    private void warnOfFormerName() {
+        if (name(directory).endsWith(".mandate")) {
+            entries(directory.resolveSibling("")).stream()
+                    .filter(this::hasThisName)
+                    .forEach(former -> LOG.warn(
+                            "data-dir-left-behind data-dir={} found={} remedy=\"a new store begins; if"
+                                    + " this node was renamed, start it with the found --data-dir\"",
+                            directory,
+                            former));
         }
     }
 
