@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.mandate.cli.exit.SettingException;
 import io.mandate.server.InitialCluster;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,8 +49,10 @@ public record RestoreTarget(InitialCluster cluster, Path dataDirectory, List<Str
                 given.put(option.longestName(), String.join(",", option.stringValues()));
             }
         }
-        if ("".equals(given.get("--initial-cluster"))) {
-            throw new SettingException("--initial-cluster is empty: name all members, as in n1=http://10.0.0.1:2380");
+        for (String flag : List.of("--initial-cluster", FILE)) {
+            if ("".equals(given.get(flag))) {
+                throw new SettingException(flag + " is empty: give it a value, or leave it out");
+            }
         }
         boolean namesSources = !nodeFlags.isEmpty() || given.containsKey(FILE);
         if (!namesSources && given.keySet().containsAll(SUFFICIENT)) {
@@ -93,10 +96,20 @@ public record RestoreTarget(InitialCluster cluster, Path dataDirectory, List<Str
                 .toList();
         SettingSources sources = node.merge(above, nodeFlags, environment);
         Findings findings = sources.findings();
+        if (node.dryRun.isWanted) {
+            findings.fault("a restore has no --dry-run: use 'mandate snapshot status' to check the file");
+        }
+        if (given.containsKey("--initial-cluster") && !given.containsKey("--initial-advertise-peer-urls")) {
+            // The list has the member's URL, which may not be that of this machine's node.
+            node.flags.member.initialAdvertisePeerUrls = null;
+        }
         InitialCluster cluster = findings.attempt(node.flags::toStoppedCluster);
         Path dataDirectory = findings.attempt(node.flags.member::dataDirectory);
         findings.requireNoFault(sources::withOrigins);
-        return new RestoreTarget(
-                requireNonNull(cluster), requireNonNull(dataDirectory), sources.originsOf(String.join(" ", SHARED)));
+        List<String> notices = new ArrayList<>(sources.originsOf(String.join(" ", SHARED)));
+        findings.ignored().stream()
+                .filter(Findings.Ignored::suspicious)
+                .forEach(ignored -> notices.add(ignored.origin() + " is ignored: " + ignored.cause()));
+        return new RestoreTarget(requireNonNull(cluster), requireNonNull(dataDirectory), notices);
     }
 }

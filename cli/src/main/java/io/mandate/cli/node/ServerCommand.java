@@ -44,7 +44,7 @@ public final class ServerCommand implements Callable<Integer> {
     NodeFlags flags;
 
     @Mixin
-    private DryRun dryRun;
+    DryRun dryRun;
 
     @Spec
     private CommandSpec spec;

@@ -99,10 +99,28 @@ class RestoreTargetTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--data-dir", "--name", "--initial-cluster"})
+    @ValueSource(strings = {"--data-dir", "--name", "--initial-cluster", "--config-file"})
     void anEmptyFlagIsRefused(String flag) {
         assertThatThrownBy(() -> target(NODE, flag + "="))
                 .isInstanceOf(SettingException.class)
                 .hasMessageContaining(flag);
+    }
+
+    @Test
+    void aListInTheFlagsNeedNotHaveTheUrlOfThisMachine() {
+        assertThat(target(NODE, "--name n2 --initial-cluster " + MEMBERS)
+                        .cluster()
+                        .name())
+                .isEqualTo("n2");
+    }
+
+    @Test
+    void aDryRunIsRefusedAndAnEmptyFileIsTold() throws IOException {
+        assertThatThrownBy(() -> target(NODE, "-- --dry-run")).hasMessageContaining("has no --dry-run");
+        assertThat(target(Map.of(), "--config-file " + Files.createFile(directory.resolve("empty")))
+                        .notices())
+                .singleElement()
+                .asString()
+                .contains("has no settings");
     }
 }
