@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -31,13 +30,16 @@ class RunbooksTest {
     private static final String NEW_TOKEN = " --initial-cluster-token another";
     private static final String[] OTHER_CLUSTER = {"cluster ID mismatch", "one node belongs to cluster"};
 
-    @Parameter
-    ServerKind product;
+    private final ServerKind product;
 
     @TempDir
     Path home;
 
     private Site site;
+
+    RunbooksTest(ServerKind product) {
+        this.product = product;
+    }
 
     @BeforeEach
     void open() {
