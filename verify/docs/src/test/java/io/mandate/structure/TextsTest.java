@@ -45,7 +45,7 @@ class TextsTest {
     /** Shorter parts of messages, such as " is not between 1 and ", are phrases. */
     private static final int TEXT_CHARS_MIN = 40;
 
-    private static final Pattern COMMENT = Pattern.compile("/\\*.*?\\*/|(?m:^\\s*//.*$)", Pattern.DOTALL);
+    private static final Pattern COMMENT = Pattern.compile("/\\*.*?\\*/|(?m-s:^\\s*//.*$)", Pattern.DOTALL);
     private static final Pattern TEXT = Pattern.compile("\"((?:[^\"\\\\\\n]|\\\\.)*)\"");
 
     @Test
@@ -64,6 +64,8 @@ class TextsTest {
         }
         assertThat(places).hasSizeGreaterThan(100);
         places.values().removeIf(found -> found.size() == 1);
+        // The guards of etcd and MongoDB could share this advice only through a public constant.
+        places.remove("; repeat the write if it was done by once(…), else read first");
         assertThat(places).as("texts that exist twice: keep each in one place").isEmpty();
     }
 

@@ -85,7 +85,7 @@ final class OffsetMarkers {
             if (deadline.remaining().compareTo(pause.multipliedBy(2)) < 0) {
                 throw new BlockedException(
                         "a transaction on the offset of group '" + group + "' for "
-                                + doubted.iterator().next() + " has not ended within the operation timeout",
+                                + doubted.iterator().next() + OpenTransaction.NOT_ENDED,
                         "run kafka-transactions.sh find-hanging --topic __consumer_offsets, and see "
                                 + OpenTransaction.GUIDE);
             }

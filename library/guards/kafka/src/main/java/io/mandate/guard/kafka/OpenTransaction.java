@@ -22,6 +22,8 @@ import org.apache.kafka.common.TopicPartition;
  * abort would take back a write that may have been confirmed, and no client can be sure that its own commit succeeds.
  */
 record OpenTransaction(TopicPartition partition, Epoch epoch, long startOffset) {
+    static final String NOT_ENDED = " has not ended within the operation timeout";
+
     static final String GUIDE = "\"A hanging transaction\" in docs/library/guards/kafka.md";
 
     /** The one that holds up readers. */
@@ -100,7 +102,7 @@ record OpenTransaction(TopicPartition partition, Epoch epoch, long startOffset) 
 
     BlockedException stillOpen() {
         return new BlockedException(
-                describe() + " has not ended within the operation timeout",
+                describe() + NOT_ENDED,
                 "wait for its producer's transaction.timeout.ms; if it stays open, " + abortionIfHarmless());
     }
 

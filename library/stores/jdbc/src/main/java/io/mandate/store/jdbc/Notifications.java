@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
  * two threads from the first watch on. Thread-safe.
  */
 final class Notifications implements Listening {
+    static final String LOST = "notifications-lost cause=\"{}\" consequence=\"changes are polled\"";
+
     private static final Logger LOG = LoggerFactory.getLogger(Notifications.class);
     static final String CHANNEL = "mandate";
 
@@ -146,7 +148,7 @@ final class Notifications implements Listening {
 
     private void lost(@Nullable String cause) {
         if (!failing && !isClosed()) {
-            LOG.warn("notifications-lost cause=\"{}\" consequence=\"changes are polled\"", LogText.escaped(cause));
+            LOG.warn(LOST, LogText.escaped(cause));
         }
         failing = true;
     }

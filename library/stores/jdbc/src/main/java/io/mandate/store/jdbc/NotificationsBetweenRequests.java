@@ -125,7 +125,7 @@ final class NotificationsBetweenRequests implements Listening {
         int failures = failuresBefore + 1;
         if (failures == FAILURES_BEFORE_WARNING && !closed) {
             LOG.warn(
-                    "notifications-lost cause=\"{}\" consequence=\"changes are polled\"",
+                    Notifications.LOST,
                     failure == null
                             ? "the store has no connection of its own"
                             : LogText.escaped(Causes.unwrap(failure).getMessage()));
