@@ -1,5 +1,6 @@
 package io.mandate.election;
 
+import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.ScheduleHealth.State;
@@ -91,7 +92,8 @@ class ScheduledThreadsTest {
             });
             election.schedule(OFTEN).start((term, slot) -> runs.add(new Run(slot, term.token())));
             begun.await();
-            assertThat(stuck.health().state()).isEqualTo(State.RUNNING);
+            // The loop publishes the health after it has handed the run to its thread.
+            eventually("the run in the health", () -> stuck.health().state() == State.RUNNING);
             stuck.close();
             assertThat(interrupted.getCount()).isZero();
             assertThat(stuck.health().state()).isEqualTo(State.CLOSED);
