@@ -21,11 +21,6 @@
   </properties>
 
   <dependencies>
-    <!-- For io.mandate.text only. Each user of this module has the library already. -->
-    <dependency>
-      <groupId>io.mandate</groupId>
-      <artifactId>mandate-election</artifactId>
-    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>

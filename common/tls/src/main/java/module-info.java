@@ -1,7 +1,6 @@
 /** Certificates and keys, for Mandate's own modules only. */
 @SuppressWarnings("module") // They are built after this module.
 module io.mandate.tls {
-    requires io.mandate.election;
     requires static org.jspecify;
 
     exports io.mandate.tls to

@@ -31,8 +31,7 @@ module io.mandate.election {
             io.mandate.store.etcd,
             io.mandate.store.jdbc,
             io.mandate.store.kubernetes,
-            io.mandate.store.mongodb,
-            io.mandate.tls;
+            io.mandate.store.mongodb;
 
     // Deprecated forwards (UPGRADING.md).
     exports io.mandate.election.schedule;

@@ -1,6 +1,11 @@
 package io.mandate.tls;
 
-import io.mandate.text.TextFile;
+import java.nio.charset.Charset;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.AccessDeniedException;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -74,14 +79,38 @@ public final class PemFiles {
             throw new IllegalArgumentException(file + " is binary (DER or PKCS #12), not PEM: convert it with"
                     + " 'openssl x509 -inform der', 'openssl pkey -inform der' or 'openssl pkcs12 -noenc'");
         }
-        // In a bundle that was joined of UTF-8 and UTF-16, either encoding would hide the other's blocks.
-        String uniform = content.contains("-----BEGIN ") ? content.replaceAll(TRACES_OF_UTF_16, "") : content;
-        return TextFile.of(file.toString(), uniform.getBytes(StandardCharsets.ISO_8859_1))
-                .lenientText();
+        // A bundle that was joined from files in UTF-8 and UTF-16 is read as UTF-8, without the traces of UTF-16.
+        if (content.contains("-----BEGIN ") || content.indexOf('\0') < 0) {
+            return decoded(content.replaceAll(TRACES_OF_UTF_16, ""), StandardCharsets.UTF_8);
+        }
+        boolean isBigEndian = content.charAt(0) == 0 || content.charAt(0) == 0xFE;
+        return decoded(content, isBigEndian ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE);
+    }
+
+    private static String decoded(String content, Charset charset) {
+        return new String(content.getBytes(StandardCharsets.ISO_8859_1), charset).replace("\uFEFF", "");
     }
 
     /** Each character is one byte. */
     static String content(Path file) {
-        return new String(TextFile.bytes(file, BYTES_MAX), StandardCharsets.ISO_8859_1);
+        String content;
+        try (InputStream in = Files.newInputStream(file)) {
+            content = new String(in.readNBytes(BYTES_MAX + 1), StandardCharsets.ISO_8859_1);
+        } catch (IOException failed) {
+            throw new IllegalArgumentException(file + " cannot be read: " + reason(failed), failed);
+        }
+        if (content.length() > BYTES_MAX) {
+            throw new IllegalArgumentException(
+                    file + " has more than " + BYTES_MAX + " bytes: name a file of certificates or keys");
+        }
+        return content;
+    }
+
+    /** The JDK's message for the two most common failures is only the file's name. */
+    private static String reason(IOException failed) {
+        if (failed instanceof NoSuchFileException) {
+            return "there is no such file";
+        }
+        return failed instanceof AccessDeniedException ? "permission denied" : String.valueOf(failed.getMessage());
     }
 }
