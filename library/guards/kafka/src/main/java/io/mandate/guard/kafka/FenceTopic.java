@@ -1,5 +1,6 @@
 package io.mandate.guard.kafka;
 
+import static io.mandate.guard.kafka.GuardLog.LOG;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.spi.retry.LogText;
 import java.time.Duration;
@@ -17,12 +18,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The compacted topic that holds fences and operations, and the settings without which it could lose them. */
 final class FenceTopic {
-    private static final Logger LOG = LoggerFactory.getLogger(KafkaGuard.class);
     private static final Pattern LEGAL = Pattern.compile("(?!\\.{1,2}$)[a-zA-Z0-9._-]{1,249}");
     private static final String TRANSACTION_LOG = "__transaction_state";
 

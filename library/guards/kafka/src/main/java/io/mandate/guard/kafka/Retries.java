@@ -1,18 +1,15 @@
 package io.mandate.guard.kafka;
 
+import static io.mandate.guard.kafka.GuardLog.LOG;
 import io.mandate.election.spi.retry.Backoff;
 import io.mandate.election.spi.retry.LogText;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Repeats a step after transient failures. */
 final class Retries {
-    private static final Logger LOG = LoggerFactory.getLogger(KafkaGuard.class);
-
     /** Writers that fence each other must draw apart by more than the beginning of a session takes. */
     private static final Backoff BACKOFF = Backoff.between(Duration.ofMillis(100), Duration.ofSeconds(4));
 

@@ -9,17 +9,6 @@ import org.springframework.util.function.SingletonSupplier;
 
 /** Lets one call work in a term, until it leaves. Thread-safe. */
 final class Admission {
-    /** Decides about a call. */
-    interface Gate {
-        /**
-         * Admits a call, perhaps after a wait.
-         *
-         * @param caller the terms that the caller works in
-         * @return empty if the call is skipped
-         */
-        CompletableFuture<Optional<Admission>> admit(@Nullable CurrentTerm caller, CallerTransactions transactions);
-    }
-
     private final Term term;
     private final Supplier<CompletableFuture<Void>> leave;
     private final @Nullable SharedAdmission shared;

@@ -114,8 +114,8 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
         if (!isCandidate(type)) {
             return;
         }
-        annotated(type, method -> LeaderOnlyAdvisor.annotation(method, type)).forEach((method, annotation) -> {
-            if (LeaderOnlyAdvisor.isStart(method, type) && ofBean == null) {
+        annotated(type, method -> LeaderOnlyMethods.annotation(method, type)).forEach((method, annotation) -> {
+            if (LeaderOnlyMethods.isStart(method, type) && ofBean == null) {
                 throw Interception.ignored(
                         LeaderOnly.class, method, "nothing would stop the bean", "Annotate the class.");
             }
@@ -142,19 +142,19 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
     /** A job can ask for a turn, and a listener may only want to know when its instance leads. */
     private static boolean isEssential(Method method) {
         return !AnnotatedElementUtils.hasAnnotation(method, LeaderScheduled.class)
-                && !LeaderOnlyAdvisor.listensFor(LeadershipGainedEvent.class, method)
-                && !LeaderOnlyAdvisor.listensFor(LeadershipLostEvent.class, method);
+                && !LeaderOnlyMethods.listensFor(LeadershipGainedEvent.class, method)
+                && !LeaderOnlyMethods.listensFor(LeadershipLostEvent.class, method);
     }
 
     /** Null for other methods. */
     private static @Nullable Method listenerOfGain(Method method) {
         boolean listens = AnnotatedElementUtils.hasAnnotation(method, EventListener.class);
-        return listens && LeaderOnlyAdvisor.listensFor(LeadershipGainedEvent.class, method) ? method : null;
+        return listens && LeaderOnlyMethods.listensFor(LeadershipGainedEvent.class, method) ? method : null;
     }
 
     private void addJob(String name, Class<?> type, Method method, LeaderScheduled annotation) {
         ApplicationCandidate candidate = candidate(annotation.election());
-        LeaderOnly restriction = LeaderOnlyAdvisor.annotation(method, type);
+        LeaderOnly restriction = LeaderOnlyMethods.annotation(method, type);
         if (restriction != null && candidate(restriction.election()) != candidate) {
             throw new MandateConfigurationException(
                     ClassUtils.getQualifiedMethodName(method)

@@ -92,7 +92,7 @@ final class Calls {
     }
 
     @Nullable
-    Object proceed(MethodInvocation call, Admission.Gate gate) throws Throwable {
+    Object proceed(MethodInvocation call, Gate gate) throws Throwable {
         return isDeferred(call.getMethod())
                 ? ReactiveCalls.proceed((ProxyMethodInvocation) call, gate, this)
                 : proceedAtOnce(call, gate);
@@ -100,7 +100,7 @@ final class Calls {
 
     /** As {@link #proceed}, but does not follow a reactive result. */
     @Nullable
-    Object proceedAtOnce(MethodInvocation call, Admission.Gate gate) throws Throwable {
+    Object proceedAtOnce(MethodInvocation call, Gate gate) throws Throwable {
         CurrentTerm caller = CurrentTerm.INNERMOST.get();
         Optional<Admission> admitted = await(gate.admit(caller, transactionsOfThread()));
         if (admitted.isEmpty()) {

@@ -47,7 +47,7 @@ final class DeclaredTransactions {
         }
         Class<?> type = AopUtils.getTargetClass(proxy);
         return Stream.of(proxy.getAdvisors())
-                .dropWhile(advisor -> !(advisor instanceof LeaderOnlyAdvisor || advisor instanceof WithLockAdvisor))
+                .dropWhile(advisor -> !(advisor instanceof AdmissionAdvisor))
                 .map(Advisor::getAdvice)
                 .flatMap(advice -> advice instanceof TransactionInterceptor transactions
                         ? Stream.ofNullable(transactions.getTransactionAttributeSource())

@@ -59,7 +59,7 @@ final class Interception {
         if ((method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) != 0) {
             throw ignored(annotation, method, "it is private, static or final", "Remove that modifier.");
         }
-        if (LeaderOnlyAdvisor.isHiddenFromProxy(method, type)) {
+        if (LeaderOnlyMethods.isHiddenFromProxy(method, type)) {
             throw ignored(
                     annotation, method, "it is not visible in the package of " + type.getName(), "Make it protected.");
         }
@@ -133,11 +133,11 @@ final class Interception {
     }
 
     private static boolean isCalledAtStart(Class<?> type, Method method) {
-        return LeaderOnlyAdvisor.isRun(method, type)
+        return LeaderOnlyMethods.isRun(method, type)
                 || (method.getName().equals("afterSingletonsInstantiated")
                         && SmartInitializingSingleton.class.isAssignableFrom(type))
                 || Stream.of(ContextRefreshedEvent.class, ApplicationStartedEvent.class, ApplicationReadyEvent.class)
-                        .anyMatch(event -> LeaderOnlyAdvisor.listensFor(event, method));
+                        .anyMatch(event -> LeaderOnlyMethods.listensFor(event, method));
     }
 
     private boolean isCalledWithoutProxy(Class<? extends Annotation> annotation, String name, Method method) {

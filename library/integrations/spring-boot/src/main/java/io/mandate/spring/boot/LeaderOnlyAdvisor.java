@@ -32,11 +32,8 @@ import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Intercepts the methods that {@link LeaderOnly} restricts. */
-final class LeaderOnlyAdvisor extends StaticMethodMatcherPointcutAdvisor {
+final class LeaderOnlyAdvisor extends AdmissionAdvisor {
     private static final long serialVersionUID = 1L;
-
-    /** Outside of transactions: a follower begins none, and a hand-over waits for the commit. */
-    static final int ORDER = Ordered.LOWEST_PRECEDENCE - 100;
 
     private final Supplier<ApplicationCandidates> candidates;
     private final AnnotationTexts texts;
@@ -58,71 +55,15 @@ final class LeaderOnlyAdvisor extends StaticMethodMatcherPointcutAdvisor {
 
     @Override
     public boolean matches(Method method, Class<?> type) {
-        return annotation(method, type) != null;
-    }
-
-    /** The annotation that restricts a method, its own or that of its class. */
-    static @Nullable LeaderOnly annotation(Method called, Class<?> type) {
-        if (!AnnotationUtils.isCandidateClass(type, LeaderOnly.class)) {
-            return null;
-        }
-        Method method = AopUtils.getMostSpecificMethod(called, type);
-        LeaderOnly found = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
-        if (found == null && followsClass(method, type)) {
-            found = AnnotatedElementUtils.findMergedAnnotation(type, LeaderOnly.class);
-        }
-        return found == null || AnnotatedElementUtils.hasAnnotation(method, Bean.class) ? null : found;
-    }
-
-    private static boolean followsClass(Method method, Class<?> type) {
-        if (Stream.of(Scheduled.class, Schedules.class, EventListener.class)
-                .anyMatch(trigger -> AnnotatedElementUtils.hasAnnotation(method, trigger))) {
-            return true;
-        }
-        if (isHiddenFromProxy(method, type)) {
-            return false;
-        }
-        // A public final method is refused at the start; other final ones are taken for the class's own helpers.
-        int exempt =
-                Modifier.PRIVATE | Modifier.STATIC | (Modifier.isPublic(method.getModifiers()) ? 0 : Modifier.FINAL);
-        return Lifecycle.class.isAssignableFrom(type)
-                ? isStart(method, type) || isRun(method, type) || isListener(method, type)
-                : (method.getModifiers() & exempt) == 0 && !ReflectionUtils.isObjectMethod(method);
-    }
-
-    /** A proxy is a subclass in the package of the bean's class. */
-    static boolean isHiddenFromProxy(Method method, Class<?> type) {
-        return (method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) == 0
-                && !method.getDeclaringClass().getPackageName().equals(type.getPackageName());
-    }
-
-    static boolean isRun(Method method, Class<?> type) {
-        return method.getName().equals("run")
-                && (ApplicationRunner.class.isAssignableFrom(type) || CommandLineRunner.class.isAssignableFrom(type));
-    }
-
-    private static boolean isListener(Method method, Class<?> type) {
-        return method.getName().equals("onApplicationEvent") && ApplicationListener.class.isAssignableFrom(type);
-    }
-
-    static boolean listensFor(Class<?> event, Method method) {
-        EventListener listener = AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
-        return List.of(method.getParameterTypes()).contains(event)
-                || (listener != null && List.of(listener.classes()).contains(event));
-    }
-
-    static boolean isStart(Method method, Class<?> type) {
-        return Lifecycle.class.isAssignableFrom(type)
-                && method.getName().equals("start")
-                && method.getParameterCount() == 0;
+        return LeaderOnlyMethods.annotation(method, type) != null;
     }
 
     private @Nullable Object invoke(MethodInvocation call) throws Throwable {
         Method method = call.getMethod();
         Class<?> type = AopUtils.getTargetClass(Objects.requireNonNull(call.getThis()));
-        LeaderOnly annotation = Objects.requireNonNull(annotation(method, type));
+        LeaderOnly annotation = Objects.requireNonNull(LeaderOnlyMethods.annotation(method, type));
         ApplicationCandidate candidate = candidates.get().in(texts.resolve(annotation.election()));
-        Admission.Gate gate = (caller, transactions) ->
+        Gate gate = (caller, transactions) ->
                 CompletableFuture.completedFuture(admit(method, type, annotation, candidate, caller, transactions));
         return isCalledAtOnce(method) ? calls.proceedAtOnce(call, gate) : calls.proceed(call, gate);
     }
@@ -143,7 +84,7 @@ final class LeaderOnlyAdvisor extends StaticMethodMatcherPointcutAdvisor {
         Optional<Term> ofCaller = CurrentTerm.of(candidate.name(), caller);
         if (ofCaller.isEmpty()) {
             // Spring starts every bean, but only the candidate may start this one.
-            if (isStart(method, type)) {
+            if (LeaderOnlyMethods.isStart(method, type)) {
                 return Optional.empty();
             }
             // A hand-over waits for a transaction, so it must not skip half of the calls in it.
@@ -156,7 +97,7 @@ final class LeaderOnlyAdvisor extends StaticMethodMatcherPointcutAdvisor {
         if (caller == null || !caller.cleansUp()) {
             // Work of a term that is over must not go on with the token of a later one.
             term.requireValid(Duration.ZERO);
-        } else if (term.remaining().isZero() && !listensFor(LeadershipLostEvent.class, method)) {
+        } else if (term.remaining().isZero() && !LeaderOnlyMethods.listensFor(LeadershipLostEvent.class, method)) {
             return skip(method, annotation, candidate);
         }
         return Optional.of(candidate.admitWithin(term));

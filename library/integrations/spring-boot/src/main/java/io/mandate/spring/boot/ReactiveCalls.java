@@ -31,7 +31,7 @@ final class ReactiveCalls {
      * Admits and calls the method at each subscription, because {@code @Scheduled} calls it only once. For a suspending
      * function, Spring's proxies pass a {@code Mono}, or a {@code Flux} for a flow.
      */
-    static Object proceed(ProxyMethodInvocation call, Admission.Gate gate, Calls calls) {
+    static Object proceed(ProxyMethodInvocation call, Gate gate, Calls calls) {
         boolean suspends = KotlinDetector.isSuspendingFunction(call.getMethod());
         CurrentTerm ofThread = CurrentTerm.INNERMOST.get();
         Flux<Object> admitted = Flux.deferContextual(context -> {

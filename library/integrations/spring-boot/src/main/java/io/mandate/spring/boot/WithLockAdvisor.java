@@ -34,7 +34,7 @@ import org.springframework.util.StringUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Intercepts the methods that have {@link WithLock}. */
-final class WithLockAdvisor extends StaticMethodMatcherPointcutAdvisor {
+final class WithLockAdvisor extends AdmissionAdvisor {
     private static final long serialVersionUID = 1L;
 
     private static final Duration TIMEOUT_MAX = Duration.ofDays(1);
@@ -63,7 +63,7 @@ final class WithLockAdvisor extends StaticMethodMatcherPointcutAdvisor {
         this.texts = texts;
         setAdvice((MethodInterceptor) this::invoke);
         // A follower takes no lock, and the lock outlasts the transaction.
-        setOrder(LeaderOnlyAdvisor.ORDER + 1);
+        setOrder(ORDER + 1);
     }
 
     @Override

@@ -68,7 +68,7 @@ record RecordSql(Dialect dialect, String table, String timeline, String settings
     private String lockTimeout(Duration limit) {
         // A server that only has PostgreSQL's protocol may lack the function.
         return timeline.contains("set_config(")
-                ? " AND set_config('lock_timeout', '" + RecordTable.seconds(limit) + "s', true) <> ''"
+                ? " AND set_config('lock_timeout', '" + seconds(limit) + "s', true) <> ''"
                 : "";
     }
 
@@ -89,5 +89,10 @@ record RecordSql(Dialect dialect, String table, String timeline, String settings
     /** The statement that gives a user its rights on the table. */
     String grant(String user) {
         return "GRANT SELECT, INSERT, UPDATE ON " + name() + " TO " + user;
+    }
+
+    /** Rounded up, so that a request is overdue before the database ends its statement. */
+    static int seconds(Duration timeout) {
+        return Math.toIntExact(timeout.plusMillis(999).toSeconds());
     }
 }

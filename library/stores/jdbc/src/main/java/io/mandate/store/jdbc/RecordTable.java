@@ -155,13 +155,8 @@ final class RecordTable {
         PreparedStatement statement = connection.prepareStatement(text);
         // H2 would keep the limit for the whole connection. It has a limit of its own for waits.
         if (dialect != Dialect.H2) {
-            statement.setQueryTimeout(seconds(timeout));
+            statement.setQueryTimeout(RecordSql.seconds(timeout));
         }
         return statement;
-    }
-
-    /** Rounded up, so that a request is overdue before the database ends its statement. */
-    static int seconds(Duration timeout) {
-        return Math.toIntExact(timeout.plusMillis(999).toSeconds());
     }
 }

@@ -50,7 +50,7 @@ final class KubeconfigSource implements Supplier<Issued<Access>> {
         } else {
             config.issue(contexts);
         }
-        return Login.into(plain, this, config.runsPlugin());
+        return plain.withLogin(Login.to(plain.server(), this, config.runsPlugin()));
     }
 
     @Override

@@ -181,4 +181,9 @@ public record KubernetesOptions(
     public KubernetesOptions withTimeout(Duration limit) {
         return new KubernetesOptions(server, namespace, prefix, token, tls, limit, false);
     }
+
+    /** Returns options whose token and certificates follow a login as they are rotated. */
+    KubernetesOptions withLogin(Login login) {
+        return withToken(login).withTls(ClusterTls.of(login));
+    }
 }

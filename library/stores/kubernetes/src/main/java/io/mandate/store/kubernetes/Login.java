@@ -1,5 +1,6 @@
 package io.mandate.store.kubernetes;
 
+import java.net.URI;
 import io.mandate.election.store.StoreException;
 import io.mandate.store.support.RenewedCredential;
 import io.mandate.store.support.RenewedCredential.Issued;
@@ -19,13 +20,13 @@ final class Login implements Supplier<String> {
     }
 
     /**
-     * Options with the credentials of a source.
+     * Returns a login that takes its credentials from a source.
      *
      * @param costly whether the source runs a program each time. It is then asked now, because many programs need
      *     longer than a request may take
      */
-    static KubernetesOptions into(KubernetesOptions options, Supplier<Issued<Access>> source, boolean costly) {
-        Login login = new Login(new RenewedCredential<>("the credentials for " + options.server(), source), costly);
+    static Login to(URI server, Supplier<Issued<Access>> source, boolean costly) {
+        Login login = new Login(new RenewedCredential<>("the credentials for " + server, source), costly);
         if (costly) {
             try {
                 login.access.get();
@@ -33,7 +34,7 @@ final class Login implements Supplier<String> {
                 // A plugin may fail for a while, as a server may. Each request runs it again, and says why it fails.
             }
         }
-        return options.withToken(login).withTls(ClusterTls.of(login));
+        return login;
     }
 
     RenewedCredential<Access> access() {

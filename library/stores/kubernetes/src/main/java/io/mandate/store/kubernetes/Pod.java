@@ -38,7 +38,7 @@ record Pod(Map<String, String> environment, Path account) {
         KubernetesOptions plain = KubernetesOptions.of(
                 "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port,
                 read(account.resolve("namespace")));
-        return Login.into(plain, () -> Issued.of(access(contexts)), false);
+        return plain.withLogin(Login.to(plain.server(), () -> Issued.of(access(contexts)), false));
     }
 
     /** The namespace that kubectl takes for a context without one; empty outside a pod with a service account. */

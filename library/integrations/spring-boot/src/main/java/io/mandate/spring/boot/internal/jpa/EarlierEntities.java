@@ -17,12 +17,6 @@ import org.springframework.util.ClassUtils;
  * Hibernate. Confined to the transaction's thread.
  */
 public final class EarlierEntities {
-    static final CallerWarning NOT_REFRESHED = new CallerWarning(
-            EarlierEntities.class,
-            "entities-older-than-fence",
-            "the fence cannot bring these data up to date, so they can lack writes of an earlier term",
-            "load them after the fence, or give the entity a @Version");
-
     private static final boolean JPA = isPresent("org.springframework.orm.jpa.EntityManagerHolder");
     private static final boolean HIBERNATE = isPresent("org.hibernate.Session");
 
@@ -52,7 +46,7 @@ public final class EarlierEntities {
             if (HIBERNATE && SessionRefresh.knows(session)) {
                 sessions.computeIfAbsent(session, SessionRefresh::new).run(fenced);
             } else {
-                NOT_REFRESHED.log("provider=" + session.getClass().getName());
+                StaleEntities.WARNING.log("provider=" + session.getClass().getName());
             }
         }
     }

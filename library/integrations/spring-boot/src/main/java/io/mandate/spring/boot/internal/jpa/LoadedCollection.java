@@ -48,7 +48,7 @@ final class LoadedCollection {
     void requireCurrent(Set<Object> moved) {
         List<Element> stored = elementsOf(copy);
         if (!stored.stream().allMatch(element -> values.canCompare(type, element.value))) {
-            EarlierEntities.NOT_REFRESHED.log("attribute=" + mapping.getRole());
+            StaleEntities.WARNING.log("attribute=" + mapping.getRole());
             return;
         }
         List<Element> loaded = elementsOf(Objects.requireNonNullElse(own.getStoredSnapshot(), own));

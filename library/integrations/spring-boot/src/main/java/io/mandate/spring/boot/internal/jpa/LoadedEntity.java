@@ -108,7 +108,7 @@ record LoadedEntity(SessionImplementor session, Object entity, EntityEntry entry
                 continue;
             }
             if (!values.canCompare(type, stored[i])) {
-                EarlierEntities.NOT_REFRESHED.log("attribute=" + nameOf(i));
+                StaleEntities.WARNING.log("attribute=" + nameOf(i));
             } else if (!values.agree(type, loaded[i], stored[i])) {
                 merge(i, loaded, stored[i]);
                 hasMoved |= type.isEntityType();
@@ -178,7 +178,7 @@ record LoadedEntity(SessionImplementor session, Object entity, EntityEntry entry
                 if (stored[i] instanceof PersistentCollection<?> copy) {
                     found.add(new LoadedCollection(session, (CollectionType) types[i], own, copy));
                 } else {
-                    EarlierEntities.NOT_REFRESHED.log("attribute=" + own.getRole());
+                    StaleEntities.WARNING.log("attribute=" + own.getRole());
                 }
             } else if (types[i] instanceof CompositeType embedded && Values.hasCollection(embedded)) {
                 Values values = new Values(session);

@@ -118,7 +118,7 @@ final class SessionRefresh {
             if (before != null) {
                 connection.rollback(before);
             }
-            EarlierEntities.NOT_REFRESHED.log("entity=" + sample.type());
+            StaleEntities.WARNING.log("entity=" + sample.type());
             found = false;
         }
         HAS_TABLE.put(sample.entry().getPersister(), found);
