@@ -23,15 +23,14 @@ final class Structure {
 
     private static final String ELECTION_TYPES = "election.types";
 
-    private static final String LIBRARY_INTERNALS = "election\\.(internal|guard)(\\..+)?";
     private static final String DRIVERS = "io\\.mandate\\.election\\.internal\\.(job|lock|move|candidate|loop)";
 
     private final Dependencies modules = new Dependencies();
     private final SortedMap<String, Dependencies> packagesByModule = new TreeMap<>();
     /** Numbers of top-level classes. */
     private final SortedMap<String, Integer> classesByPackage = new TreeMap<>();
-    /** The top-level classes of each package of guards or internals of the election library. */
-    private final SortedMap<String, Dependencies> classesOfInternals = new TreeMap<>();
+    /** The top-level classes of each package of the library. */
+    private final SortedMap<String, Dependencies> classesOfLibrary = new TreeMap<>();
 
     private Structure() {}
 
@@ -57,7 +56,7 @@ final class Structure {
         if (type.isTopLevelClass() && !type.getSimpleName().equals("package-info") && !from.startsWith(GENERATED)) {
             classesByPackage.merge(packageName(type), 1, Integer::sum);
         }
-        if (packageName(type).matches(LIBRARY_INTERNALS)
+        if (module.startsWith("library/")
                 && !type.getSimpleName().equals("package-info")) {
             addWithinPackage(type);
         }
@@ -76,7 +75,7 @@ final class Structure {
     }
 
     private void addWithinPackage(JavaClass type) {
-        Dependencies classes = classesOfInternals.computeIfAbsent(packageName(type), name -> new Dependencies());
+        Dependencies classes = classesOfLibrary.computeIfAbsent(packageName(type), name -> new Dependencies());
         classes.add(topLevelName(type));
         type.getDirectDependenciesFromSelf().stream()
                 .map(dependency -> dependency.getTargetClass().getBaseComponentType())
@@ -140,11 +139,11 @@ final class Structure {
     }
 
     /**
-     * The classes of each package of guards or internals of the election library; a nested class counts as its
+     * The classes of each package of the library; a nested class counts as its
      * top-level class.
      */
-    SortedMap<String, Dependencies> classesOfInternals() {
-        return classesOfInternals;
+    SortedMap<String, Dependencies> classesOfLibrary() {
+        return classesOfLibrary;
     }
 
     @Override

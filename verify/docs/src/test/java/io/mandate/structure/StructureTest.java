@@ -46,14 +46,22 @@ class StructureTest {
     }
 
     @Test
-    void noCycleWithinAPackageOfGuardsOrInternalsHasMoreThanThreeClasses() {
-        assertThat(structure.classesOfInternals())
-                .containsKeys("election.internal.job", "election.guard.jdbc")
+    void noCycleWithinAPackageOfTheLibraryHasMoreThanThreeClasses() {
+        assertThat(structure.classesOfLibrary())
+                .containsKeys("election.internal.job", "election.guard.jdbc", "store.kubernetes", "spring.boot")
                 .allSatisfy((name, classes) -> {
                     System.out.println(name + ": " + classes.parts().size() + " classes, cycles " + classes.cycles());
                     assertThat(classes.cycles())
                             .as(name)
                             .allSatisfy(cycle -> assertThat(cycle).hasSizeLessThanOrEqualTo(3));
                 });
+    }
+
+    @Test
+    void commonModulesDependOnNeitherProduct() {
+        assertThat(structure.modules().parts()).contains("common/tls");
+        assertThat(structure.modules().arrows())
+                .filteredOn(arrow -> arrow.from().startsWith("common/"))
+                .allMatch(arrow -> arrow.to().startsWith("common/"));
     }
 }
