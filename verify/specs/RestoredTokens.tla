@@ -9,7 +9,7 @@
 (* Write         any command; RevisionWatch warns if they outrun the clock   *)
 (* Raise         RevisionClock.above                                         *)
 (* Restore       RevisionClock.revisionAfterRestore                          *)
-(* RestoreAbove  Recovery.clockAtEnd                                         *)
+(* RestoreAbove  RestorePlan.clockAtEnd                                      *)
 EXTENDS Integers, FiniteSets
 
 CONSTANTS Rate, TimeMax, LeapMax, BackupsMax, Mistake

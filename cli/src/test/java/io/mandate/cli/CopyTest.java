@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code mandate copy} says "level" only over equal data. */
+/** {@code mandate copy} says "in sync" only over equal data. */
 @Tag("servers")
 @Timeout(180)
 class CopyTest {
@@ -139,8 +139,8 @@ class CopyTest {
                         .toArray(String[]::new));
     }
 
-    private static void awaitLevel(RunningCommand copy, long revision) {
-        copy.awaitOut("level with revision " + revision + " ");
+    private static void awaitInSync(RunningCommand copy, long revision) {
+        copy.awaitOut("in sync with revision " + revision + " ");
     }
 
     @ParameterizedTest
@@ -158,7 +158,7 @@ class CopyTest {
         source.put("a", "1");
         long last = source.put("lost", "1");
         RunningCommand copy = copy();
-        awaitLevel(copy, last);
+        awaitInSync(copy, last);
 
         source.close();
         Store restored = start("restored", SOURCE, token);
@@ -179,7 +179,7 @@ class CopyTest {
         source.put("k/gone", "1");
         long first = source.put("k/changed", "1");
         RunningCommand copy = copy("--prefix", "k/");
-        awaitLevel(copy, first);
+        awaitInSync(copy, first);
 
         source.close();
         long last;
@@ -191,7 +191,7 @@ class CopyTest {
         }
         destination.put("other", "");
         start("source", SOURCE, "source");
-        awaitLevel(copy, last);
+        awaitInSync(copy, last);
         assertThat(destination.content()).containsExactly("k/changed=2", "k/new=3", "other=");
 
         destination.delete("k/new");

@@ -134,7 +134,7 @@ class LaunchedCommandTest {
         assertThat(outcome.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(outcome.err())
                 .startsWith("{\"level\":\"fatal\"")
-                .contains("2 settings", "ETCD_TRUSTED_CA_FILE", "a blank in its name");
+                .contains("2 settings", "ETCD_TRUSTED_CA_FILE", "a space in its name");
     }
 
     @Test

@@ -141,7 +141,7 @@ class LauncherTest {
 
     @ParameterizedTest
     @MethodSource("shells")
-    void aPathMayHaveBlanksAndQuotesAndLettersOfEveryAlphabet(String shell) throws Exception {
+    void aPathMayHaveSpacesAndQuotesAndLettersOfEveryAlphabet(String shell) throws Exception {
         jdk("jdk", "25.0.1");
         ShellScript.Outcome outcome = run("""
                 place="it's a \\"blank\\" \\$place *and* \\\\n Müller"

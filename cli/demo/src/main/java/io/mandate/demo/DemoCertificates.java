@@ -8,9 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * The certificates of a demo with mutual TLS: an authority of its own, one for the nodes, and one for their clients.
- */
+/** The certificates of a demo with mutual TLS: a CA of its own, one for the nodes, and one for their clients. */
 record DemoCertificates(Path authority, Path node, Path client) {
     static DemoCertificates create(Path directory) throws IOException {
         CertifiedKey authority = CertifiedKey.selfSigned("authority of the demo", List.of());

@@ -32,7 +32,7 @@ public final class OwnJvm {
         List<String> command = new ArrayList<>();
         command.add(ProcessHandle.current().info().command().orElse("java"));
         command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"));
-        // One per line, because they contain the launcher's own path, which may have blanks.
+        // One per line, because they contain the launcher's own path, which may have spaces.
         System.getProperty("mandate.sharedJvmOptions", "")
                 .lines()
                 .filter(option -> !option.isEmpty())

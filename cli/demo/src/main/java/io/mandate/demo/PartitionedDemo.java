@@ -183,9 +183,9 @@ final class PartitionedDemo implements AutoCloseable {
     }
 
     /** Waits for a value, and starts the scene again if a member loses a partition that it should keep. */
-    private <T> T await(String what, Supplier<Optional<T>> look) throws InterruptedException {
+    private <T> T await(String what, Supplier<Optional<T>> poll) throws InterruptedException {
         return waiting.forValue(what, () -> {
-            Optional<T> found = look.get();
+            Optional<T> found = poll.get();
             steady.forEach((name, before) -> {
                 List<String> lost = member(name).output("lost");
                 if (lost.size() > before) {

@@ -43,7 +43,7 @@ final class Waiting {
 
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long LOOK_MILLIS = 5;
+    private static final long POLL_MILLIS = 5;
     private static final long SIGNAL_MILLIS_MAX = 200;
 
     private final Timeline timeline;
@@ -81,10 +81,10 @@ final class Waiting {
      * @throws DemoException if a needed process has ended, or the demo has taken too long
      * @throws InterruptedException also if this process was asked to end
      */
-    <T> T forValue(String what, Supplier<Optional<T>> look) throws InterruptedException {
+    <T> T forValue(String what, Supplier<Optional<T>> poll) throws InterruptedException {
         long sayNanos = clockNanos.getAsLong() + SILENT_NANOS;
         while (true) {
-            Optional<T> found = look.get();
+            Optional<T> found = poll.get();
             if (found.isPresent()) {
                 return found.get();
             }
@@ -95,7 +95,7 @@ final class Waiting {
                 timeline.note("still waiting for: %s", what);
                 sayNanos = nowNanos + REPEAT_NANOS;
             }
-            pause.millis(LOOK_MILLIS);
+            pause.millis(POLL_MILLIS);
         }
     }
 
@@ -147,11 +147,11 @@ final class Waiting {
     /** Repeats a request after each answer, and after each failure that may be temporary. */
     private static final class Asked<T> implements Supplier<Optional<T>> {
         /** Spares a store that is busy already. */
-        private static final int LOOKS_BETWEEN = 10;
+        private static final int POLLS_BETWEEN = 10;
 
         private final Supplier<CompletableFuture<T>> question;
         private @Nullable CompletableFuture<T> asked;
-        private int looksUntilNext;
+        private int pollsUntilNext;
 
         Asked(Supplier<CompletableFuture<T>> question) {
             this.question = question;
@@ -159,7 +159,7 @@ final class Waiting {
 
         @Override
         public Optional<T> get() {
-            if (asked == null && looksUntilNext-- > 0) {
+            if (asked == null && pollsUntilNext-- > 0) {
                 return Optional.empty();
             }
             CompletableFuture<T> answer = asked == null ? question.get() : asked;
@@ -168,7 +168,7 @@ final class Waiting {
                 return Optional.empty();
             }
             asked = null;
-            looksUntilNext = LOOKS_BETWEEN;
+            pollsUntilNext = POLLS_BETWEEN;
             try {
                 return Optional.of(answer.join());
             } catch (CompletionException failed) {

@@ -145,7 +145,7 @@ final class CopiedStore {
     /** Ends the copy: the other store may be the only one that still has the lost data. */
     StoreException replaced(String evidence) {
         return new StoreException(option + " was restored or replaced, or names two stores: " + evidence
-                + ". The copy is not level. Check the address; to make --to equal to what --from has now, "
+                + ". The copy is not in sync. Check the address; to make --to equal to what --from has now, "
                 + BEGIN_AGAIN);
     }
 

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
         name = "copy",
         description = {
             "Copy the keys of a running store into another one, and then each change: from etcd to Mandate, or "
-                    + "back. Prints a line whenever the copy is level. To move: stop the writers, wait for that "
+                    + "back. Prints a line whenever the copy is in sync. To move: stop the writers, wait for that "
                     + "line, and start them on the other store.",
             "",
             "An address can have certificates and a user, as in "
@@ -68,7 +68,7 @@ public final class CopyCommand implements Callable<Integer> {
                     + "change their order.")
     private boolean leases;
 
-    @Option(names = "--until-level", description = "End when the copy is level for the first time.")
+    @Option(names = "--until-level", description = "End when the copy is in sync for the first time.")
     private boolean untilLevel;
 
     @Mixin
@@ -92,7 +92,7 @@ public final class CopyCommand implements Callable<Integer> {
             requireIntended(source, destination);
             CopyWriter writer = new CopyWriter(destination, new CopiedLeases(source, destination, leases));
             new KeyspaceCopy(source, writer, leases, this::notice)
-                    .run(new Progress(spec.commandLine().getErr()), revision -> level(revision, writer));
+                    .run(new Progress(spec.commandLine().getErr()), revision -> inSync(revision, writer));
             return ExitCode.OK;
         }
     }
@@ -119,10 +119,10 @@ public final class CopyCommand implements Callable<Integer> {
         return new StoreClient(logins.addTo(store, option), timeout, Remedies.ofAddress(option));
     }
 
-    private boolean level(long revision, CopyWriter writer) {
+    private boolean inSync(long revision, CopyWriter writer) {
         output.print(
                 writer.addCounts(new Fields().withExact("revision", revision)),
-                "level with revision " + revision + " of the source: " + writer.summary());
+                "in sync with revision " + revision + " of the source: " + writer.summary());
         return !untilLevel;
     }
 

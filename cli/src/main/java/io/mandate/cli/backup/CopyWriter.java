@@ -213,7 +213,7 @@ final class CopyWriter {
             return destination.revision() >= revision
                     ? Optional.empty()
                     : Optional.of("upgrade it if it is a Mandate; if it is an etcd, restore it with 'etcdutl snapshot"
-                            + " restore --mark-compacted --bump-revision N', where N is the last level revision");
+                            + " restore --mark-compacted --bump-revision N', with the last revision in sync as N");
         } catch (StatusRuntimeException refused) {
             return Optional.of(
                     "it refuses to raise them (" + refused.getStatus().getDescription()

@@ -54,7 +54,7 @@ final class DestinationCheck {
         long revision = destination.revision();
         if (revision != accounted && scan(meanwhile) != expectedSum) {
             throw new StoreException("copied keys were changed at --to after its revision " + accounted
-                    + ", by another client or the end of a lease, so the copy is not level. If the writers have moved"
+                    + ", by another client or the end of a lease, so the copy is not in sync. If the writers have moved"
                     + " there, the copy is no longer needed. Otherwise stop that client, and "
                     + CopiedStore.BEGIN_AGAIN);
         }

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Watches the source, compares the two stores page by page while it writes the watch's changes, and then goes on with
  * those alone. The pages are of different revisions, but each later change follows, so the stores are equal once the
- * watch has passed the last page's. The copy is level when it has reached a revision that the source had after the last
- * time. Whenever the watch ends, all begins again, and only differences are written. Confined to one thread.
+ * watch has passed the last page's. The copy is in sync when it has reached a revision that the source had after the
+ * last time. Whenever the watch ends, all begins again, and only differences are written. Confined to one thread.
  */
 final class KeyspaceCopy {
     private static final long ROUND_MILLIS = 500;
@@ -35,11 +35,11 @@ final class KeyspaceCopy {
     private final Consumer<String> notices;
 
     /** The latest change that was copied. */
-    private @Nullable Event witness;
+    private @Nullable Event latestChange;
 
     private KeyValue largest = KeyValue.getDefaultInstance();
     private long keysRead;
-    private long lastLevel;
+    private long lastInSync;
     private String lastAdvice = "";
 
     KeyspaceCopy(CopiedStore source, CopyWriter writer, boolean withLeases, Consumer<String> notices) {
@@ -53,13 +53,13 @@ final class KeyspaceCopy {
      * Copies the range, and then its changes.
      *
      * @param progress shows how far the keys have been read
-     * @param level gets the revision whenever the copy is level with a new one, and returns whether to go on
+     * @param inSync gets the revision whenever the copy is in sync with a new one, and returns whether to go on
      */
-    void run(Progress progress, LongPredicate level) throws InterruptedException {
+    void run(Progress progress, LongPredicate inSync) throws InterruptedException {
         try (progress) {
             source.orEnd(() -> findLargest(progress));
             writer.begin();
-            while (!attempt(progress, level)) {
+            while (!attempt(progress, inSync)) {
                 TimeUnit.MILLISECONDS.sleep(ROUND_MILLIS);
             }
         } catch (CancellationException interrupted) {
@@ -90,14 +90,14 @@ final class KeyspaceCopy {
     }
 
     /** Returns false if the source has failed in a way that passes. */
-    private boolean attempt(Progress progress, LongPredicate level) {
+    private boolean attempt(Progress progress, LongPredicate inSync) {
         Status failure;
         try {
             Channel member = source.client().awaitAble(true, notices).channel();
             try (SourceWatch watch = new SourceWatch(source, member, source.revision())) {
                 watch.start();
                 compare(watch, progress);
-                follow(watch, level);
+                follow(watch, inSync);
                 return true;
             }
         } catch (SourceFailure failed) {
@@ -125,7 +125,7 @@ final class KeyspaceCopy {
         keysRead = 0;
         source.forEachPage(source.keys(), CopiedStore.PAGE_KEYS_MANY, false, (page, covered) -> {
             requireSameHistory();
-            page.getKvsList().forEach(kv -> witness(CopyWriter.put(kv)));
+            page.getKvsList().forEach(kv -> remember(CopyWriter.put(kv)));
             writer.reconcile(covered, page.getKvsList());
             write(watch.take(BETWEEN_PAGES_MILLIS));
             show(progress, "copying", page.getKvsCount(), page.getCount());
@@ -133,37 +133,38 @@ final class KeyspaceCopy {
         progress.clear();
     }
 
-    private void follow(SourceWatch watch, LongPredicate level) {
+    private void follow(SourceWatch watch, LongPredicate inSync) {
         while (true) {
             long goal = source.revision();
             do {
                 watch.requestProgress();
                 write(watch.take(ROUND_MILLIS));
             } while (watch.reached() < goal);
-            boolean isNew = watch.reached() > lastLevel;
+            boolean isNew = watch.reached() > lastInSync;
             if (isNew) {
                 requireSameHistory();
                 raiseAbove(watch.reached());
             }
             writer.requireUnchanged();
-            if (isNew && !level.test(watch.reached())) {
+            if (isNew && !inSync.test(watch.reached())) {
                 return;
             }
-            lastLevel = watch.reached();
+            lastInSync = watch.reached();
         }
     }
 
     private void write(List<Event> events) {
         if (!events.isEmpty()) {
             requireSameHistory();
-            events.forEach(this::witness);
+            events.forEach(this::remember);
         }
         writer.write(events);
     }
 
-    private void witness(Event event) {
-        if (witness == null || event.getKv().getModRevision() >= witness.getKv().getModRevision()) {
-            witness = event;
+    private void remember(Event event) {
+        if (latestChange == null
+                || event.getKv().getModRevision() >= latestChange.getKv().getModRevision()) {
+            latestChange = event;
         }
     }
 
@@ -172,7 +173,7 @@ final class KeyspaceCopy {
      * open. But its history lacks the latest change that was copied.
      */
     private void requireSameHistory() {
-        Event change = witness;
+        Event change = latestChange;
         if (change == null) {
             return;
         }

@@ -12,7 +12,7 @@ import io.mandate.cli.node.RestoreTarget;
 import io.mandate.cli.output.Fields;
 import io.mandate.cli.output.Output;
 import io.mandate.cli.output.Progress;
-import io.mandate.keyspace.api.Recovery;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.server.InitialCluster;
 import io.mandate.server.backup.BackupFile;
@@ -67,7 +67,7 @@ final class RestoreCommand implements Callable<Integer> {
     private static final String LEASES_NOTICE = "mandate: etcd's leases will end at the first start, and their keys"
             + " with them. To keep them, restore again into an empty directory with --keep-leases";
 
-    /** The founder of a cluster that has grown still has the list from its first start. */
+    /** The initial member of a cluster that has grown still has the list from its first start. */
     private static final String MEMBERS_NOTICE = "mandate: etcd's cluster had %d members, and --initial-cluster names"
             + " %d. Members that are restored with different lists form separate stores. Unless the cluster is to"
             + " shrink, restore again into an empty directory with the list of all members";
@@ -133,7 +133,7 @@ final class RestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Logging.silence();
-        Recovery recovery = recovery();
+        RestorePlan restorePlan = restorePlan();
         RestoreTarget target = RestoreTarget.of(spec.commandLine().getParseResult(), nodeFlags, System.getenv());
         target.notices().forEach(notice -> spec.commandLine().getErr().println("mandate: " + notice));
         InitialCluster cluster = target.cluster();
@@ -147,7 +147,7 @@ final class RestoreCommand implements Callable<Integer> {
             try {
                 clusterId = Restore.fromBackup(
                         backup,
-                        recovery,
+                        restorePlan,
                         cluster.stopped(target.dataDirectory(), backup.groups()),
                         read -> progress.bytes("restoring", read, size));
             } catch (OutOfMemoryError full) {
@@ -185,17 +185,17 @@ final class RestoreCommand implements Callable<Integer> {
         return unchecked.isPresent() ? unchecked.get() : BackupFile.open(file, progress);
     }
 
-    private Recovery recovery() {
+    private RestorePlan restorePlan() {
         if (bump != null && aboveToken != null) {
             throw new SettingException("--bump-revision and --above-token both set the revision: give only one");
         }
-        Recovery recovery = new Recovery(
-                bump == null ? Recovery.BY_CLOCK : Bounds.within("--bump-revision", bump, 0, Recovery.BUMP_MAX),
+        RestorePlan restorePlan = new RestorePlan(
+                bump == null ? RestorePlan.BY_CLOCK : Bounds.within("--bump-revision", bump, 0, RestorePlan.BUMP_MAX),
                 markCompacted,
                 keepLeases);
         return aboveToken == null
-                ? recovery
-                : recovery.above(Bounds.within("--above-token", aboveToken, 1, RevisionClock.ABOVE_MAX));
+                ? restorePlan
+                : restorePlan.above(Bounds.within("--above-token", aboveToken, 1, RevisionClock.ABOVE_MAX));
     }
 
     private void print(BackupFile backup, String clusterId, RestoreTarget target, DataSize data) {

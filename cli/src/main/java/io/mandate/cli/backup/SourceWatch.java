@@ -120,7 +120,7 @@ final class SourceWatch implements AutoCloseable {
         }
     }
 
-    /** What reading the keys again can mend is UNAVAILABLE. */
+    /** What reading the keys again can fix is UNAVAILABLE. */
     private static WatchResponse live(@Nullable WatchResponse response) {
         if (response == null) {
             throw new SourceFailure(Status.UNAVAILABLE.withDescription("the source ended the watch"));

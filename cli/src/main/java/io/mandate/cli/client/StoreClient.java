@@ -244,8 +244,8 @@ public final class StoreClient implements AutoCloseable {
                 if (kind == Kind.WRITE && members.size() > 1) {
                     requireAble(member, shareNanos);
                 }
-                long patienceNanos = kind == Kind.WRITE ? endNanos - System.nanoTime() : shareNanos;
-                A answer = call(member, method, request, kind, metadata, patienceNanos);
+                long attemptNanos = kind == Kind.WRITE ? endNanos - System.nanoTime() : shareNanos;
+                A answer = call(member, method, request, kind, metadata, attemptNanos);
                 current = index;
                 return answer;
             } catch (MemberFailure failed) {
@@ -258,29 +258,29 @@ public final class StoreClient implements AutoCloseable {
         throw new NoAnswerException(failures, TimeUnit.NANOSECONDS.toMillis(timeoutNanos));
     }
 
-    private static void requireAble(Member member, long patienceNanos) throws MemberFailure {
+    private static void requireAble(Member member, long attemptNanos) throws MemberFailure {
         try {
-            call(member, KVGrpc.getRangeMethod(), PROBE, Kind.READ, new Metadata(), patienceNanos);
+            call(member, KVGrpc.getRangeMethod(), PROBE, Kind.READ, new Metadata(), attemptNanos);
         } catch (StatusRuntimeException refused) {
             // It has answered, and so it will the write.
         }
     }
 
     private static <Q, A> A call(
-            Member member, MethodDescriptor<Q, A> method, Q request, Kind kind, Metadata metadata, long patienceNanos)
+            Member member, MethodDescriptor<Q, A> method, Q request, Kind kind, Metadata metadata, long attemptNanos)
             throws MemberFailure {
         try {
-            return callOnce(member, method, request, kind, metadata, patienceNanos);
+            return callOnce(member, method, request, kind, metadata, attemptNanos);
         } catch (StatusRuntimeException refused) {
             if (!EtcdSecurity.isTokenRefused(refused.getStatus().getDescription())) {
                 throw refused;
             }
-            return callOnce(member, method, request, kind, metadata, patienceNanos); // with a new token
+            return callOnce(member, method, request, kind, metadata, attemptNanos); // with a new token
         }
     }
 
     private static <Q, A> A callOnce(
-            Member member, MethodDescriptor<Q, A> method, Q request, Kind kind, Metadata metadata, long patienceNanos)
+            Member member, MethodDescriptor<Q, A> method, Q request, Kind kind, Metadata metadata, long attemptNanos)
             throws MemberFailure {
         Channel channel =
                 ClientInterceptors.intercept(member.channel(), MetadataUtils.newAttachHeadersInterceptor(metadata));
@@ -292,7 +292,7 @@ public final class StoreClient implements AutoCloseable {
                     CallOptions.DEFAULT
                             .withStreamTracerFactory(sent)
                             .withMaxInboundMessageSize(kind == Kind.PAGE ? PAGE_BYTES_MAX : RESPONSE_BYTES_MAX)
-                            .withDeadlineAfter(Math.max(1, patienceNanos), TimeUnit.NANOSECONDS),
+                            .withDeadlineAfter(Math.max(1, attemptNanos), TimeUnit.NANOSECONDS),
                     request);
         } catch (StatusRuntimeException failed) {
             MemberFailure failure = new MemberFailure(member.address(), failed.getStatus(), sent.isSet());

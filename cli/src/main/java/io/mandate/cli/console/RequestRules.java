@@ -28,7 +28,7 @@ public final class RequestRules {
 
     /** What a token must be, in messages. */
     public static final String TOKEN_FORM = "a token of " + TOKEN_CHARS_MIN + " to " + TOKEN_CHARS_MAX
-            + " characters of ASCII without blanks, as 'openssl rand -hex 16' prints it";
+            + " characters of ASCII without spaces, as 'openssl rand -hex 16' prints it";
 
     private static final Pattern TOKEN = Pattern.compile("[!-~]{" + TOKEN_CHARS_MIN + "," + TOKEN_CHARS_MAX + "}");
     private static final Pattern HOST = Pattern.compile("(\\[[0-9a-f:.]+]|[a-z0-9._-]+)(?::\\d{1,5})?");

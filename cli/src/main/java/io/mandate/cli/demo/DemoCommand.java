@@ -1,7 +1,7 @@
 package io.mandate.cli.demo;
 
-import io.mandate.cli.connect.Patience;
 import io.mandate.cli.connect.StoreAddress;
+import io.mandate.cli.connect.TimeoutRetries;
 import io.mandate.cli.exit.ExitCode;
 import io.mandate.cli.exit.SettingException;
 import io.mandate.cli.logging.Logging;
@@ -76,7 +76,7 @@ public final class DemoCommand implements Callable<Integer> {
     /** The shortest TTL of a store, once it has answered. */
     private Duration ttlMin(String address) throws InterruptedException {
         try (LeaseStore opened = StoreAddress.open(address, Demo.TIMEOUT)) {
-            new Patience(Demo.TIMEOUT, spec.commandLine().getErr()).answer(() -> opened.read("mandate-demo"));
+            new TimeoutRetries(Demo.TIMEOUT, spec.commandLine().getErr()).answer(() -> opened.read("mandate-demo"));
             return Duration.ofMillis(opened.guarantees().ttlMillisMin());
         } catch (IllegalArgumentException refused) {
             throw new SettingException("--store: " + refused.getMessage());

@@ -104,7 +104,7 @@ final class ElectionStoreOptions {
 
     private OpenStore openOther(String address) {
         if (group != null) {
-            throw new SettingException("--group " + group + ": only a store of Mandate has groups; leave it away");
+            throw new SettingException("--group " + group + ": only a store of Mandate has groups; omit it");
         }
         try {
             LeaseStore store = StoreAddress.open(address, timeout.duration);

@@ -1,6 +1,6 @@
 package io.mandate.cli.election;
 
-import io.mandate.cli.connect.Patience;
+import io.mandate.cli.connect.TimeoutRetries;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
@@ -26,20 +26,20 @@ record Latencies(double readMillis, double writeMillis, int refusedWrites) {
     private record Sample(long readNanos, long writeNanos, boolean written) {}
 
     /** Also tests that the store keeps conditions: the first request to a store with emulated leases does. */
-    static Latencies measure(LeaseStore store, Patience patience) throws InterruptedException {
+    static Latencies measure(LeaseStore store, TimeoutRetries retries) throws InterruptedException {
         String key =
                 "mandate/check/" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + "/key";
         // The first request is the one most likely to time out, and a grant that does may leave a lease behind.
-        patience.answer(() -> store.read(key));
+        retries.answer(() -> store.read(key));
         long ttlMillisMin = store.guarantees().ttlMillisMin();
-        long lease = patience.answer(() -> store.grant(ttlMillisMin * Math.max(1, TTL_MILLIS / ttlMillisMin)))
+        long lease = retries.answer(() -> store.grant(ttlMillisMin * Math.max(1, TTL_MILLIS / ttlMillisMin)))
                 .leaseId();
         List<Sample> samples = new ArrayList<>();
         for (int i = 0; i < SAMPLES; i++) {
             String value = "sample " + i;
-            samples.add(patience.answer(() -> sample(store, key, value, lease)));
+            samples.add(retries.answer(() -> sample(store, key, value, lease)));
         }
-        patience.answer(() -> store.revoke(lease));
+        retries.answer(() -> store.revoke(lease));
         return new Latencies(medianMillis(samples, Sample::readNanos), medianMillis(samples, Sample::writeNanos), (int)
                 samples.stream().filter(sample -> !sample.written).count());
     }

@@ -51,7 +51,7 @@ public final class LockCommand implements Callable<Integer> {
             converter = DurationConverter.class,
             description = "How long to wait for the lock; 0s: do not wait (default: for ever). On a store without "
                     + "leases, finding out that a holder is dead takes its TTL more, or up to five for a dead waiter.")
-    private @Nullable Duration patience;
+    private @Nullable Duration waitMax;
 
     @Option(
             names = "--grace",
@@ -98,17 +98,17 @@ public final class LockCommand implements Callable<Integer> {
     }
 
     private Optional<LockHandle> acquire(DistributedLock lock) throws InterruptedException {
-        if (patience == null) {
+        if (waitMax == null) {
             return Optional.of(lock.acquire());
         }
-        return patience.isZero() ? lock.tryAcquire() : lock.tryAcquire(patience);
+        return waitMax.isZero() ? lock.tryAcquire() : lock.tryAcquire(waitMax);
     }
 
     /** A free lock is not acquired either if the store does not answer within so short a time. */
     private String notHad() {
-        return patience == null || patience.isZero()
+        return waitMax == null || waitMax.isZero()
                 ? "lock " + name + " is held by another process"
-                : "lock " + name + " was not acquired within the " + patience.toMillis()
+                : "lock " + name + " was not acquired within the " + waitMax.toMillis()
                         + " ms of --wait: another process holds it, or the store was too slow";
     }
 

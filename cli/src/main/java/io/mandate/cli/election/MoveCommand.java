@@ -168,7 +168,7 @@ public final class MoveCommand implements Callable<Integer> {
     private LeaseStore open(String address, String former) {
         if (!address.matches("(?is)(etcd|http)s?://.*|[^:/]+:\\d+(,.*)?")) {
             if (fromGroup != null) {
-                throw new SettingException("--from-group: only a store of Mandate has groups; leave it away");
+                throw new SettingException("--from-group: only a store of Mandate has groups; omit it");
             }
             return StoreAddress.open(address, store.timeout());
         }

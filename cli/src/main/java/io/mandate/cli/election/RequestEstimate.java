@@ -16,16 +16,16 @@ final class RequestEstimate {
     private static final double RENEWALS_PER_TTL_OF_THE_NEXT = 1;
 
     private static final double POLL_SECONDS_MAX = 5;
-    private static final double LOOK_SECONDS_MIN = 2;
-    private static final double LOOK_SECONDS_MAX = 30;
+    private static final double CHECK_SECONDS_MIN = 2;
+    private static final double CHECK_SECONDS_MAX = 30;
 
     private RequestEstimate() {}
 
     static double perSecond(StoreGuarantees guarantees, int candidates, Duration ttl) {
         double ttlSeconds = ttl.toMillis() / 1e3;
-        double looks = candidates / Math.max(LOOK_SECONDS_MIN, Math.min(LOOK_SECONDS_MAX, 5 * ttlSeconds));
+        double checks = candidates / Math.max(CHECK_SECONDS_MIN, Math.min(CHECK_SECONDS_MAX, 5 * ttlSeconds));
         if (guarantees.expiry() == StoreGuarantees.Expiry.STORE) {
-            return candidates * RENEWALS_PER_TTL / ttlSeconds + looks;
+            return candidates * RENEWALS_PER_TTL / ttlSeconds + checks;
         }
         int waiting = candidates - 1;
         double ofWaiting =
@@ -36,6 +36,6 @@ final class RequestEstimate {
                 ? 0
                 : 1 / Math.min(POLL_SECONDS_MAX, ttlSeconds / 2)
                         + (waiting - 1) / Math.min(POLL_SECONDS_MAX, ttlSeconds);
-        return renewals + polls + looks;
+        return renewals + polls + checks;
     }
 }

@@ -1,8 +1,8 @@
 package io.mandate.cli.election;
 
 import io.mandate.cli.arguments.DurationConverter;
-import io.mandate.cli.connect.Patience;
 import io.mandate.cli.connect.StoreAddress;
+import io.mandate.cli.connect.TimeoutRetries;
 import io.mandate.cli.exit.ExitCode;
 import io.mandate.cli.exit.SettingException;
 import io.mandate.cli.output.Fields;
@@ -116,20 +116,21 @@ final class StoreCheckCommand implements Callable<Integer> {
     }
 
     private boolean isSafe(LeaseStore store) throws InterruptedException {
-        Patience patience = new Patience(timeout.duration, spec.commandLine().getErr());
-        Latencies latencies = Latencies.measure(store, patience);
+        TimeoutRetries retries =
+                new TimeoutRetries(timeout.duration, spec.commandLine().getErr());
+        Latencies latencies = Latencies.measure(store, retries);
         result.with("readMillis", Fields.rounded(latencies.readMillis(), 1))
                 .with("writeMillis", Fields.rounded(latencies.writeMillis(), 1));
         print("latency", latencies.text());
-        WriteRaces.Seen races = WriteRaces.run(WriteRaces.Kind.REPLACEMENT, this::open, patience);
+        WriteRaces.Seen races = WriteRaces.run(WriteRaces.Kind.REPLACEMENT, this::open, retries);
         print("writes", races.text());
-        WriteRaces.Seen creations = WriteRaces.run(WriteRaces.Kind.CREATION, this::open, patience);
+        WriteRaces.Seen creations = WriteRaces.run(WriteRaces.Kind.CREATION, this::open, retries);
         print("creations", creations.text());
         if (store instanceof EmulatedLeases onRecords) {
-            print("missing", replaceMissingRecord(onRecords, patience));
+            print("missing", replaceMissingRecord(onRecords, retries));
         }
-        if (patience.timeouts() > 0) {
-            print("timeouts", patience.timeouts() + " after " + timeout.duration.toMillis() + " ms; each was repeated");
+        if (retries.timeouts() > 0) {
+            print("timeouts", retries.timeouts() + " after " + timeout.duration.toMillis() + " ms; each was repeated");
         }
         Optional<String> fault = fault(latencies, races).or(() -> fault(latencies, creations));
         fault.ifPresent(this::refuse);
@@ -137,10 +138,10 @@ final class StoreCheckCommand implements Callable<Integer> {
     }
 
     /** Says what happened. It is no part of the verdict, because elections delete no records. */
-    static String replaceMissingRecord(EmulatedLeases store, Patience patience) throws InterruptedException {
+    static String replaceMissingRecord(EmulatedLeases store, TimeoutRetries retries) throws InterruptedException {
         String write = "a replacement of a missing record ";
         try {
-            return patience.answer(store::probeReplacementOfMissingRecord)
+            return retries.answer(store::probeReplacementOfMissingRecord)
                     ? write + "was accepted, which is harmless while nobody deletes records"
                     : write + "was refused";
         } catch (StoreException failed) {

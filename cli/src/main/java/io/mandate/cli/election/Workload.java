@@ -67,17 +67,17 @@ final class Workload {
 
     /** Called when something may have changed, and at least once per second. */
     @FunctionalInterface
-    interface Look {
+    interface Poll {
         /** Returns whether to continue. */
-        boolean look() throws Exception;
+        boolean poll() throws Exception;
     }
 
     /** Calls it until it returns false. */
-    void follow(Look look) throws Exception {
+    void follow(Poll poll) throws Exception {
         Semaphore changes = new Semaphore(0);
         Watch watch = open.store().watch(name + "/", changes::release);
         try {
-            while (look.look()) {
+            while (poll.poll()) {
                 TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
                 changes.tryAcquire(POLL_MILLIS, TimeUnit.MILLISECONDS);
                 changes.drainPermits();

@@ -1,6 +1,6 @@
 package io.mandate.cli.election;
 
-import io.mandate.cli.connect.Patience;
+import io.mandate.cli.connect.TimeoutRetries;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
@@ -77,12 +77,12 @@ final class WriteRaces {
     private final String directory =
             "mandate/check/" + Long.toHexString(ThreadLocalRandom.current().nextLong());
     private final List<LeaseStore> clients = new ArrayList<>();
-    private final Patience patience;
+    private final TimeoutRetries retries;
     private int failedWrites;
     private @Nullable String lastFailure;
 
-    private WriteRaces(Patience patience) {
-        this.patience = patience;
+    private WriteRaces(TimeoutRetries retries) {
+        this.retries = retries;
     }
 
     /**
@@ -90,8 +90,8 @@ final class WriteRaces {
      *
      * @param open opens a new connection to the store
      */
-    static Seen run(Kind kind, Supplier<LeaseStore> open, Patience patience) throws InterruptedException {
-        WriteRaces races = new WriteRaces(patience);
+    static Seen run(Kind kind, Supplier<LeaseStore> open, TimeoutRetries retries) throws InterruptedException {
+        WriteRaces races = new WriteRaces(retries);
         try {
             for (int i = 0; i < CLIENTS; i++) {
                 races.clients.add(open.get());
@@ -119,9 +119,9 @@ final class WriteRaces {
             won += winners == 1 ? 1 : 0;
             winnersMax = Math.max(winnersMax, winners);
             over = races == kind.races || winners > 1;
-            Optional<Entry> present = patience.answer(() -> first.read(key));
+            Optional<Entry> present = retries.answer(() -> first.read(key));
             if (present.isPresent() && (over || kind == Kind.CREATION)) {
-                patience.answer(() -> first.delete(key, present.get().creation()));
+                retries.answer(() -> first.delete(key, present.get().creation()));
             } else {
                 version = present.map(Entry::version).orElse(0L);
             }
@@ -132,7 +132,7 @@ final class WriteRaces {
     /** A client that has yet to connect, or to read the key's record, would come too late for a race. */
     private void lineUp(String key) throws InterruptedException {
         for (LeaseStore client : clients) {
-            patience.answer(() -> client.read(key));
+            retries.answer(() -> client.read(key));
         }
     }
 
@@ -144,7 +144,7 @@ final class WriteRaces {
         int winners = 0;
         for (CompletionStage<CasResult> write : writes) {
             try {
-                winners += Patience.once(write) instanceof CasResult.Written ? 1 : 0;
+                winners += TimeoutRetries.once(write) instanceof CasResult.Written ? 1 : 0;
             } catch (StoreException failed) {
                 failedWrites++;
                 lastFailure = failed.getMessage();

@@ -31,7 +31,7 @@ public final class Variables {
             return "a byte order mark before its name: save the file that sets it as UTF-8 without one";
         }
         return name.chars().anyMatch(letter -> letter == '\t' || Character.isSpaceChar(letter))
-                ? "a blank in its name: write NAME=VALUE, with nothing before or after the name"
+                ? "a space in its name: write NAME=VALUE, with nothing before or after the name"
                 : "other characters than letters, digits and underscores in its name: remove them";
     }
 

@@ -60,7 +60,7 @@ final class ManPage {
         for (String paragraph : String.join("\n", lines).formatted().split("\n\n", -1)) {
             if (!paragraph.isBlank()) {
                 line(before);
-                // A line that begins with a blank keeps its place; the line after it needs a break.
+                // A line that begins with a space keeps its place; the line after it needs a break.
                 line(escaped(paragraph.strip()).replaceAll("(?m)^( .*\n)(?=\\S)", "$1.br\n"));
                 before = ".PP";
             }

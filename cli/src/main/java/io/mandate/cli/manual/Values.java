@@ -6,7 +6,7 @@ import picocli.CommandLine.Model.ArgSpec;
 /**
  * What a shell can offer as the value of an option or a parameter.
  *
- * @param words with blanks between them; empty unless the kind is {@link Kind#WORDS}
+ * @param words with spaces between them; empty unless the kind is {@link Kind#WORDS}
  */
 record Values(Kind kind, String words) {
     enum Kind {

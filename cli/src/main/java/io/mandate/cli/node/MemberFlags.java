@@ -72,7 +72,7 @@ public final class MemberFlags {
                     "--data-dir '" + directory + "' begins with ~, which only a shell expands: write the whole path");
         }
         if (directory.toString().matches("(?s)[\\s\"'].*|.*\\s")) {
-            throw new SettingException("--data-dir '" + directory + "' begins or ends with a blank or a quote: remove"
+            throw new SettingException("--data-dir '" + directory + "' begins or ends with a space or a quote: remove"
                     + " that, or create the directory if this is its name");
         }
         if ((dataDirectory == null || isDirectoryOfPackage) && Files.isDirectory(Path.of(name + ".etcd", "member"))) {

@@ -46,7 +46,7 @@ record Setting(String name, String value, Source source, String origin) {
         return name.startsWith(DEFAULT) ? name.substring(DEFAULT.length()) : name;
     }
 
-    /** The items of a list, without the blanks around them. */
+    /** The items of a list, without the spaces around them. */
     List<String> items() {
         return List.of(value.split(",", -1)).stream()
                 .map(String::strip)

@@ -7,7 +7,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/** The settings of a command line in Go's forms: one hyphen or two, and the value after a blank or an equals sign. */
+/** The settings of a command line in Go's forms: one hyphen or two, and the value after a space or an equals sign. */
 final class SettingArguments {
     private SettingArguments() {}
 
@@ -20,7 +20,7 @@ final class SettingArguments {
                 continue;
             }
             if (!word.startsWith("-")) {
-                findings.fault("'" + word + "' follows no flag that takes it: quote a value with blanks, and write the"
+                findings.fault("'" + word + "' follows no flag that takes it: quote a value with spaces, and write the"
                         + " value of a switch after an equals sign, as in --auto-tls=false");
                 continue;
             }

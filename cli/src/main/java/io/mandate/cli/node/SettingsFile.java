@@ -33,7 +33,7 @@ final class SettingsFile {
     private static final int LEVELS_MAX = 3;
 
     /** In the indentation or around the colon, where text that is copied from a web page has them. */
-    private static final Pattern OTHER_BLANK = Pattern.compile("(?m)^ *(?:[\\w-]+:? *)?\u00A0");
+    private static final Pattern OTHER_SPACE = Pattern.compile("(?m)^ *(?:[\\w-]+:? *)?\u00A0");
 
     /** etcd's sections, and the prefix that their settings have as flags. */
     private static final Map<String, String> SECTIONS = Map.of(
@@ -88,17 +88,17 @@ final class SettingsFile {
 
     private List<Setting> read() {
         String text = content.lenientText();
-        Matcher blank = OTHER_BLANK.matcher(text);
+        Matcher blank = OTHER_SPACE.matcher(text);
         if (blank.find()) {
             long line = text.substring(0, blank.end()).lines().count();
             throw new IllegalArgumentException(file + ", line " + line
-                    + ", has a no-break space, which YAML does not take for a blank: replace it");
+                    + ", has a no-break space, which YAML does not take for a space: replace it");
         }
         for (Node document : yaml.composeAll(new StringReader(text))) {
             if (document instanceof MappingNode mapping) {
                 mapping.getValue().forEach(this::readEntry);
             } else if (!document.getTag().equals(Tag.NULL)) {
-                findings.fault("--config-file " + file + " must be a mapping of setting names to values, with a blank"
+                findings.fault("--config-file " + file + " must be a mapping of setting names to values, with a space"
                         + " after each colon: see line " + lineOf(document));
             }
         }

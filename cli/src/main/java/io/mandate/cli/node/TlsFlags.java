@@ -81,7 +81,7 @@ final class TlsFlags {
             names = "--peer-trusted-ca-file",
             paramLabel = "FILE",
             description = "The CAs of the members' certificates.")
-    private @Nullable Path peerAuthorities;
+    private @Nullable Path peerCas;
 
     @Option(
             names = "--peer-client-cert-auth",
@@ -131,7 +131,7 @@ final class TlsFlags {
 
     @Nullable
     TlsOptions forClients(List<URI> urls, Findings findings) {
-        requireAuthorities(
+        requireCas(
                 "--",
                 authorities,
                 certificateUsers || revoked != null || !hostNames.isEmpty() || !commonNames.isEmpty());
@@ -146,13 +146,12 @@ final class TlsFlags {
 
     @Nullable
     TlsOptions forPeers(@Nullable URI url, Findings findings) {
-        requireAuthorities(
+        requireCas(
                 "--peer-",
-                peerAuthorities,
+                peerCas,
                 peersChecked || peerRevoked != null || !peerHostNames.isEmpty() || !peerCommonNames.isEmpty());
-        if (peerCertificate == null && peerAuthorities != null) {
-            throw new SettingException(
-                    "--peer-trusted-ca-file needs --peer-cert-file, which those authorities have signed");
+        if (peerCertificate == null && peerCas != null) {
+            throw new SettingException("--peer-trusted-ca-file needs --peer-cert-file, which those CAs have signed");
         }
         return options(
                 "--peer-",
@@ -160,9 +159,7 @@ final class TlsFlags {
                 peerKey,
                 peerSelfSigned
                         && isNeeded("--peer-auto-tls", Stream.ofNullable(url).toList(), findings),
-                peerAuthorities == null
-                        ? null
-                        : new TlsOptions.Trust(peerAuthorities, peerRevoked, peerHostNames, peerCommonNames),
+                peerCas == null ? null : new TlsOptions.Trust(peerCas, peerRevoked, peerHostNames, peerCommonNames),
                 connecting());
     }
 
@@ -190,7 +187,7 @@ final class TlsFlags {
                         KeyFileFaults.ofTrust(authorities, revoked),
                         KeyFileFaults.ofPair(peerCertificate, peerKey),
                         KeyFileFaults.ofPair(connectingCertificate, connectingKey),
-                        KeyFileFaults.ofTrust(peerAuthorities, peerRevoked),
+                        KeyFileFaults.ofTrust(peerCas, peerRevoked),
                         faultsOfSuites())
                 .flatMap(faults -> faults);
     }
@@ -229,8 +226,8 @@ final class TlsFlags {
         return new TlsOptions.KeyFiles(connectingCertificate, connectingKey);
     }
 
-    /** etcd would trust the public authorities, which sign for everybody. */
-    private static void requireAuthorities(String prefix, @Nullable Path given, boolean needed) {
+    /** etcd would trust the public CAs, which sign for everybody. */
+    private static void requireCas(String prefix, @Nullable Path given, boolean needed) {
         if (needed && given == null) {
             throw new SettingException(
                     prefix + "client-cert-auth, revocation lists and allowed names need " + prefix + "trusted-ca-file");

@@ -19,7 +19,7 @@ public final class Table {
         return plain(headings, rows, 2);
     }
 
-    /** The lines without any style, with so many blanks between columns. */
+    /** The lines without any style, with so many spaces between columns. */
     public static List<String> plain(List<String> headings, List<List<String>> rows, int gap) {
         List<List<String>> all = new ArrayList<>(rows);
         all.add(0, headings);

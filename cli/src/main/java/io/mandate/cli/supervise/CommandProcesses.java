@@ -54,19 +54,19 @@ final class CommandProcesses implements AutoCloseable {
     /**
      * Starts a command.
      *
-     * @param orphansPatience how long its processes may take to end if this process is killed
+     * @param orphansTimeout how long its processes may take to end if this process is killed
      * @throws SettingException if it cannot be started
      */
     static CommandProcesses start(
             List<String> command,
             Map<String, String> environment,
-            Duration orphansPatience,
+            Duration orphansTimeout,
             Optional<Releaser> releaser) {
         LinuxTools tools = LinuxTools.on(System.getenv().getOrDefault("PATH", ""));
         String run = UUID.randomUUID().toString();
         boolean inSession = tools.setsid().isPresent() && !hasTerminal();
         boolean isTied = tools.setpriv().isPresent();
-        Optional<Watchdog> watchdog = Watchdog.start(tools, run, orphansPatience, isTied, releaser);
+        Optional<Watchdog> watchdog = Watchdog.start(tools, run, orphansTimeout, isTied, releaser);
         String signal = watchdog.isPresent() ? "TERM" : "KILL";
         ProcessBuilder builder = new ProcessBuilder(tools.start(command, signal, inSession)).inheritIO();
         DroppedVariables.restore(builder.environment());

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * members.
  */
 final class LinuxProcessTree implements ProcessTree {
-    /** How often one look lists the processes. On a busy host, some process ends during every listing. */
+    /** How often one poll lists the processes. On a busy host, some process ends during every listing. */
     private static final int LISTINGS_MAX = 10;
 
     private final Process root;
@@ -25,10 +25,10 @@ final class LinuxProcessTree implements ProcessTree {
     /** The start of each process that runs or whose session goes on. It tells a process from a later one of its id. */
     private final Map<Long, Long> followed = new HashMap<>();
 
-    /** The other processes of the last look. They are not read again, so a look costs little on a large host. */
+    /** The other processes of the last poll. They are not read again, so a poll costs little on a large host. */
     private final Set<Long> strangers = new HashSet<>();
 
-    /** Whether the last look cannot have missed the child of a process that ended meanwhile. */
+    /** Whether the last poll cannot have missed the child of a process that ended meanwhile. */
     private boolean isComplete;
 
     LinuxProcessTree(Process root, String run, LinuxProcesses processes) {
@@ -44,19 +44,19 @@ final class LinuxProcessTree implements ProcessTree {
     @Override
     public Set<Long> running() {
         boolean readsAll = strangers.isEmpty();
-        Set<Long> running = look();
+        Set<Long> running = poll();
         if (running.isEmpty() && !readsAll) {
             // A process of the command may have got the id of a stranger.
             strangers.clear();
-            running = look();
+            running = poll();
         }
         while (running.isEmpty() && !isComplete) {
-            running = look();
+            running = poll();
         }
         return running;
     }
 
-    private Set<Long> look() {
+    private Set<Long> poll() {
         Map<Long, ProcessStatus> table = read();
         while (adopt(table)) {
             // Repeated until a pass finds no more.

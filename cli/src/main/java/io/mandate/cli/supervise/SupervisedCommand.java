@@ -47,12 +47,12 @@ public final class SupervisedCommand {
     public record Result(End end, int exitCode) {}
 
     /**
-     * The pause between two looks for the command's processes is a tenth of its age, within these bounds: most commands
-     * start their processes at once, and a look lists all processes of the host.
+     * The pause between two polls for the command's processes is a tenth of its age, within these bounds: most commands
+     * start their processes at once, and a poll lists all processes of the host.
      */
-    private static final long LOOK_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long POLL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
 
-    private static final long LOOK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long POLL_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final Logger LOG = LoggerFactory.getLogger(SupervisedCommand.class);
 
@@ -85,9 +85,9 @@ public final class SupervisedCommand {
         long stopNanos = ttl.toNanos() / 3;
         long leftNanos = Math.min(grace.toNanos(), stopNanos - reserveNanos());
         // The watchdog needs the rest to find the processes.
-        Duration killedPatience =
+        Duration killedTimeout =
                 Duration.ofNanos(earlyTakeOver.isZero() ? leftNanos : Math.min(leftNanos, earlyTakeOver.toNanos() / 3));
-        try (CommandProcesses processes = CommandProcesses.start(command, environment, killedPatience, releaser)) {
+        try (CommandProcesses processes = CommandProcesses.start(command, environment, killedTimeout, releaser)) {
             End end = await(processes, term, stopNanos);
             if (end == End.TERM_OVER) {
                 LOG.warn(
@@ -136,9 +136,9 @@ public final class SupervisedCommand {
         long startNanos = System.nanoTime();
         while (true) {
             processes.follow();
-            long lookNanos = Math.min(LOOK_NANOS_MAX, Math.max(LOOK_NANOS_MIN, (System.nanoTime() - startNanos) / 10));
+            long pollNanos = Math.min(POLL_NANOS_MAX, Math.max(POLL_NANOS_MIN, (System.nanoTime() - startNanos) / 10));
             long untilStopNanos = term.remaining().toNanos() - stopNanos;
-            End signal = signals.poll(Math.min(lookNanos, untilStopNanos), TimeUnit.NANOSECONDS);
+            End signal = signals.poll(Math.min(pollNanos, untilStopNanos), TimeUnit.NANOSECONDS);
             if (signal != null) {
                 return signal;
             }

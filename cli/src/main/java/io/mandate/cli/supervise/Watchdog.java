@@ -40,11 +40,11 @@ final class Watchdog implements AutoCloseable {
      * Starts a watchdog, before the command; empty if there is no shell.
      *
      * @param run a text that only the environment of the command's processes contains
-     * @param patience how long they may take to end after the death of this process
+     * @param waitMax how long they may take to end after the death of this process
      * @param isTied whether the kernel asks the command to end
      */
     static Optional<Watchdog> start(
-            LinuxTools tools, String run, Duration patience, boolean isTied, Optional<Releaser> releaser) {
+            LinuxTools tools, String run, Duration waitMax, boolean isTied, Optional<Releaser> releaser) {
         if (tools.shell().isEmpty()) {
             return Optional.empty();
         }
@@ -55,7 +55,7 @@ final class Watchdog implements AutoCloseable {
                         "mandate-watchdog",
                         List.of(
                                 run,
-                                Long.toString(hundredths(patience)),
+                                Long.toString(hundredths(waitMax)),
                                 isTied ? "tied" : "free",
                                 LinuxProcesses.ofHost().showsAll() ? "shown" : "hidden"))
                 .redirectError(ProcessBuilder.Redirect.INHERIT));

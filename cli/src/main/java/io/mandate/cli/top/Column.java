@@ -20,7 +20,7 @@ enum Column {
     CHANGES("CHG", "leaderChanges", 0);
 
     private static final String APPLIES = "etcd_server_apply_duration_seconds_count";
-    private static final String FORCES = "etcd_disk_wal_fsync_duration_seconds";
+    private static final String FSYNCS = "etcd_disk_wal_fsync_duration_seconds";
     private static final String PROPOSALS = "mandate_proposal_duration_seconds";
 
     final String heading;
@@ -41,8 +41,8 @@ enum Column {
             case READS -> node.rate("etcd_mvcc_range_total");
             case P50 -> 1e3 * node.quantile(PROPOSALS, 0.5);
             case P99 -> 1e3 * node.quantile(PROPOSALS, 0.99);
-            case BATCH -> node.increase(APPLIES) / node.increase(FORCES + "_count");
-            case FORCE -> 1e3 * node.increase(FORCES + "_sum") / node.increase(FORCES + "_count");
+            case BATCH -> node.increase(APPLIES) / node.increase(FSYNCS + "_count");
+            case FORCE -> 1e3 * node.increase(FSYNCS + "_sum") / node.increase(FSYNCS + "_count");
             case LAG -> node.lag(all);
             case LEASES -> node.now().sum("mandate_leases");
             case WATCHERS -> node.now().sum("etcd_debugging_mvcc_watcher_total");

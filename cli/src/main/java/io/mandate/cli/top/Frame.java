@@ -17,7 +17,7 @@ public final class Frame {
     /** Room for usual values, so that columns stay in their places from frame to frame. */
     private static final int FIGURE_WIDTH_MIN = 4;
 
-    /** With one blank between columns, a table with names of nine letters fits into 80. */
+    /** With one space between columns, a table with names of nine letters fits into 80. */
     private static final int GAP = 1;
 
     private final Instant time;

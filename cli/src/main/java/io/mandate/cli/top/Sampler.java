@@ -39,8 +39,8 @@ public final class Sampler implements AutoCloseable {
         this.listing = CompletableFuture.completedFuture(targets);
     }
 
-    /** The figures since the last call. An answer that takes longer than the patience counts for a later call. */
-    public Frame sample(Duration patience) throws InterruptedException {
+    /** The figures since the last call. An answer that takes longer than {@code waitMax} counts for a later call. */
+    public Frame sample(Duration waitMax) throws InterruptedException {
         if (listing.isDone()) {
             targets = listing.exceptionally(unreachable -> targets).join();
             listing = CompletableFuture.supplyAsync(list, threads);
@@ -48,7 +48,7 @@ public final class Sampler implements AutoCloseable {
             earlier.keySet().retainAll(targets);
         }
         targets.forEach(this::request);
-        long endNanos = System.nanoTime() + patience.toNanos();
+        long endNanos = System.nanoTime() + waitMax.toNanos();
         List<NodeFigures> nodes = new ArrayList<>();
         for (Target target : targets) {
             Scrape now = answer(target, endNanos);

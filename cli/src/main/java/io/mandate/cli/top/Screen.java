@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Screen implements AutoCloseable {
     /** How long a node that hangs may delay a frame. */
-    public static final Duration PATIENCE = Duration.ofSeconds(1);
+    public static final Duration SAMPLE_TIMEOUT = Duration.ofSeconds(1);
 
     private static final File DEVICE = new File("/dev/tty");
     private static final String HOME = "\u001b[H";

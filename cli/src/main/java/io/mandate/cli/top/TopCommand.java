@@ -93,7 +93,7 @@ public final class TopCommand implements Callable<Integer> {
     private int show(Sampler sampler, Screen screen, boolean live, long tables) throws InterruptedException {
         boolean well = true;
         for (long shown = 0; shown < tables && !store.output.isClosed() && !screen.awaitQuit(interval); shown++) {
-            Frame frame = sampler.sample(live ? Screen.PATIENCE : store.timeout);
+            Frame frame = sampler.sample(live ? Screen.SAMPLE_TIMEOUT : store.timeout);
             if (live) {
                 screen.draw(frame);
             } else {

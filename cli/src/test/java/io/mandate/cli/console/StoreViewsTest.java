@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The views of a store without leases, with a clock of the test's. */
 @Timeout(120)
 class StoreViewsTest {
-    /** Each look takes a second by the test's clock, and no lease must end while a test waits. */
+    /** Each poll takes a second by the test's clock, and no lease must end while a test waits. */
     private static final Duration TTL = Duration.ofDays(1);
 
     private final InMemoryCasStore records = new InMemoryCasStore(Runnable::run);
@@ -114,7 +114,7 @@ class StoreViewsTest {
                 nowNanos::get);
     }
 
-    private View look(StoreConsole console, ViewRequest.Section section) {
+    private View poll(StoreConsole console, ViewRequest.Section section) {
         nowNanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
         return view(console, section, "");
     }
@@ -165,18 +165,18 @@ class StoreViewsTest {
                     .joinAsync(Partition::drainRequested);
             eventually(
                     "the job is listed",
-                    () -> look(console, ViewRequest.Section.JOBS).getJobsCount() == 1);
+                    () -> poll(console, ViewRequest.Section.JOBS).getJobsCount() == 1);
             shop.jobs().runNow("bill").join();
 
             JobRow job = eventually(
                     "the job has failed",
-                    () -> look(console, ViewRequest.Section.JOBS).getJobs(0),
+                    () -> poll(console, ViewRequest.Section.JOBS).getJobs(0),
                     row -> row.getFailures() > 0);
             eventually(
                     "all partitions have an owner",
-                    () -> look(console, ViewRequest.Section.PARTITIONS).getMap().getOwnersList(),
+                    () -> poll(console, ViewRequest.Section.PARTITIONS).getMap().getOwnersList(),
                     List.of(0, 0, 0)::equals);
-            View elections = look(console, ViewRequest.Section.ELECTIONS);
+            View elections = poll(console, ViewRequest.Section.ELECTIONS);
 
             assertThat(job.getLastRun().getFailure()).contains("<b>no money</b>");
             assertThat(job.getHistoryList()).isEmpty();
@@ -200,12 +200,12 @@ class StoreViewsTest {
     void aDeadLeaderIsLeftOutWhenItsLeaseHasBeenUnchangedForItsTtl() {
         campaign("shop", "ada");
         try (StoreConsole console = console(false)) {
-            look(console, ViewRequest.Section.ELECTIONS);
+            poll(console, ViewRequest.Section.ELECTIONS);
             nowNanos.addAndGet(TTL.minusSeconds(2).toNanos());
-            assertThat(look(console, ViewRequest.Section.ELECTIONS).getElectionsCount())
+            assertThat(poll(console, ViewRequest.Section.ELECTIONS).getElectionsCount())
                     .isOne();
 
-            assertThat(look(console, ViewRequest.Section.ELECTIONS).getElectionsCount())
+            assertThat(poll(console, ViewRequest.Section.ELECTIONS).getElectionsCount())
                     .isZero();
             assertThat(writes).hasValue(0);
         }
@@ -229,7 +229,7 @@ class StoreViewsTest {
 
     private boolean isUnconfirmedOnANewConsole() {
         try (StoreConsole console = console(false)) {
-            return look(console, ViewRequest.Section.ELECTIONS).getElection().getUnconfirmed();
+            return poll(console, ViewRequest.Section.ELECTIONS).getElection().getUnconfirmed();
         }
     }
 
@@ -238,7 +238,7 @@ class StoreViewsTest {
         campaign("shop", "ada");
         try (StoreConsole console = console(false)) {
             assertThat(open).hasValue(0);
-            look(console, ViewRequest.Section.ELECTIONS);
+            poll(console, ViewRequest.Section.ELECTIONS);
             int ofOnePoll = requests.get();
 
             for (ViewRequest.Section section : List.of(ViewRequest.Section.JOBS, ViewRequest.Section.ELECTIONS)) {
@@ -249,7 +249,7 @@ class StoreViewsTest {
 
             assertThat(requests).hasPositiveValue().hasValue(ofOnePoll);
             campaign("later", "bob");
-            assertThat(look(console, ViewRequest.Section.ELECTIONS).getElectionsList())
+            assertThat(poll(console, ViewRequest.Section.ELECTIONS).getElectionsList())
                     .as("the lease of the first is known to be unchanged for its TTL")
                     .extracting(row -> row.getName())
                     .containsExactly("later");
@@ -261,13 +261,13 @@ class StoreViewsTest {
         campaign("shop", "ada");
         try (StoreConsole console = console(false)) {
             away = true;
-            assertThatThrownBy(() -> look(console, ViewRequest.Section.ELECTIONS))
+            assertThatThrownBy(() -> poll(console, ViewRequest.Section.ELECTIONS))
                     .hasMessage("the store is away")
                     .hasFieldOrPropertyWithValue("status", Refusal.STORE_UNAVAILABLE);
 
             away = false;
 
-            assertThat(look(console, ViewRequest.Section.ELECTIONS).getElectionsCount())
+            assertThat(poll(console, ViewRequest.Section.ELECTIONS).getElectionsCount())
                     .isOne();
         }
     }
@@ -276,7 +276,7 @@ class StoreViewsTest {
     void aRecordOfAnotherVersionSpoilsOnlyItsRow() {
         Survey.await(application.compareAndSet("mandate/history/shop/job/=bill/state", 0, "mandate-job-9", 0));
         try (StoreConsole console = console(true)) {
-            assertThat(look(console, ViewRequest.Section.JOBS).getJobs(0).getUnreadable())
+            assertThat(poll(console, ViewRequest.Section.JOBS).getJobs(0).getUnreadable())
                     .contains("mandate-job-9");
         }
     }

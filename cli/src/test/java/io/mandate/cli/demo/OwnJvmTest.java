@@ -62,7 +62,7 @@ class OwnJvmTest {
     }
 
     @Test
-    void anOptionOfTheLauncherMayHaveBlanks() {
+    void anOptionOfTheLauncherMayHaveSpaces() {
         System.setProperty(SHARED, "\n-XX:SharedArchiveFile=/my programs/classes.jsa\n-Xshare:auto");
         assertThat(OwnJvm.command(List.of("server", "a b")))
                 .containsSequence("-XX:SharedArchiveFile=/my programs/classes.jsa", "-Xshare:auto")

@@ -5,7 +5,7 @@ import static io.mandate.cli.election.WriteRaces.Kind.REPLACEMENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mandate.cli.connect.Patience;
+import io.mandate.cli.connect.TimeoutRetries;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
@@ -38,7 +38,8 @@ class WriteRacesTest {
     private final InMemoryStore store = SimulatedStore.inMemory();
     private long nowNanos;
     private int writes;
-    private final Patience patience = new Patience(TIMEOUT, new PrintWriter(new StringWriter()), () -> nowNanos);
+    private final TimeoutRetries retries =
+            new TimeoutRetries(TIMEOUT, new PrintWriter(new StringWriter()), () -> nowNanos);
 
     /** A connection on which some requests, chosen by the names of their methods, get another answer. */
     private LeaseStore connect(Predicate<String> affected, Supplier<CompletableFuture<?>> answer) {
@@ -63,29 +64,30 @@ class WriteRacesTest {
 
     @Test
     void aStoreThatKeepsConditionsHasOneWinnerInEachRace() throws Exception {
-        WriteRaces.Seen seen = WriteRaces.run(REPLACEMENT, store::connect, patience);
+        WriteRaces.Seen seen = WriteRaces.run(REPLACEMENT, store::connect, retries);
 
         assertThat(seen.text()).isEqualTo("1 of 8 clients won each of 40 races");
         assertThat(StoreCheckCommand.fault(SOUND, seen)).isEmpty();
-        assertThat(Patience.once(store.connect().list("mandate/check/", 1))).isEmpty();
+        assertThat(TimeoutRetries.once(store.connect().list("mandate/check/", 1)))
+                .isEmpty();
     }
 
     @Test
-    void aStoreThatAcceptsSeveralWritesAtOneVersionIsConvicted() throws Exception {
+    void aStoreThatAcceptsSeveralWritesAtOneVersionIsDetected() throws Exception {
         store.plant(PlantedStoreFault.EXPECTED_VERSION_IGNORED);
 
-        WriteRaces.Seen seen = WriteRaces.run(REPLACEMENT, store::connect, patience);
+        WriteRaces.Seen seen = WriteRaces.run(REPLACEMENT, store::connect, retries);
 
         assertThat(seen.text()).startsWith("8 of 8 clients won race ");
         assertThat(StoreCheckCommand.fault(SOUND, seen).orElseThrow()).contains("several leaders");
     }
 
     @Test
-    void aStoreThatRefusesEveryWriteIsConvicted() throws Exception {
+    void aStoreThatRefusesEveryWriteIsDetected() throws Exception {
         Supplier<LeaseStore> open = () -> connect("compareAndSet"::equals, WriteRacesTest::refusal);
 
-        Latencies latencies = Latencies.measure(open.get(), patience);
-        WriteRaces.Seen seen = WriteRaces.run(REPLACEMENT, open, patience);
+        Latencies latencies = Latencies.measure(open.get(), retries);
+        WriteRaces.Seen seen = WriteRaces.run(REPLACEMENT, open, retries);
 
         assertThat(latencies.text()).endsWith("20 of 20 writes were refused");
         assertThat(seen.text()).isEqualTo("none of 8 clients won any of 40 races");
@@ -95,7 +97,7 @@ class WriteRacesTest {
     @Test
     void racesWithoutAnswersProveNothing() throws Exception {
         WriteRaces.Seen seen =
-                WriteRaces.run(REPLACEMENT, () -> connect("compareAndSet"::equals, this::timeout), patience);
+                WriteRaces.run(REPLACEMENT, () -> connect("compareAndSet"::equals, this::timeout), retries);
 
         assertThat(seen.text()).isEqualTo("none of 8 clients won any of 40 races; 320 of 320 writes failed");
         assertThatThrownBy(() -> StoreCheckCommand.fault(SOUND, seen))
@@ -107,7 +109,7 @@ class WriteRacesTest {
     void aFewRacesWithoutAnswersAreCounted() throws Exception {
         Predicate<String> twoRaces = method -> method.equals("compareAndSet") && writes++ < 2 * WriteRaces.CLIENTS;
 
-        WriteRaces.Seen seen = WriteRaces.run(REPLACEMENT, () -> connect(twoRaces, this::timeout), patience);
+        WriteRaces.Seen seen = WriteRaces.run(REPLACEMENT, () -> connect(twoRaces, this::timeout), retries);
 
         assertThat(seen.text())
                 .isEqualTo("1 of 8 clients won 38 of 40 races, and nobody the rest; 16 of 320 writes failed");
@@ -118,20 +120,21 @@ class WriteRacesTest {
     void theFirstRequestOfEachKindMayTimeOutOnEachConnection() throws Exception {
         Supplier<LeaseStore> open = () -> connect(new HashSet<String>()::add, this::timeout);
 
-        Latencies latencies = Latencies.measure(open.get(), patience);
+        Latencies latencies = Latencies.measure(open.get(), retries);
 
-        assertThat(patience.timeouts()).isEqualTo(4);
-        assertThat(StoreCheckCommand.fault(latencies, WriteRaces.run(REPLACEMENT, open, patience)))
+        assertThat(retries.timeouts()).isEqualTo(4);
+        assertThat(StoreCheckCommand.fault(latencies, WriteRaces.run(REPLACEMENT, open, retries)))
                 .isEmpty();
     }
 
     @Test
     void eachRaceForACreationHasOneWinnerAndLeavesNoKey() throws Exception {
-        WriteRaces.Seen seen = WriteRaces.run(CREATION, store::connect, patience);
+        WriteRaces.Seen seen = WriteRaces.run(CREATION, store::connect, retries);
 
         assertThat(seen.text()).isEqualTo("1 of 8 clients won each of 10 races");
         assertThat(StoreCheckCommand.fault(SOUND, seen)).isEmpty();
-        assertThat(Patience.once(store.connect().list("mandate/check/", 1))).isEmpty();
+        assertThat(TimeoutRetries.once(store.connect().list("mandate/check/", 1)))
+                .isEmpty();
     }
 
     @Test
@@ -143,7 +146,7 @@ class WriteRacesTest {
             return created.size() == 3;
         };
 
-        WriteRaces.Seen seen = WriteRaces.run(CREATION, () -> grantingCreations(records.connect(), faulty), patience);
+        WriteRaces.Seen seen = WriteRaces.run(CREATION, () -> grantingCreations(records.connect(), faulty), retries);
 
         assertThat(StoreCheckCommand.fault(SOUND, seen).orElseThrow()).contains("8 of 8 clients have created 1 key");
     }
@@ -167,7 +170,7 @@ class WriteRacesTest {
     void aSoundStoreRefusesToReplaceAMissingRecord() throws Exception {
         InMemoryCasStore records = new InMemoryCasStore(Runnable::run);
         try (EmulatedLeases leases = new EmulatedLeases(records)) {
-            assertThat(StoreCheckCommand.replaceMissingRecord(leases, patience)).endsWith("was refused");
+            assertThat(StoreCheckCommand.replaceMissingRecord(leases, retries)).endsWith("was refused");
             assertThat(records.traffic().refused()).isEqualTo(2);
         }
     }

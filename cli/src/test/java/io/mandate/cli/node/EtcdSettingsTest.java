@@ -84,9 +84,9 @@ class EtcdSettingsTest {
     @ParameterizedTest
     @CsvSource({
         "'\uFEFFETCD_TRUSTED_CA_FILE', byte order mark",
-        "'ETCD_TRUSTED_CA_FILE ', a blank",
-        "' MANDATE_NAME', a blank",
-        "export ETCD_NAME, a blank",
+        "'ETCD_TRUSTED_CA_FILE ', a space",
+        "' MANDATE_NAME', a space",
+        "export ETCD_NAME, a space",
         "ETCD_TRUSTED-CA-FILE, other characters"
     })
     void aVariableWithADamagedNameIsRefused(String name, String cause) {
@@ -253,10 +253,10 @@ class EtcdSettingsTest {
             name: [a, b]                | is a list
             data-dir: ~                 | is ~
             data-dir: ~/data            | only a shell expands
-            data-dir: "real "           | ends with a blank
+            data-dir: "real "           | ends with a space
             data-dir: a;  b             | goes on in the next line
             name:\u00A0a                | no-break space
-            name:a                      | a blank after each colon
+            name:a                      | a space after each colon
             snapshot-schedule: 3:00     | is not a duration
             """)
     void whatIsAmbiguousIsRefusedWithItsCause(String lines, String cause) throws IOException {

@@ -11,7 +11,10 @@ import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads one page of history, concurrently with the writer. A page has whole revisions, and a bounded size. */
+/**
+ * Reads one page of past events for a watcher, while the keyspace's writer thread goes on applying commands. A page has
+ * a bounded size and never splits a revision.
+ */
 final class HistoryReader {
     /** After so many changes of one revision, the index may tell faster whether the rest matters to the query. */
     static final int LARGE_REVISION_CHANGES = 1_024;

@@ -19,8 +19,8 @@ import io.mandate.keyspace.api.MalformedDataException;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Pin;
-import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.keyspace.index.Version;
@@ -252,14 +252,14 @@ public final class Keyspace {
         return state.authFence();
     }
 
-    /** Whether the keyspace is from a backup, and must not serve before {@link Command.FinishRecovery}. */
-    public boolean isRecovering() {
-        return state.recovery() != null;
+    /** Whether the keyspace is from a backup, and must not serve before {@link Command.FinishRestore}. */
+    public boolean isRestoring() {
+        return state.restorePlan() != null;
     }
 
-    /** The recovery that waits to be finished, if one does. */
-    public Optional<Recovery> recovery() {
-        return Optional.ofNullable(state.recovery());
+    /** The restore that waits to be finished, if one does. */
+    public Optional<RestorePlan> restorePlan() {
+        return Optional.ofNullable(state.restorePlan());
     }
 
     /** Says which revisions a restore of this keyspace takes for unused. */

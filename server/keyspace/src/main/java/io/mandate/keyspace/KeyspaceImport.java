@@ -20,8 +20,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a keyspace from the content of another store, with that store's revisions: first the leases, then the changes
- * in their order. Each method throws {@link MalformedDataException} for what no store can have held. Not thread-safe.
+ * Builds a keyspace from the content of another store, such as an etcd snapshot, and keeps that store's revisions. The
+ * caller adds the leases first, and then the changes in order. Each method throws {@link MalformedDataException} for
+ * inconsistent input. Not thread-safe.
  */
 public final class KeyspaceImport {
     private final StateBuilder builder;

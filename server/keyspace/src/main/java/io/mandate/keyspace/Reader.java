@@ -17,7 +17,7 @@ import io.mandate.keyspace.state.TxnBranches;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads concurrently with the writer, without locks.
+ * Executes reads of the keyspace without locks, while the writer thread goes on applying commands.
  *
  * <p>A read uses the published revision and skips newer versions. The trimmer can remove versions that it needs only if
  * their revision is compacted meanwhile. The read detects this at its end, by {@link State#cutRevision()}, and starts

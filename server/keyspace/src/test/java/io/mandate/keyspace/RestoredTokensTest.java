@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.KeyspaceLimits;
-import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.keyspace.codec.RequestCodec;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
@@ -76,7 +76,7 @@ class RestoredTokensTest {
             for (int i = kind == Kind.RESTORED_BY_THE_RELEASE ? 1 + random.nextInt(5) : 0; i > 0; i--) {
                 write();
                 leaps = 1;
-                recover(anyBackup(), Recovery.SAFE);
+                recover(anyBackup(), RestorePlan.SAFE);
                 backups.add(save());
             }
             write();
@@ -127,27 +127,28 @@ class RestoredTokensTest {
 
         /** The operator names the largest token only where the manual demands it: for a backup from before a leap. */
         private void restore(Saved backup) {
-            Recovery recovery = new Recovery(Recovery.BY_CLOCK, random.nextBoolean(), random.nextInt(4) == 0);
+            RestorePlan restorePlan =
+                    new RestorePlan(RestorePlan.BY_CLOCK, random.nextBoolean(), random.nextInt(4) == 0);
             if (!byOldRule) {
-                recovery = recovery.from(backup.micros());
+                restorePlan = restorePlan.from(backup.micros());
                 if (backup.leaps() < leaps) {
-                    recovery = recovery.above(largestToken());
+                    restorePlan = restorePlan.above(largestToken());
                 }
             }
-            recover(backup, recovery);
-            leaps += kind == Kind.RAISED_BEYOND_THE_CLOCK && recovery.aboveToken() > 0 ? 1 : 0;
+            recover(backup, restorePlan);
+            leaps += kind == Kind.RAISED_BEYOND_THE_CLOCK && restorePlan.aboveToken() > 0 ? 1 : 0;
         }
 
-        private void recover(Saved backup, Recovery recovery) {
+        private void recover(Saved backup, RestorePlan restorePlan) {
             groups = backup.groups().stream().map(RestoredTokensTest::load).toList();
-            groups.forEach(group -> apply(group, recovery));
+            groups.forEach(group -> apply(group, restorePlan));
             survivor = save();
             groups = survivor.groups().stream().map(RestoredTokensTest::load).toList();
             nowMicros += RevisionClock.MICROS_PER_REVISION;
             long takenMicros = nowMicros;
             nowMicros += RevisionClock.MICROS_PER_REVISION
                     * groups.stream().mapToLong(Keyspace::leaseCount).max().orElseThrow();
-            groups.forEach(group -> apply(group, new Command.FinishRecovery(takenMicros)));
+            groups.forEach(group -> apply(group, new Command.FinishRestore(takenMicros)));
         }
 
         private Saved save() {
@@ -233,23 +234,23 @@ class RestoredTokensTest {
     }
 
     @Test
-    void aRecoveryOfTheReleaseLeavesNothingThatTheReleaseLacks() {
+    void aRestoreOfTheReleaseLeavesNothingThatTheReleaseLacks() {
         Keyspace keyspace = new Keyspace(KeyspaceLimits.DEFAULT);
-        apply(keyspace, Recovery.SAFE);
-        assertThat(apply(keyspace, new Command.FinishRecovery(START_MICROS))).isEqualTo(START_MICROS);
-        apply(keyspace, Recovery.SAFE);
-        assertThat(apply(keyspace, new Command.FinishRecovery(START_MICROS))).isEqualTo(START_MICROS + 10_000_000_000L);
+        apply(keyspace, RestorePlan.SAFE);
+        assertThat(apply(keyspace, new Command.FinishRestore(START_MICROS))).isEqualTo(START_MICROS);
+        apply(keyspace, RestorePlan.SAFE);
+        assertThat(apply(keyspace, new Command.FinishRestore(START_MICROS))).isEqualTo(START_MICROS + 10_000_000_000L);
         assertThat(keyspace.revisionClock()).isEqualTo(RevisionClock.INITIAL);
     }
 
     @Test
     void anExactBumpBeyondTheClockIsKnownToLaterRestores() {
         Keyspace keyspace = new Keyspace(KeyspaceLimits.DEFAULT);
-        apply(keyspace, new Recovery(RevisionClock.WIDE / 2, false, false).from(START_MICROS));
-        long bumped = apply(keyspace, new Command.FinishRecovery(START_MICROS));
+        apply(keyspace, new RestorePlan(RevisionClock.WIDE / 2, false, false).from(START_MICROS));
+        long bumped = apply(keyspace, new Command.FinishRestore(START_MICROS));
         assertThat(bumped).isEqualTo(RevisionClock.WIDE / 2 + 1);
-        apply(keyspace, Recovery.SAFE.from(START_MICROS));
-        assertThat(apply(keyspace, new Command.FinishRecovery(START_MICROS + 1_000_000)))
+        apply(keyspace, RestorePlan.SAFE.from(START_MICROS));
+        assertThat(apply(keyspace, new Command.FinishRestore(START_MICROS + 1_000_000)))
                 .isBetween(bumped + 100_000, RevisionClock.WIDE);
     }
 }

@@ -73,7 +73,7 @@ public record InitialCluster(String name, Map<String, URI> peerUrls, String toke
         return requireNonNull(peerUrls.get(name));
     }
 
-    /** Without the others. */
+    /** Returns a cluster that consists of this member alone. */
     InitialCluster alone() {
         return new InitialCluster(name, Map.of(name, ownUrl()), token);
     }

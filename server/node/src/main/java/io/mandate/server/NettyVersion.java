@@ -2,7 +2,10 @@ package io.mandate.server;
 
 import io.netty.channel.Channel;
 
-/** Refuses a Netty on which a node cannot run. An application that embeds one may get 4.1 from a BOM. */
+/**
+ * Fails the start of a node if the Netty on the class path is too old. An application that embeds a node may get Netty
+ * 4.1 from its BOM.
+ */
 final class NettyVersion {
     private NettyVersion() {}
 

@@ -3,8 +3,8 @@ package io.mandate.server;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Request;
-import io.mandate.server.backup.RecoveryFinisher;
 import io.mandate.server.backup.Restore;
+import io.mandate.server.backup.RestoreFinisher;
 import io.mandate.server.backup.RevisionWatch;
 import io.mandate.server.backup.ScheduledBackups;
 import io.mandate.server.comparison.Comparisons;
@@ -63,8 +63,8 @@ public final class Node implements AutoCloseable {
     private static final long PUBLISH_RETRY_MILLIS = 200;
 
     /**
-     * Up to so many processors, clients' connections share the node's loop: a request then needs no other thread. With
-     * more, reading and writing them at the same time gains more than the switches cost.
+     * With at most this many cores, client connections share the node's loop, so a request needs no change of threads.
+     * With more cores, parallel I/O gains more than the context switches cost.
      */
     private static final int SHARED_LOOP_PROCESSORS_MAX = 2;
 
@@ -75,7 +75,7 @@ public final class Node implements AutoCloseable {
     private final OpenParts parts;
     private final List<RaftReplica> replicas;
     private final ScheduledExecutorService scheduler;
-    private final RecoveryFinisher recoveries;
+    private final RestoreFinisher recoveries;
     private final InProcessServer inProcess;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final CompletableFuture<String> failure = new CompletableFuture<>();
@@ -102,7 +102,7 @@ public final class Node implements AutoCloseable {
         this.scheduler =
                 Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("node-housekeeping", true));
         parts.add(scheduler::shutdownNow);
-        this.recoveries = new RecoveryFinisher(
+        this.recoveries = new RestoreFinisher(
                 host.replicas(),
                 InstantSource.system(),
                 millis -> task -> scheduler.schedule(task, millis, TimeUnit.MILLISECONDS));

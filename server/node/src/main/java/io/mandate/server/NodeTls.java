@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** TLS of a node's ports, which follows their files. */
+/**
+ * Sets up TLS for a node's client and peer ports. It checks the certificate files for changes once a second, and
+ * exports the expiry of each certificate as a metric.
+ */
 final class NodeTls {
     private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
     private static final long RELOAD_SECONDS = 1;

@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The parts opened so far, closed in the reverse order; a part that fails to close does not keep the others from being
- * closed. Thread-safe.
+ * The components that a node has opened so far, which it closes in reverse order. If one fails to close, that is logged
+ * and the others are still closed. Thread-safe.
  */
 final class OpenParts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OpenParts.class);

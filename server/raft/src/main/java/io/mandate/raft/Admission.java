@@ -1,6 +1,6 @@
 package io.mandate.raft;
 
-/** Whether a leader has taken a proposal. */
+/** The result of proposing an entry: accepted by the leader, or the reason why not. */
 public enum Admission {
     /** It is in the leader's log. It may still be lost if the leader changes. */
     ACCEPTED,

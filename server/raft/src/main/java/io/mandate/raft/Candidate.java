@@ -28,7 +28,7 @@ final class Candidate implements Role {
 
     @Override
     public long leader() {
-        return Ballot.NOBODY;
+        return HardState.NOBODY;
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.mandate.raft;
 
 /**
- * What the caller replicates. The core passes it on and never looks into it; the object that was proposed is the one
- * that is committed on the same member, unless it restarts.
+ * An application's command in the Raft log, which is opaque to the core. On the member that proposed it, the very same
+ * object is returned when it is committed, unless the member restarts.
  */
 public non-sealed interface Command extends Content {}

@@ -8,7 +8,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The members of a group. A member uses the latest configuration in its log, committed or not (§4.1).
+ * The members of a group. A member uses the latest configuration in its log, committed or not (Raft thesis §4.1).
  *
  * @param voters the members that elect leaders and commit entries, in ascending order
  * @param learners the members that only receive the log (§4.2.1), in ascending order
@@ -43,7 +43,7 @@ public record Configuration(List<Long> voters, List<Long> learners, Details deta
         if (distinct != voters.size() + learners.size()) {
             throw new IllegalArgumentException("a member is named twice: voters " + voters + ", learners " + learners);
         }
-        if (voters.contains(Ballot.NOBODY) || learners.contains(Ballot.NOBODY)) {
+        if (voters.contains(HardState.NOBODY) || learners.contains(HardState.NOBODY)) {
             throw new IllegalArgumentException("the id 0 stands for no member");
         }
         if (distinct > MEMBERS_MAX) {
@@ -69,12 +69,12 @@ public record Configuration(List<Long> voters, List<Long> learners, Details deta
         return new Configuration(without(voters, member), without(learners, member), details);
     }
 
-    /** These members, of which one votes that did not, or is new. */
+    /** Returns a copy in which the member is a voter, promoted or newly added. */
     public Configuration withVoter(long member) {
         return new Configuration(with(voters, member), without(learners, member), details);
     }
 
-    /** These members, of which one learns that did not, or is new. */
+    /** Returns a copy in which the member is a learner, demoted or newly added. */
     public Configuration withLearner(long member) {
         return new Configuration(without(voters, member), with(learners, member), details);
     }

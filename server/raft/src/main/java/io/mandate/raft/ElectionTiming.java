@@ -3,14 +3,14 @@ package io.mandate.raft;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** How long a member waits before it stands for election. */
+/** How long a member waits before it campaigns. */
 final class ElectionTiming {
     /** The delay of the first candidate after a leader has died: the others must have noticed it too. */
     private static final long FIRST_CANDIDATE_NANOS = 10_000_000;
 
     /**
      * The delay between two candidates, so that the first has won before the second stands, also on a busy machine,
-     * where it waits for a processor.
+     * where it waits for a core.
      */
     private static final long NEXT_CANDIDATE_NANOS = 200_000_000;
 
@@ -26,7 +26,7 @@ final class ElectionTiming {
     /** When the member has last learned of a new term. */
     private long termBeganNanos;
 
-    /** When the ballot has changed that is not durable yet, or the first of several. */
+    /** When the hard state has changed that is not durable yet, or the first of several. */
     private long writeBeganNanos;
 
     ElectionTiming(RaftOptions options, RandomGenerator random, long nowNanos) {
@@ -49,7 +49,7 @@ final class ElectionTiming {
     }
 
     /** The wait of one of these candidates, who stand one after the other so that they do not split the vote. */
-    long turnNanos(List<Long> candidates, long member) {
+    long staggeredNanos(List<Long> candidates, long member) {
         int rank = Math.floorMod(candidates.indexOf(member) - options.candidateOffset(), candidates.size());
         return FIRST_CANDIDATE_NANOS + rank * NEXT_CANDIDATE_NANOS;
     }
@@ -72,7 +72,7 @@ final class ElectionTiming {
     }
 
     /**
-     * What to add to the wait now that the ballot is durable. The write does not count against the timeout, and the
+     * What to add to the wait now that the hard state is durable. The write does not count against the timeout, and the
      * others may need as long for their votes.
      */
     long extensionNanos(long nowNanos) {

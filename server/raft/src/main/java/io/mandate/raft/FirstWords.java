@@ -4,9 +4,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The members that run, and have said nothing since this member's start. It may have started on an older image, and one
- * of them may have the proof, so it begins no election yet. The wait is short, and nobody waits for a member that is
- * down.
+ * Delays the first campaign of a member that has just started until it has heard from each connected voter. Its disk
+ * may have been rolled back to an older image, and only a {@link Message.RollbackCheck} from a peer can reveal that.
+ * The wait ends when a leader is known, or after a few election timeouts. Members that are down are not waited for.
  */
 final class FirstWords {
     /** Enough for a member that has started at the same time to load its data, unless these are very large. */
@@ -31,12 +31,12 @@ final class FirstWords {
         silent.remove(member);
     }
 
-    /** The member has sent its reminders. Returns whether it was waited for. */
+    /** The member has sent its rollback checks. Returns whether it was waited for. */
     boolean heard(long member) {
         return !over && heard.add(member) && silent.remove(member);
     }
 
-    /** A leader is known, whose reminders are the latest. */
+    /** Ends the wait because a leader is known, whose rollback checks are the most recent. */
     void end() {
         over = true;
     }

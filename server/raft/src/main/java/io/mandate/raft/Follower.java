@@ -8,7 +8,7 @@ final class Follower implements Role {
     private long verifiedIndex;
     private long round;
 
-    /** @param timeoutNanos how long it waits for a message of the leader before it stands for election */
+    /** @param timeoutNanos how long it waits for a message of the leader before it campaigns */
     Follower(long leader, long timeoutNanos, long nowNanos) {
         this.leader = leader;
         this.timeoutNanos = timeoutNanos;
@@ -27,7 +27,7 @@ final class Follower implements Role {
 
     @Override
     public void postpone(long nanos) {
-        timeoutNanos += leader == Ballot.NOBODY ? nanos : 0;
+        timeoutNanos += leader == HardState.NOBODY ? nanos : 0;
     }
 
     void heard(long nowNanos) {
@@ -36,7 +36,7 @@ final class Follower implements Role {
 
     /** Whether the leader was heard so recently that no other one can be needed (§4.2.3). */
     boolean hears(long electionTimeoutNanos, long nowNanos) {
-        return leader != Ballot.NOBODY && nowNanos - heardNanos < electionTimeoutNanos;
+        return leader != HardState.NOBODY && nowNanos - heardNanos < electionTimeoutNanos;
     }
 
     /** The log is equal to the leader's up to this index. */

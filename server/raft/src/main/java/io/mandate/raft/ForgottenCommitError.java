@@ -1,9 +1,9 @@
 package io.mandate.raft;
 
 /**
- * The leader lacks an entry that this member knows to be committed. Raft rules that out, unless a majority has gone
- * back to older disks and has elected a leader before this member could remind it. The member's log is unchanged, and
- * may be the only copy.
+ * Thrown if the leader lacks an entry that this member knows to be committed. Raft rules that out, unless a majority
+ * was rolled back to older disk images and elected a leader before this member's rollback checks reached it. This
+ * member's log is left unchanged, because it may be the only copy.
  */
 public final class ForgottenCommitError extends AssertionError {
     private static final long serialVersionUID = 1;

@@ -3,8 +3,8 @@ package io.mandate.raft;
 import java.util.Locale;
 
 /**
- * The assertions of the core. They are always on, because a member that goes on in a state that cannot be may lose what
- * was committed. Each one states what only a bug can break: no message that is stale, repeated or out of order does.
+ * The assertions of the Raft core. They are always enabled, because a member that continues in an impossible state may
+ * lose committed entries. Only a bug can violate one; stale, duplicated or reordered messages cannot.
  *
  * <p>The values are passed as numbers and the text is made on failure only, so a check allocates nothing.
  */

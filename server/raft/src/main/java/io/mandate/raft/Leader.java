@@ -5,9 +5,9 @@ import static io.mandate.raft.Invariants.check;
 import io.mandate.raft.Message.AppendRejection;
 import io.mandate.raft.Message.AppendRequest;
 import io.mandate.raft.Message.AppendResponse;
-import io.mandate.raft.Message.CandidacyRequest;
 import io.mandate.raft.Message.RecoveryRequest;
 import io.mandate.raft.Message.RecoveryResponse;
+import io.mandate.raft.Message.TimeoutNow;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +16,8 @@ import java.util.function.ToLongFunction;
 
 /**
  * A member that leads: it replicates its log to the others, and learns from them what is committed and whether it still
- * leads. What is to be sent is decided once a turn, when the caller asks for it: all that was proposed in between
- * travels together.
+ * leads. What is to be sent is decided once in each iteration, when the caller asks for it: all that was proposed in
+ * between travels together.
  *
  * <p>ReadIndex rounds are counted anew in each term. So the refusal of an earlier term's append carries no round, and a
  * leader ignores a round that it has not begun.
@@ -38,7 +38,7 @@ final class Leader implements Role {
     private final Recoveries recoveries;
     private long heartbeatNanos;
     private boolean heartbeat;
-    private long transferee = Ballot.NOBODY;
+    private long transferee = HardState.NOBODY;
     private long transferUntilNanos;
     private boolean candidacyRequested;
 
@@ -83,7 +83,7 @@ final class Leader implements Role {
     }
 
     Admission propose(Command command) {
-        if (transferee != Ballot.NOBODY) {
+        if (transferee != HardState.NOBODY) {
             return Admission.HANDING_OVER;
         }
         if (log.uncommittedBytes() >= options.uncommittedBytesMax()) {
@@ -94,7 +94,7 @@ final class Leader implements Role {
     }
 
     Admission change(Configuration next) {
-        if (transferee != Ballot.NOBODY) {
+        if (transferee != HardState.NOBODY) {
             return Admission.HANDING_OVER;
         }
         if (!mayChangeMembers()) {
@@ -112,8 +112,8 @@ final class Leader implements Role {
     }
 
     /**
-     * Not before an entry of its own term is committed: an earlier leader's change may be in a part of the log that
-     * others have and this one replaces (Ongaro's correction of §4.1).
+     * A leader may change members only once an entry of its own term is committed. Before that, other members may have
+     * an earlier leader's change that this log lacks (Ongaro's correction of §4.1).
      */
     private boolean mayChangeMembers() {
         return knowsCommitted();
@@ -142,7 +142,7 @@ final class Leader implements Role {
         heartbeat = true;
         candidacyRequested = false;
         if (nowNanos - transferUntilNanos >= 0) {
-            transferee = Ballot.NOBODY;
+            transferee = HardState.NOBODY;
         }
         others.values().forEach(Progress::repeatProbe);
         sharePromises();
@@ -352,7 +352,7 @@ final class Leader implements Role {
         if (member == transferee && !candidacyRequested && hasWholeLog(progress)) {
             check(log.configuration().isVoter(member), "term %d is handed over to a member that is no voter", term);
             candidacyRequested = true;
-            core.send(new CandidacyRequest(self, member, term));
+            core.send(new TimeoutNow(self, member, term));
         }
     }
 
@@ -444,8 +444,8 @@ final class Leader implements Role {
     }
 
     /**
-     * The member may have restarted on an older disk, and reminders name only committed entries. So it must acknowledge
-     * the others again before they are committed on its word.
+     * The member may have restarted on an older disk, and rollback checks name only committed entries. So it must
+     * acknowledge the others again before they are committed on its word.
      */
     private void recount(Progress progress) {
         progress.hasAtMost(log.committedIndex());
@@ -456,7 +456,7 @@ final class Leader implements Role {
         members.stream()
                 .filter(member -> member != self && log.configuration().isVoter(member))
                 .max(Comparator.comparing(this::durableIndex))
-                .ifPresent(successor -> core.send(new CandidacyRequest(self, successor, term)));
+                .ifPresent(successor -> core.send(new TimeoutNow(self, successor, term)));
     }
 
     /** Whether a member that answers waits for entries or a snapshot from the caller. */

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A message between two members of a group. Messages may be lost, repeated, delayed and reordered.
  *
- * <p>Each has the sender's Raft term. A member that sees a later term than its own adopts it (§3.3).
+ * <p>Each has the sender's Raft term. A member that sees a later term than its own adopts it (Raft thesis §3.3).
  */
 public sealed interface Message {
     long from();
@@ -34,11 +34,11 @@ public sealed interface Message {
 
         void onReadResponse(ReadResponse response);
 
-        void onCandidacyRequest(CandidacyRequest request);
+        void onTimeoutNow(TimeoutNow request);
 
         void onAbstention(Abstention abstention);
 
-        void onReminder(Reminder reminder);
+        void onRollbackCheck(RollbackCheck rollbackCheck);
 
         void onRecoveryRequest(RecoveryRequest request);
 
@@ -165,20 +165,17 @@ public sealed interface Message {
         }
     }
 
-    /**
-     * Asks a member to stand for election at once, as the leader wants to hand over. The thesis (§3.10) and etcd's Raft
-     * call this message TimeoutNow.
-     */
-    record CandidacyRequest(long from, long to, long term) implements Message {
+    /** Asks a member to campaign at once, because the leader transfers its leadership (§3.10). */
+    record TimeoutNow(long from, long to, long term) implements Message {
         @Override
         public void accept(Handler handler) {
-            handler.onCandidacyRequest(this);
+            handler.onTimeoutNow(this);
         }
     }
 
     /**
      * Takes the place of a granted vote if the candidate may lack an entry that the sender has lost, see
-     * {@link Ballot#doubt}.
+     * {@link HardState#possiblyLost}.
      */
     record Abstention(long from, long to, long term, boolean preVote) implements Message {
         @Override
@@ -188,23 +185,24 @@ public sealed interface Message {
     }
 
     /**
-     * Says what a member has had on its disk. It holds in every term, and changes nobody's term by itself.
+     * States what a member is known to have had on its disk, so that the member can detect a rollback to an older
+     * image. It is valid in every term, and changes nobody's term by itself.
      *
-     * @param member the receiver, or a member that the receiver can remind later
+     * @param member the receiver, or a member that the receiver can check later
      * @param seenTerm a term in which that member has sent a message
      * @param acknowledged a committed entry that it has acknowledged, or {@link Position#ZERO}
      */
-    record Reminder(long from, long to, long term, long member, long seenTerm, Position acknowledged)
+    record RollbackCheck(long from, long to, long term, long member, long seenTerm, Position acknowledged)
             implements Message {
         @Override
         public void accept(Handler handler) {
-            handler.onReminder(this);
+            handler.onRollbackCheck(this);
         }
     }
 
     /**
-     * Takes the place of an {@link AppendResponse} while the sender {@linkplain Ballot#isRecovering is recovering}. The
-     * leader goes on sending entries, but the response commits none and confirms no read.
+     * Takes the place of an {@link AppendResponse} while the sender {@linkplain HardState#isRecovering is recovering}.
+     * The leader goes on sending entries, but the response commits none and confirms no read.
      *
      * @param nonce tells this recovery from earlier ones
      */

@@ -10,15 +10,18 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what the caller of {@link RaftCore} must do next, and numbers it, to know later what is durable. */
+/**
+ * Collects the output of {@link RaftCore}, such as messages and state to persist, until the caller takes it as the next
+ * {@link Ready}. Each Ready gets a number, by which the caller later reports what has become durable.
+ */
 final class Outbox {
     private final RaftLog log;
 
     /** The number of the last {@link Ready}. */
     private long number;
 
-    /** The number of the last {@link Ready} that has a new ballot. */
-    private long ballotNumber;
+    /** The number of the last {@link Ready} that has a new hard state. */
+    private long hardStateNumber;
 
     private long persistedNumber;
     private long handedCommittedIndex;
@@ -26,7 +29,7 @@ final class Outbox {
     private List<Message> durableMessages = new ArrayList<>();
     private List<LogRead> logReads = new ArrayList<>();
     private List<SnapshotRequest> snapshotRequests = new ArrayList<>();
-    private @Nullable Ballot ballot;
+    private @Nullable HardState hardState;
     private @Nullable Snapshot restored;
     private @Nullable ReadsReady readsReady;
 
@@ -37,11 +40,11 @@ final class Outbox {
 
     /** Sends a message as soon as this member's term and vote are durable: at once, unless they have just changed. */
     void send(Message message) {
-        (isBallotDurable() ? messages : durableMessages).add(message);
+        (isHardStateDurable() ? messages : durableMessages).add(message);
     }
 
-    boolean isBallotDurable() {
-        return ballot == null && persistedNumber >= ballotNumber;
+    boolean isHardStateDurable() {
+        return hardState == null && persistedNumber >= hardStateNumber;
     }
 
     /** Sends a message when all that this member has been given so far is durable. */
@@ -54,8 +57,8 @@ final class Outbox {
         durableMessages.clear();
     }
 
-    void store(Ballot changed) {
-        ballot = changed;
+    void store(HardState changed) {
+        hardState = changed;
     }
 
     void restore(Snapshot snapshot) {
@@ -85,7 +88,7 @@ final class Outbox {
     /** All that was collected since the last call, if anything. */
     Optional<Ready> take() {
         boolean changed = restored != null
-                || ballot != null
+                || hardState != null
                 || readsReady != null
                 || log.hasUnhandedEntries()
                 || log.committedIndex() != handedCommittedIndex
@@ -106,14 +109,14 @@ final class Outbox {
         if (restored != null) {
             log.handSnapshot(number);
         }
-        if (ballot != null) {
-            ballotNumber = number;
+        if (hardState != null) {
+            hardStateNumber = number;
         }
         Ready ready = new Ready(
                 number,
                 messages,
                 Optional.ofNullable(restored),
-                Optional.ofNullable(ballot),
+                Optional.ofNullable(hardState),
                 log.handEntries(number),
                 durableMessages,
                 log.committedIndex(),
@@ -121,7 +124,7 @@ final class Outbox {
                 logReads,
                 snapshotRequests);
         handedCommittedIndex = log.committedIndex();
-        ballot = null;
+        hardState = null;
         restored = null;
         readsReady = null;
         messages = new ArrayList<>();

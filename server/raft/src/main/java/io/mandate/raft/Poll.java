@@ -8,13 +8,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The answers to one request for votes, or for pre-votes, and whether they elect the candidate.
+ * Counts the responses in one election or pre-vote, and decides whether the candidate has won. Normally a majority of
+ * votes wins. A voter whose log is possibly truncated may abstain instead, and abstentions count only if every voter
+ * has voted for the candidate or abstained.
  *
- * <p>The candidate also asks each learner that shall vote, because it may lack that learner's promotion. With an even
- * number of voters, the new voter and a damaged minority are a majority, so all voters that the candidate knows can
- * have lost a committed entry. A learner that knows itself as a voter answers as usual. A learner that does not has
- * committed nothing, because a leader counts a new voter only once that voter has its promotion, and so it never
- * refuses.
+ * <p>In that case the candidate also asks each learner that is due for promotion, because the promotion may be among
+ * the lost entries. With an even number of voters, the new voter and a damaged minority form a majority, so the new
+ * voter may have the only copy of a committed entry. A learner that knows of its promotion answers like any voter. One
+ * that does not has never counted towards a commit, and never refuses.
  */
 final class Poll {
     private final Purpose purpose;

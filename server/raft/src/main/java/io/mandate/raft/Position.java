@@ -2,7 +2,7 @@ package io.mandate.raft;
 
 /**
  * A place in the log: the index of an entry and the Raft term in which it was made. Two logs that have an entry at the
- * same position are equal up to it (§3.5, Log Matching).
+ * same position are equal up to it (Raft thesis §3.5, Log Matching).
  */
 public record Position(long index, long term) {
     /** The place before the first entry. */

@@ -1,19 +1,20 @@
 package io.mandate.raft;
 
-import io.mandate.raft.Message.Reminder;
+import io.mandate.raft.Message.RollbackCheck;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the other members are known to have had on their disks: a term, and a committed entry. A healthy member loses
- * neither, so a {@link Reminder} of them is true however late it arrives. It is the reminded member that compares, with
- * its present state; a peer would have to judge by messages that may be old.
+ * Remembers the highest term and the last committed entry that each member is known to have had on its disk, to detect
+ * a disk that was rolled back to an older image.
  *
- * <p>The leader passes this on, so that it outlives the leader. Only {@link #ofAll} outlives a restart of all members.
+ * <p>These facts are sent to the member as a {@link RollbackCheck}, and the member compares them with its present
+ * state. A healthy member never loses either, so a delayed message causes no false alarm. The leader shares the facts
+ * with all voters, so that they survive its failure. Only {@link #ofAll} survives a restart of all members.
  */
 final class Promises {
-    /** Above this, those of members that have left are dropped. */
+    /** With this many members on record, those that have left the group are dropped. */
     private static final int KEPT_MAX = 2 * Configuration.MEMBERS_MAX;
 
     private record Promise(long term, Position acknowledged) {}
@@ -73,7 +74,7 @@ final class Promises {
     /** Tells a member what is known of it, and of all others. */
     void tell(long to) {
         known.forEach((member, promise) ->
-                core.send(new Reminder(self, to, core.term(), member, promise.term(), promise.acknowledged())));
+                core.send(new RollbackCheck(self, to, core.term(), member, promise.term(), promise.acknowledged())));
     }
 
     /** Tells the other voters, if there is news since the last time. */
@@ -88,9 +89,12 @@ final class Promises {
         }
     }
 
-    /** Whether a member with this ballot and this last entry has lost more than its doubt explains. */
-    static boolean isBroken(Reminder reminder, Ballot ballot, Position last) {
-        return reminder.seenTerm() > ballot.term()
-                || !ballot.ifLost(last).doubt().isUpToDateWith(reminder.acknowledged());
+    /**
+     * Whether the check proves a rollback: the member once had a later term, or an entry beyond both its log and what
+     * it knows to be possibly lost.
+     */
+    static boolean isBroken(RollbackCheck rollbackCheck, HardState hardState, Position last) {
+        return rollbackCheck.seenTerm() > hardState.term()
+                || !hardState.ifLost(last).possiblyLost().isUpToDateWith(rollbackCheck.acknowledged());
     }
 }

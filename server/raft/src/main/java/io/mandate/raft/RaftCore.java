@@ -4,7 +4,7 @@ import static io.mandate.raft.Invariants.check;
 
 import io.mandate.raft.Message.ReadRequest;
 import io.mandate.raft.Message.RecoveryRequest;
-import io.mandate.raft.Message.Reminder;
+import io.mandate.raft.Message.RollbackCheck;
 import io.mandate.raft.Message.VoteRequest;
 import io.mandate.raft.Message.VoteRequest.Purpose;
 import io.mandate.raft.Ready.LogRead;
@@ -19,8 +19,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * One member's part in a Raft group. The caller passes in what happens (messages, proposals, time), and then does what
- * {@link #ready} says; it does so in turns, and everything that happened in a turn travels, and is written, together.
- * Confined to one thread at a time.
+ * {@link #ready} says; it does so in iterations, and everything that happened in an iteration travels, and is written,
+ * together. Confined to one thread at a time.
  *
  * <table>
  *   <caption>Transitions</caption>
@@ -37,7 +37,7 @@ import java.util.random.RandomGenerator;
  *   <tr><td>Leader</td><td>no majority heard within the election timeout, or it was removed</td><td>Follower</td></tr>
  *   <tr><td>Leader</td><td>it resigns</td><td>Follower</td></tr>
  *   <tr><td>any</td><td>a message of a later term, or of this term's leader</td><td>Follower</td></tr>
- *   <tr><td>any</td><td>a proof that its disk has gone back in time</td><td>Follower, which is recovering</td></tr>
+ *   <tr><td>any</td><td>a proof that its disk has been rolled back</td><td>Follower, which is recovering</td></tr>
  * </table>
  *
  * A bug that would break Raft's guarantees, here or in another member, ends with an {@link AssertionError}; the caller
@@ -55,20 +55,20 @@ public final class RaftCore {
     private final ElectionTiming timing;
     private final FirstWords firstWords;
     private long nowNanos;
-    private Ballot ballot;
+    private HardState hardState;
     private Role role;
     private boolean wantsCommits;
     private boolean refrains;
     private Set<Long> givenUp = Set.of();
 
-    /** That of this process' {@link RecoveryRequest}s, while the ballot says that it is recovering. */
+    /** The nonce in this process's {@link RecoveryRequest}s while it is recovering. */
     private long recoveryNonce;
 
     /**
      * Creates a member from what is on its disk.
      *
      * @param self the member's id
-     * @param ballot the last one persisted, or {@link Ballot#FIRST}
+     * @param hardState the last one persisted, or {@link HardState#FIRST}
      * @param snapshot where the log begins. A member of a new group begins with the group's first configuration, one
      *     that joins a group with {@link Configuration#EMPTY}
      * @param entries those in the log, which are read once
@@ -77,7 +77,7 @@ public final class RaftCore {
     public RaftCore(
             RaftOptions options,
             long self,
-            Ballot ballot,
+            HardState hardState,
             Snapshot snapshot,
             Iterable<Entry> entries,
             RandomGenerator random,
@@ -90,17 +90,17 @@ public final class RaftCore {
         this.firstWords = new FirstWords(options.electionTimeoutNanos(), nowNanos);
         this.log = new RaftLog(snapshot, entries, options.memoryBytesMax());
         this.outbox = new Outbox(log);
-        this.ballot = ballot;
-        settleDoubt();
+        this.hardState = hardState;
+        settlePossibleLoss();
         this.reads = new Reads(random.nextLong(Long.MAX_VALUE / 2), options.heartbeatNanos());
         this.promises = new Promises(this, log, self);
         this.receiver = new Receiver(this, log, promises, self, options.electionTimeoutNanos());
-        if (ballot.vote() != Ballot.NOBODY) {
-            promises.note(ballot.vote(), ballot.term(), Position.ZERO);
+        if (hardState.vote() != HardState.NOBODY) {
+            promises.note(hardState.vote(), hardState.term(), Position.ZERO);
         }
-        this.recoveryNonce = ballot.isRecovering() ? random.nextLong() : 0;
-        this.role = new Follower(Ballot.NOBODY, timing.nextWaitNanos(nowNanos), nowNanos);
-        standSoon(Ballot.NOBODY);
+        this.recoveryNonce = hardState.isRecovering() ? random.nextLong() : 0;
+        this.role = new Follower(HardState.NOBODY, timing.nextWaitNanos(nowNanos), nowNanos);
+        standSoon(HardState.NOBODY);
     }
 
     long nowNanos() {
@@ -109,7 +109,7 @@ public final class RaftCore {
 
     // What happens.
 
-    /** A turn begins: what happens next happens at this moment of the caller's monotonic clock. */
+    /** An iteration begins: what happens next happens at this moment of the caller's monotonic clock. */
     public void advanceTo(long now) {
         nowNanos = now;
     }
@@ -121,12 +121,12 @@ public final class RaftCore {
 
     /** No election times out while this member writes its term or vote: nobody can have heard of them yet. */
     private boolean waitsForDisk() {
-        return !(role instanceof Leader) && !outbox.isBallotDurable();
+        return !(role instanceof Leader) && !outbox.isHardStateDurable();
     }
 
     /** Whether this member has given a vote, to another or to itself, that it cannot send yet. */
     boolean isWritingVote() {
-        return ballot.vote() != Ballot.NOBODY && waitsForDisk();
+        return hardState.vote() != HardState.NOBODY && waitsForDisk();
     }
 
     /** A message of another member has arrived. */
@@ -135,7 +135,9 @@ public final class RaftCore {
             throw new IllegalArgumentException("member " + self + " got a message to " + message.to());
         }
         receiver.receive(message);
-        if (!(message instanceof Reminder) && firstWords.heard(message.from()) && role instanceof Candidate candidate) {
+        if (!(message instanceof RollbackCheck)
+                && firstWords.heard(message.from())
+                && role instanceof Candidate candidate) {
             count(candidate.poll());
         }
     }
@@ -166,20 +168,20 @@ public final class RaftCore {
         log.recallCommitted(stored);
     }
 
-    /** Whether a reminder proves that this member's disk has gone back in time. */
-    public boolean isRefutedBy(Reminder reminder) {
-        return reminder.member() == self && Promises.isBroken(reminder, ballot, log.last());
+    /** Whether a rollback check proves that this member's disk has been rolled back. */
+    public boolean isRefutedBy(RollbackCheck rollbackCheck) {
+        return rollbackCheck.member() == self && Promises.isBroken(rollbackCheck, hardState, log.last());
     }
 
     /**
-     * This member's disk has gone back in time, as another group on it may have found out. The member counts towards no
+     * This member's disk has been rolled back, as another group on it may have found out. The member counts towards no
      * majority until a leader has ended its recovery, or all voters have elected it.
      */
     public void beginRecovery() {
-        if (!ballot.isRecovering()) {
+        if (!hardState.isRecovering()) {
             recoveryNonce = random.nextLong();
-            setDoubt(Ballot.UNBOUNDED);
-            follow(ballot.term(), Ballot.NOBODY);
+            setPossiblyLost(HardState.UNBOUNDED);
+            follow(hardState.term(), HardState.NOBODY);
         }
     }
 
@@ -211,7 +213,7 @@ public final class RaftCore {
     public void resign(List<Long> successors) {
         if (role instanceof Leader leader) {
             leader.askSuccessor(successors);
-            follow(ballot.term(), Ballot.NOBODY);
+            follow(hardState.term(), HardState.NOBODY);
         }
     }
 
@@ -257,14 +259,12 @@ public final class RaftCore {
             if (log.configuration().isVoter(member)) {
                 askForVote(member, candidate.poll().purpose());
             }
-        } else if (role.leader() == Ballot.NOBODY && timing.mayHasten(nowNanos)) {
-            standSoon(Ballot.NOBODY);
+        } else if (role.leader() == HardState.NOBODY && timing.mayHasten(nowNanos)) {
+            standSoon(HardState.NOBODY);
         }
     }
 
-    /**
-     * A member's process is known to be dead. If it led, the others stand for election one after the other, at once.
-     */
+    /** A member's process is known to be dead. If it led, the others campaign one after the other, at once. */
     public void died(long member) {
         if (role.leader() == member) {
             standSoon(member);
@@ -287,7 +287,7 @@ public final class RaftCore {
                 .filter(voter -> voter != dead)
                 .toList();
         if (candidates.contains(self)) {
-            role = new Follower(Ballot.NOBODY, timing.turnNanos(candidates, self), nowNanos);
+            role = new Follower(HardState.NOBODY, timing.staggeredNanos(candidates, self), nowNanos);
         }
     }
 
@@ -298,15 +298,15 @@ public final class RaftCore {
         if (waited && !waitsForDisk()) {
             role.postpone(timing.extensionNanos(nowNanos));
         }
-        settleDoubt();
+        settlePossibleLoss();
         if (role instanceof Leader leader) {
             leader.commit();
         }
     }
 
-    private void settleDoubt() {
-        if (ballot.hasDoubt() && ballot.isSettledBy(log.positionIfKept(log.durableIndex()))) {
-            setDoubt(Position.ZERO);
+    private void settlePossibleLoss() {
+        if (hardState.isPossiblyTruncated() && hardState.isSettledBy(log.positionIfKept(log.durableIndex()))) {
+            setPossiblyLost(Position.ZERO);
         }
     }
 
@@ -319,7 +319,7 @@ public final class RaftCore {
 
     /** Another leader may have replaced the entries that were read in an earlier term. */
     private boolean isOfThisTerm(LogRead request) {
-        return request.term() == ballot.term();
+        return request.term() == hardState.term();
     }
 
     /** The caller has sent the snapshot that a member needs, or has failed to. */
@@ -345,17 +345,17 @@ public final class RaftCore {
         return outbox.take();
     }
 
-    /** Runs after the messages of the turn, so a member that was paused hears them first. */
+    /** Runs after the messages of the iteration, so a member that was paused hears them first. */
     private void timeOut() {
         if (role instanceof Leader leader) {
             leader.beat();
             if (!leader.hearsMajority()) {
-                follow(ballot.term(), Ballot.NOBODY);
+                follow(hardState.term(), HardState.NOBODY);
             }
         } else if (log.mayStand(self) && mayCampaign()) {
             stand(Purpose.PRE_VOTE);
         } else {
-            follow(ballot.term(), Ballot.NOBODY);
+            follow(hardState.term(), HardState.NOBODY);
         }
     }
 
@@ -371,10 +371,10 @@ public final class RaftCore {
             leader.sendDue();
             if (leader.isRemoved()) {
                 leader.askSuccessor(log.configuration().voters());
-                follow(ballot.term(), Ballot.NOBODY);
+                follow(hardState.term(), HardState.NOBODY);
             }
-        } else if (role.leader() != Ballot.NOBODY && reads.isDue(nowNanos)) {
-            send(new ReadRequest(self, role.leader(), ballot.term(), reads.send(nowNanos)));
+        } else if (role.leader() != HardState.NOBODY && reads.isDue(nowNanos)) {
+            send(new ReadRequest(self, role.leader(), hardState.term(), reads.send(nowNanos)));
         }
     }
 
@@ -407,15 +407,15 @@ public final class RaftCore {
 
     /** The latest Raft term that this member has seen. */
     public long term() {
-        return ballot.term();
+        return hardState.term();
     }
 
-    /** The latest term, vote and doubt, durable or not. */
-    public Ballot ballot() {
-        return ballot;
+    /** The latest term, vote and possible loss, durable or not. */
+    public HardState hardState() {
+        return hardState;
     }
 
-    /** The known leader, or {@link Ballot#NOBODY}. */
+    /** The known leader, or {@link HardState#NOBODY}. */
     public long leader() {
         return role.leader();
     }
@@ -433,13 +433,13 @@ public final class RaftCore {
             matchIndexes.put(self, log.durableIndex());
         }
         return new Status(
-                ballot.term(), role.leader(), log.last(), log.committedIndex(), log.configuration(), matchIndexes);
+                hardState.term(), role.leader(), log.last(), log.committedIndex(), log.configuration(), matchIndexes);
     }
 
     /**
      * A member's state.
      *
-     * @param leader the known leader, or {@link Ballot#NOBODY}
+     * @param leader the known leader, or {@link HardState#NOBODY}
      * @param matchIndexes on the leader, how much of its log each member has on disk; empty on others
      */
     public record Status(
@@ -482,26 +482,26 @@ public final class RaftCore {
     /** Sends a message as soon as this member's term and vote are durable: at once, unless they have just changed. */
     void send(Message message) {
         check(
-                message.term() == ballot.term(),
+                message.term() == hardState.term(),
                 "a message of term %d is sent in term %d",
                 message.term(),
-                ballot.term());
+                hardState.term());
         outbox.send(message);
     }
 
     void answerReads(long ticket, long index, long leaderTerm) {
         check(
-                leaderTerm == 0 || leaderTerm == ballot.term(),
+                leaderTerm == 0 || leaderTerm == hardState.term(),
                 "leadership in term %d is proven in term %d",
                 leaderTerm,
-                ballot.term());
+                hardState.term());
         if (reads.answer(ticket)) {
             outbox.answer(new ReadsReady(ticket, index, leaderTerm));
         }
     }
 
     void needSnapshot(long member) {
-        outbox.need(new SnapshotRequest(member, ballot.term()));
+        outbox.need(new SnapshotRequest(member, hardState.term()));
     }
 
     void needEntries(LogRead read) {
@@ -510,40 +510,40 @@ public final class RaftCore {
 
     // Transitions.
 
-    void setBallot(Ballot next) {
-        check(next.term() >= ballot.term(), "the term falls from %d to %d", ballot.term(), next.term());
+    void setHardState(HardState next) {
+        check(next.term() >= hardState.term(), "the term falls from %d to %d", hardState.term(), next.term());
         check(
-                next.term() > ballot.term() || ballot.vote() == Ballot.NOBODY,
+                next.term() > hardState.term() || hardState.vote() == HardState.NOBODY,
                 "the vote in term %d is given a second time",
-                ballot.term());
-        if (next.term() > ballot.term()) {
+                hardState.term());
+        if (next.term() > hardState.term()) {
             timing.termBegan(nowNanos);
             outbox.termEnded();
         }
         store(next);
     }
 
-    void setDoubt(Position doubt) {
-        store(ballot.withDoubt(doubt));
+    void setPossiblyLost(Position possiblyLost) {
+        store(hardState.withPossiblyLost(possiblyLost));
     }
 
-    private void store(Ballot next) {
-        if (outbox.isBallotDurable()) {
+    private void store(HardState next) {
+        if (outbox.isHardStateDurable()) {
             timing.writeBegan(nowNanos);
         }
-        ballot = next;
-        outbox.store(ballot);
+        hardState = next;
+        outbox.store(hardState);
     }
 
     Follower follow(long term, long leader) {
-        check(term >= ballot.term(), "term %d is followed in term %d", term, ballot.term());
+        check(term >= hardState.term(), "term %d is followed in term %d", term, hardState.term());
         if (role instanceof Leader deposed) {
             deposed.sharePromises();
         }
-        if (term > ballot.term()) {
-            setBallot(ballot.with(term, Ballot.NOBODY));
+        if (term > hardState.term()) {
+            setHardState(hardState.with(term, HardState.NOBODY));
         }
-        if (leader != Ballot.NOBODY) {
+        if (leader != HardState.NOBODY) {
             timing.leaderFound(nowNanos);
             firstWords.end();
             reads.leaderChanged();
@@ -554,19 +554,19 @@ public final class RaftCore {
     }
 
     void stand(Purpose purpose) {
-        check(!(role instanceof Leader), "the leader of term %d stands for election", ballot.term());
-        check(log.mayStand(self), "a member that is no voter stands for election in term %d", ballot.term());
+        check(!(role instanceof Leader), "the leader of term %d campaigns", hardState.term());
+        check(log.mayStand(self), "a member that is no voter campaigns in term %d", hardState.term());
         if (purpose != Purpose.PRE_VOTE) {
-            setBallot(ballot.with(ballot.term() + 1, self));
+            setHardState(hardState.with(hardState.term() + 1, self));
         }
-        Poll poll = new Poll(purpose, ballot.isRecovering(), givenUp);
+        Poll poll = new Poll(purpose, hardState.isRecovering(), givenUp);
         role = new Candidate(poll, role, nowNanos + timing.nextWaitNanos(nowNanos));
         for (long voter : log.configuration().voters()) {
             if (voter != self) {
                 askForVote(voter, purpose);
             }
         }
-        if (ballot.vouchesFor(log.last())) {
+        if (hardState.vouchesFor(log.last())) {
             poll.voted(self, true);
         } else {
             poll.abstained(self);
@@ -576,7 +576,7 @@ public final class RaftCore {
 
     private void askForVote(long voter, Purpose purpose) {
         promises.tell(voter);
-        send(new VoteRequest(self, voter, ballot.term(), log.last(), purpose));
+        send(new VoteRequest(self, voter, hardState.term(), log.last(), purpose));
     }
 
     void count(Poll poll) {
@@ -588,20 +588,20 @@ public final class RaftCore {
                 stand(Purpose.ELECTION);
             }
         } else if (poll.isLost(members)) {
-            follow(ballot.term(), Ballot.NOBODY);
+            follow(hardState.term(), HardState.NOBODY);
         } else {
             poll.learnersToAsk(members).forEach(learner -> askForVote(learner, poll.purpose()));
         }
     }
 
     private void lead() {
-        check(ballot.vote() == self, "a member wins term %d without its own vote", ballot.term());
-        if (ballot.isRecovering()) {
+        check(hardState.vote() == self, "a member wins term %d without its own vote", hardState.term());
+        if (hardState.isRecovering()) {
             // Every voter has agreed, so none has a longer log, or counts a vote that this member has forgotten.
-            setDoubt(Position.ZERO);
+            setPossiblyLost(Position.ZERO);
         }
         firstWords.end();
-        role = new Leader(this, options, log, promises, self, ballot.term());
+        role = new Leader(this, options, log, promises, self, hardState.term());
         reads.leaderChanged();
     }
 }

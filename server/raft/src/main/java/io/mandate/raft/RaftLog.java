@@ -24,7 +24,7 @@ final class RaftLog {
     private final TermRuns terms;
     private final RecentEntries recent;
 
-    /** That of the start, and those in the log. */
+    /** The configuration at the start of the log, followed by those in its entries. */
     private final List<ConfigurationEntry> configurations = new ArrayList<>();
 
     private long lastIndex;

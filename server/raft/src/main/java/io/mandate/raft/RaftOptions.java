@@ -3,8 +3,8 @@ package io.mandate.raft;
 /**
  * The settings of a group, the same on all members.
  *
- * @param electionTimeoutNanos how long a follower waits for its leader before it stands for election; each wait is
- *     longer by a random part, up to twice this time (§3.4)
+ * @param electionTimeoutNanos how long a follower waits for its leader before it campaigns; each wait is longer by a
+ *     random part, up to twice this time (Raft thesis §3.4)
  * @param heartbeatNanos the interval of a leader's heartbeats
  * @param candidateOffset which member stands first when there is known to be no leader: the group's number, so that the
  *     groups of a dead node get different leaders

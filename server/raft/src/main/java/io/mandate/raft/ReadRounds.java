@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.function.ObjLongConsumer;
 
 /**
- * The linearizable reads that wait for a leader's proof that it still leads (§6.4, ReadIndex). All reads that arrive
- * during a round share the next one. A round's number travels in every {@link Message.AppendRequest}, so a round that
- * meets entries on their way costs no message.
+ * The linearizable reads that wait for a leader's proof that it still leads (Raft thesis §6.4, ReadIndex). All reads
+ * that arrive during a round share the next one. A round's number travels in every {@link Message.AppendRequest}, so a
+ * round that meets entries on their way costs no message.
  */
 final class ReadRounds {
     /** The number before a term's first round. An answer with it confirms no read. */

@@ -3,8 +3,8 @@ package io.mandate.raft;
 import static io.mandate.raft.Invariants.check;
 
 /**
- * The linearizable reads of this member. They are numbered by tickets in the order in which they begin, so an answer to
- * one is an answer to all before it.
+ * Tracks this member's ReadIndex requests, and says when one must be sent to the leader or repeated. Reads get
+ * increasing ticket numbers, so the response to one ticket also answers all earlier ones.
  */
 final class Reads {
     private final long repeatNanos;

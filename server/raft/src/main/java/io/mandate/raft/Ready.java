@@ -8,19 +8,19 @@ import java.util.Optional;
  *
  * <ol>
  *   <li>sends {@code messages};
- *   <li>persists {@code restored}, {@code ballot} and {@code entries}, in this order, and forces the disk once;
+ *   <li>persists {@code restored}, {@code hardState} and {@code entries}, in this order, and fsyncs the disk once;
  *   <li>sends {@code durableMessages}, and calls {@link RaftCore#persisted};
  *   <li>applies the entries up to {@code committedIndex}, and serves {@code reads}.
  * </ol>
  *
  * The second and the third step may lag behind, but are done in the order of the numbers. The leader's disk so works at
- * the same time as the followers' (§10.2.1). A message may be sent when its term is over: entries that a majority had
- * in that term are in the log of each later leader (§3.6.3).
+ * the same time as the followers' (Raft thesis §10.2.1). A message may be sent when its term is over: entries that a
+ * majority had in that term are in the log of each later leader (§3.6.3).
  *
  * @param number grows by one
  * @param messages to send at once
  * @param restored the snapshot, received before, that replaces the whole log and the state machine
- * @param ballot the new term or vote
+ * @param hardState the new term or vote
  * @param entries to append; they replace everything that the log has from the first one's index on
  * @param durableMessages to send once everything up to this number is durable
  * @param committedIndex the last committed entry; {@link RaftCore#committed} has those in memory
@@ -32,7 +32,7 @@ public record Ready(
         long number,
         List<Message> messages,
         Optional<Snapshot> restored,
-        Optional<Ballot> ballot,
+        Optional<HardState> hardState,
         List<Entry> entries,
         List<Message> durableMessages,
         long committedIndex,
@@ -64,6 +64,6 @@ public record Ready(
 
     /** Whether there is something to write, or to send after the writes before. */
     public boolean needsDisk() {
-        return restored.isPresent() || ballot.isPresent() || !entries.isEmpty() || !durableMessages.isEmpty();
+        return restored.isPresent() || hardState.isPresent() || !entries.isEmpty() || !durableMessages.isEmpty();
     }
 }

@@ -6,19 +6,22 @@ import io.mandate.raft.Message.Abstention;
 import io.mandate.raft.Message.AppendRejection;
 import io.mandate.raft.Message.AppendRequest;
 import io.mandate.raft.Message.AppendResponse;
-import io.mandate.raft.Message.CandidacyRequest;
 import io.mandate.raft.Message.ReadRequest;
 import io.mandate.raft.Message.ReadResponse;
 import io.mandate.raft.Message.RecoveryRequest;
 import io.mandate.raft.Message.RecoveryResponse;
-import io.mandate.raft.Message.Reminder;
+import io.mandate.raft.Message.RollbackCheck;
 import io.mandate.raft.Message.SnapshotReceived;
+import io.mandate.raft.Message.TimeoutNow;
 import io.mandate.raft.Message.VoteRequest;
 import io.mandate.raft.Message.VoteRequest.Purpose;
 import io.mandate.raft.Message.VoteResponse;
 import java.util.function.Consumer;
 
-/** What a member does with each message of another one. {@link RaftCore} has its state, and the transitions. */
+/**
+ * Handles each kind of Raft message that arrives from another member. The member's state and its changes of role are in
+ * {@link RaftCore}.
+ */
 final class Receiver implements Message.Handler {
     private final RaftCore core;
     private final RaftLog log;
@@ -34,9 +37,9 @@ final class Receiver implements Message.Handler {
         this.electionTimeoutNanos = electionTimeoutNanos;
     }
 
-    /** Only reminders, and messages of the present term, reach their handlers. */
+    /** Only rollback checks, and messages of the present term, reach their handlers. */
     void receive(Message message) {
-        if (message instanceof Reminder) {
+        if (message instanceof RollbackCheck) {
             message.accept(this);
             return;
         }
@@ -52,7 +55,7 @@ final class Receiver implements Message.Handler {
             if (message instanceof VoteRequest request && request.purpose() != Purpose.TRANSFER && hearsLeader()) {
                 return; // the candidate was cut off, or removed: it must not depose a working leader (§4.2.3)
             }
-            core.follow(message.term(), Ballot.NOBODY);
+            core.follow(message.term(), HardState.NOBODY);
         }
         message.accept(this);
     }
@@ -75,14 +78,14 @@ final class Receiver implements Message.Handler {
             // It has only committed entries, which hold in every term. The leader's next probe finds them.
             install(received.from(), received.snapshot());
             if (core.role() instanceof Candidate) {
-                core.follow(core.term(), Ballot.NOBODY);
+                core.follow(core.term(), HardState.NOBODY);
             }
         }
     }
 
     /** Whether the leader may count this member's answers. One that is recovering may have voted in a later term. */
     private boolean mayBeCounted() {
-        return !core.ballot().isRecovering();
+        return !core.hardState().isRecovering();
     }
 
     @Override
@@ -95,21 +98,21 @@ final class Receiver implements Message.Handler {
         boolean upToDate = request.last().isUpToDateWith(logToDefend());
         // Nothing was committed by a learner's answers, and it cannot campaign with its longer log. So it abstains.
         boolean granted = (upToDate || log.configuration().learners().contains(self))
-                && (preVote ? !hearsLeader() : core.ballot().allows(request.from()));
+                && (preVote ? !hearsLeader() : core.hardState().allows(request.from()));
         if (granted && !preVote) {
-            if (core.ballot().vote() == Ballot.NOBODY) {
-                core.setBallot(core.ballot().with(core.term(), request.from()));
+            if (core.hardState().vote() == HardState.NOBODY) {
+                core.setHardState(core.hardState().with(core.term(), request.from()));
             }
             check(
-                    core.ballot().vote() == request.from(),
+                    core.hardState().vote() == request.from(),
                     "a vote in term %d is granted that another candidate has",
                     core.term());
-            if (core.role().leader() == Ballot.NOBODY) {
-                core.follow(core.term(), Ballot.NOBODY); // gives the candidate time to win
+            if (core.role().leader() == HardState.NOBODY) {
+                core.follow(core.term(), HardState.NOBODY); // gives the candidate time to win
             }
         }
         core.send(
-                granted && !(upToDate && core.ballot().vouchesFor(request.last()))
+                granted && !(upToDate && core.hardState().vouchesFor(request.last()))
                         ? new Abstention(self, request.from(), core.term(), preVote)
                         : new VoteResponse(self, request.from(), core.term(), preVote, granted));
     }
@@ -199,7 +202,7 @@ final class Receiver implements Message.Handler {
             follower.heard(core.nowNanos());
             return follower;
         }
-        check(core.role().leader() == Ballot.NOBODY, "term %d has a second leader", core.term());
+        check(core.role().leader() == HardState.NOBODY, "term %d has a second leader", core.term());
         return core.follow(core.term(), leader);
     }
 
@@ -256,7 +259,7 @@ final class Receiver implements Message.Handler {
     }
 
     @Override
-    public void onCandidacyRequest(CandidacyRequest request) {
+    public void onTimeoutNow(TimeoutNow request) {
         if (core.role().leader() == request.from()
                 && core.mayCampaign()
                 && mayBeCounted()
@@ -266,12 +269,12 @@ final class Receiver implements Message.Handler {
     }
 
     @Override
-    public void onReminder(Reminder reminder) {
-        if (reminder.member() != self) {
-            promises.note(reminder.member(), reminder.seenTerm(), reminder.acknowledged());
-        } else if (core.isRefutedBy(reminder)) {
+    public void onRollbackCheck(RollbackCheck rollbackCheck) {
+        if (rollbackCheck.member() != self) {
+            promises.note(rollbackCheck.member(), rollbackCheck.seenTerm(), rollbackCheck.acknowledged());
+        } else if (core.isRefutedBy(rollbackCheck)) {
             core.beginRecovery();
-            core.follow(Math.max(core.term(), reminder.seenTerm()), Ballot.NOBODY);
+            core.follow(Math.max(core.term(), rollbackCheck.seenTerm()), HardState.NOBODY);
         }
     }
 
@@ -284,8 +287,8 @@ final class Receiver implements Message.Handler {
 
     @Override
     public void onRecoveryResponse(RecoveryResponse response) {
-        if (core.ballot().isRecovering() && response.nonce() == core.recoveryNonce()) {
-            core.setDoubt(response.last());
+        if (core.hardState().isRecovering() && response.nonce() == core.recoveryNonce()) {
+            core.setPossiblyLost(response.last());
         }
     }
 }

@@ -6,15 +6,16 @@ import java.util.Map;
 import java.util.function.LongPredicate;
 
 /**
- * A leader's part in the recovery of members whose disks have gone back in time.
+ * Decides, on the leader, when a member whose disk was rolled back to an older image may count towards majorities
+ * again. Until then the member is <em>recovering</em>, in the sense of Viewstamped Replication.
  *
- * <p>Such a member may have voted in a later term, for a candidate that still counts the vote. So it must not help this
- * leader until every possible candidate has followed this leader after the recovery began. A majority, for which the
- * recovery of Viewstamped Replication waits, would not do: that candidate may be the one that is not in it.
+ * <p>Such a member may have forgotten a vote in a later term, which the candidate still counts. So it must not count
+ * for this leader until every possible candidate has responded to this leader since the recovery began. Waiting for a
+ * majority, as Viewstamped Replication does, is not enough, because that candidate may be outside it.
  *
- * <p>Images of all members, taken one after the other, leave no healthy majority. So a leader stays in office while
- * every voter answers, even if they are recovering. A recovering member may have the longest log, so it campaigns too.
- * It wins only if every voter agrees, which ends its recovery.
+ * <p>If all members are restored from images taken at different times, there is no healthy majority. So a leader stays
+ * in office while every voter responds, even if they are recovering. A recovering member may have the longest log, so
+ * it campaigns too. It wins only if every voter agrees, which ends its recovery.
  */
 final class Recoveries {
     /**
@@ -61,7 +62,10 @@ final class Recoveries {
         return log.candidates().allMatch(member -> !isAwaited.test(member) || hasFollowedIn(member, round));
     }
 
-    /** With an entry of this term it also refuses each candidate that an earlier leader's change has made a voter. */
+    /**
+     * Whether a member has responded in this read round or a later one, and has an entry of this term. With that entry
+     * it also refuses any candidate that only an earlier leader's configuration made a voter.
+     */
     private boolean hasFollowedIn(long member, long round) {
         Progress progress = others.get(member);
         Recovery recovery = recoveries.get(member);

@@ -1,8 +1,11 @@
 package io.mandate.raft;
 
-/** What a member is at the moment, with the data that only this role has. {@link RaftCore} has the transitions. */
+/**
+ * A member's current role: follower, candidate or leader, with the state that only this role needs. {@link RaftCore}
+ * makes the transitions.
+ */
 sealed interface Role permits Follower, Candidate, Leader {
-    /** The known leader, or {@link Ballot#NOBODY}. */
+    /** The known leader, or {@link HardState#NOBODY}. */
     long leader();
 
     /** When something is due; the caller then calls {@link RaftCore#ready}. */

@@ -2,7 +2,7 @@ package io.mandate.raft;
 
 /**
  * The first entry of each leader. When it is committed, so is everything before it, and the leader knows what has been
- * committed (§6.4).
+ * committed (Raft thesis §6.4).
  */
 public enum TermStart implements Content {
     INSTANCE;

@@ -8,7 +8,7 @@ import io.mandate.raft.Message.AppendRequest;
 import io.mandate.raft.Message.AppendResponse;
 import io.mandate.raft.Message.RecoveryRequest;
 import io.mandate.raft.Message.RecoveryResponse;
-import io.mandate.raft.Message.Reminder;
+import io.mandate.raft.Message.RollbackCheck;
 import io.mandate.raft.Message.VoteRequest;
 import io.mandate.raft.Message.VoteRequest.Purpose;
 import io.mandate.raft.Message.VoteResponse;
@@ -27,7 +27,7 @@ class RaftCoreTest {
         return new RaftCore(
                 RaftOptions.of(SECOND, SECOND / 10, 0),
                 self,
-                new Ballot(term, Ballot.NOBODY),
+                new HardState(term, HardState.NOBODY),
                 Snapshot.initial(Configuration.ofVoters(1, 2, 3)),
                 List.of(),
                 new SplittableRandom(1),
@@ -38,18 +38,18 @@ class RaftCoreTest {
     private static RaftCore leader() {
         RaftCore core = member(1, 2);
         core.advanceTo(core.dueNanos());
-        turn(core);
+        iterate(core);
         core.receive(new VoteResponse(3, 1, 2, true, true));
-        turn(core);
+        iterate(core);
         core.receive(new VoteResponse(3, 1, 3, false, true));
-        turn(core);
+        iterate(core);
         core.receive(new AppendResponse(3, 1, 3, 0, 1, 0, false));
-        turn(core);
+        iterate(core);
         assertThat(core.status().committedIndex()).isEqualTo(1);
         return core;
     }
 
-    private static List<Ready> turn(RaftCore core) {
+    private static List<Ready> iterate(RaftCore core) {
         List<Ready> steps = new ArrayList<>();
         for (Optional<Ready> ready = core.ready(); ready.isPresent(); ready = core.ready()) {
             steps.add(ready.get());
@@ -83,25 +83,25 @@ class RaftCoreTest {
     void aLeaderThatResignsAsksTheSuccessorWithTheMostOfTheLog() {
         RaftCore leader = leader();
         leader.resign(List.of(2L, 3L));
-        assertThat(leader.leader()).isEqualTo(Ballot.NOBODY);
-        assertThat(turn(leader).get(0).messages())
-                .filteredOn(message -> !(message instanceof Reminder))
-                .containsExactly(new Message.CandidacyRequest(1, 3, 3));
+        assertThat(leader.leader()).isEqualTo(HardState.NOBODY);
+        assertThat(iterate(leader).get(0).messages())
+                .filteredOn(message -> !(message instanceof RollbackCheck))
+                .containsExactly(new Message.TimeoutNow(1, 3, 3));
     }
 
     @Test
     void aMemberThatRefrainsCampaignsNeitherWhenAskedNorAfterATimeout() {
         RaftCore follower = member(3, 1);
         follower.receive(heartbeat(1, 3, 1, 0));
-        turn(follower);
+        iterate(follower);
         follower.refrainFromCampaigns(true);
-        follower.receive(new Message.CandidacyRequest(1, 3, 1));
+        follower.receive(new Message.TimeoutNow(1, 3, 1));
         follower.advanceTo(follower.dueNanos());
-        assertThat(turn(follower)).isEmpty();
+        assertThat(iterate(follower)).isEmpty();
 
         follower.refrainFromCampaigns(false);
         follower.advanceTo(follower.dueNanos());
-        assertThat(turn(follower).get(0).messages()).hasSize(2).hasOnlyElementsOfType(Message.VoteRequest.class);
+        assertThat(iterate(follower).get(0).messages()).hasSize(2).hasOnlyElementsOfType(Message.VoteRequest.class);
     }
 
     /** Member 3, long after its start, which the leader of term 1 has asked to take over. */
@@ -109,8 +109,8 @@ class RaftCoreTest {
         RaftCore successor = member(3, 1);
         successor.receive(heartbeat(1, 3, 1, 0));
         successor.advanceTo(SECOND / 2);
-        successor.receive(new Message.CandidacyRequest(1, 3, 1));
-        turn(successor);
+        successor.receive(new Message.TimeoutNow(1, 3, 1));
+        iterate(successor);
         return successor;
     }
 
@@ -119,7 +119,7 @@ class RaftCoreTest {
         RaftCore successor = successor();
         successor.connected(2);
         assertThat(sent(successor))
-                .filteredOn(message -> !(message instanceof Reminder))
+                .filteredOn(message -> !(message instanceof RollbackCheck))
                 .containsExactly(new VoteRequest(3, 2, 2, Position.ZERO, Purpose.TRANSFER));
         successor.receive(new VoteResponse(2, 3, 2, false, true));
         assertThat(successor.leader()).isEqualTo(3);
@@ -131,7 +131,7 @@ class RaftCoreTest {
         voter.receive(heartbeat(2, 1, 1, 0));
         voter.advanceTo(SECOND / 2);
         voter.receive(new VoteRequest(3, 1, 2, Position.ZERO, Purpose.TRANSFER));
-        turn(voter);
+        iterate(voter);
         long dueNanos = voter.dueNanos();
         voter.connected(2);
         assertThat(voter.dueNanos()).isEqualTo(dueNanos);
@@ -143,17 +143,17 @@ class RaftCoreTest {
 
     /** A torn batch may have had all its entries, and lost only what followed them. */
     @Test
-    void aDoubtThatTheLogRefutesAtTheStartIsRemovedFromTheDiskToo() {
+    void aPossibleLossThatTheLogRefutesAtTheStartIsRemovedFromTheDiskToo() {
         Position last = new Position(5, 5);
         RaftCore member = new RaftCore(
                 RaftOptions.of(SECOND, SECOND / 10, 0),
                 1,
-                new Ballot(5, 2, last),
+                new HardState(5, 2, last),
                 new Snapshot(last, Configuration.ofVoters(1, 2, 3)),
                 List.of(),
                 new SplittableRandom(1),
                 0);
-        assertThat(turn(member)).map(Ready::ballot).containsExactly(Optional.of(new Ballot(5, 2)));
+        assertThat(iterate(member)).map(Ready::hardState).containsExactly(Optional.of(new HardState(5, 2)));
     }
 
     /** A member of two voters and the learner 3, with one entry. */
@@ -161,7 +161,7 @@ class RaftCoreTest {
         return new RaftCore(
                 RaftOptions.of(SECOND, SECOND / 10, 0),
                 self,
-                new Ballot(1, Ballot.NOBODY),
+                new HardState(1, HardState.NOBODY),
                 new Snapshot(new Position(1, 1), new Configuration(List.of(1L, 2L), List.of(3L))),
                 List.of(),
                 new SplittableRandom(1),
@@ -173,15 +173,15 @@ class RaftCoreTest {
     void anAbstentionOfOneOfTwoVotersElectsNobodyUntilTheLearnerAgrees() {
         RaftCore candidate = besideALearner(1);
         candidate.advanceTo(candidate.dueNanos());
-        turn(candidate);
+        iterate(candidate);
         candidate.receive(new Message.Abstention(2, 1, 1, true));
         assertThat(candidate.term()).isEqualTo(1);
         assertThat(sent(candidate)).contains(new VoteRequest(1, 3, 1, new Position(1, 1), Purpose.PRE_VOTE));
         candidate.receive(new VoteResponse(3, 1, 1, true, true));
-        turn(candidate);
+        iterate(candidate);
 
         candidate.receive(new Message.Abstention(2, 1, 2, false));
-        assertThat(candidate.leader()).isEqualTo(Ballot.NOBODY);
+        assertThat(candidate.leader()).isEqualTo(HardState.NOBODY);
         candidate.receive(new Message.Abstention(3, 1, 2, false));
         assertThat(candidate.leader()).isEqualTo(1);
     }
@@ -197,18 +197,18 @@ class RaftCoreTest {
     void aNewVoterCommitsNothingBeforeItHasItsPromotion() {
         RaftCore leader = besideALearner(1);
         leader.advanceTo(leader.dueNanos());
-        turn(leader);
+        iterate(leader);
         leader.receive(new VoteResponse(2, 1, 1, true, true));
-        turn(leader);
+        iterate(leader);
         leader.receive(new VoteResponse(2, 1, 2, false, true));
-        turn(leader);
+        iterate(leader);
         leader.receive(new AppendResponse(2, 1, 2, 1, 2, 0, false));
         leader.changeMembers(leader.configuration().withLearner(4));
-        turn(leader);
+        iterate(leader);
         leader.receive(new AppendResponse(2, 1, 2, 2, 3, 0, false));
         leader.propose(() -> 1);
         leader.changeMembers(leader.configuration().withVoter(3));
-        turn(leader);
+        iterate(leader);
 
         leader.receive(new AppendResponse(3, 1, 2, 1, 4, 0, false));
         assertThat(leader.status().committedIndex()).isEqualTo(3);
@@ -228,12 +228,12 @@ class RaftCoreTest {
     void theRefusalOfAnEarlierTermsHeartbeatConfirmsNoRead() {
         RaftCore other = member(2, 3);
         other.receive(heartbeat(1, 2, 1, 1));
-        List<Message> refusals = turn(other).get(0).messages();
+        List<Message> refusals = iterate(other).get(0).messages();
         assertThat(refusals).hasSize(1);
 
         RaftCore leader = leader();
         leader.requestRead();
-        turn(leader);
+        iterate(leader);
         leader.receive(refusals.get(0));
         assertTheReadWaitsForAnAnswer(leader);
     }
@@ -247,7 +247,7 @@ class RaftCoreTest {
     }
 
     private static List<Message> sent(RaftCore core) {
-        return turn(core).stream()
+        return iterate(core).stream()
                 .flatMap(ready -> Stream.concat(ready.messages().stream(), ready.durableMessages().stream()))
                 .toList();
     }
@@ -261,9 +261,9 @@ class RaftCoreTest {
         RaftCore leader = leader();
         leader.propose(new Text("a"));
         leader.requestRead();
-        turn(leader);
+        iterate(leader);
         leader.receive(recovering(7, 2, 1));
-        assertThat(turn(leader)).noneMatch(ready -> ready.reads().isPresent());
+        assertThat(iterate(leader)).noneMatch(ready -> ready.reads().isPresent());
         assertThat(leader.status().committedIndex()).isEqualTo(1);
     }
 
@@ -272,7 +272,7 @@ class RaftCoreTest {
     void aRecoveryEndsOnlyWhenEveryVoterHasAnsweredSinceItBegan() {
         RaftCore leader = leader();
         leader.receive(recovering(7, 1, 0));
-        turn(leader);
+        iterate(leader);
         leader.receive(new AppendResponse(3, 1, 3, 1, 1, 0, false));
         leader.receive(recovering(7, 1, 1));
         assertThat(sent(leader)).doesNotHaveAnyElementsOfTypes(RecoveryResponse.class);
@@ -288,19 +288,19 @@ class RaftCoreTest {
     @Test
     void aMemberThatHasForgottenATermTakesItAndIgnoresTheEndOfAnEarlierRecovery() {
         RaftCore member = member(2, 3);
-        member.receive(new Reminder(3, 2, 1, 2, 3, Position.ZERO));
-        assertThat(member.ballot().hasDoubt()).isFalse();
+        member.receive(new RollbackCheck(3, 2, 1, 2, 3, Position.ZERO));
+        assertThat(member.hardState().isPossiblyTruncated()).isFalse();
 
-        member.receive(new Reminder(3, 2, 1, 2, 4, Position.ZERO));
+        member.receive(new RollbackCheck(3, 2, 1, 2, 4, Position.ZERO));
         member.receive(new RecoveryResponse(1, 2, 4, 7, Position.ZERO));
-        assertThat(member.ballot()).isEqualTo(new Ballot(4, Ballot.NOBODY, Ballot.UNBOUNDED));
+        assertThat(member.hardState()).isEqualTo(new HardState(4, HardState.NOBODY, HardState.UNBOUNDED));
     }
 
     @Test
     void aMemberWhoseOlderDiskHasAnotherEntryInPlaceOfOneThatItAcknowledgedGetsThatAgain() {
         RaftCore leader = leader();
         leader.connected(3);
-        turn(leader);
+        iterate(leader);
         leader.receive(new AppendRejection(3, 1, 3, 1, new Position(1, 2), 0));
         assertThat(sent(leader))
                 .filteredOn(message -> message instanceof AppendRequest && message.to() == 3)
@@ -313,7 +313,7 @@ class RaftCoreTest {
         RaftCore leader = leader();
         leader.propose(new Text("a"));
         leader.propose(new Text("b"));
-        turn(leader);
+        iterate(leader);
         leader.receive(new AppendResponse(3, 1, 3, 1, 2, 0, false));
         assertThat(sent(leader)).as("while another entry is under way").isEmpty();
 
@@ -357,15 +357,15 @@ class RaftCoreTest {
             leader.advanceTo(leader.dueNanos());
             leader.receive(recovering(7, 0, 0));
             leader.receive(new RecoveryRequest(8, new AppendResponse(3, 1, 3, 0, 0, 0, false)));
-            turn(leader);
+            iterate(leader);
         }
         assertThat(leader.leader()).isEqualTo(1);
         for (int beat = 0; beat < 12; beat++) {
             leader.advanceTo(leader.dueNanos());
             leader.receive(recovering(7, 0, 0));
-            turn(leader);
+            iterate(leader);
         }
-        assertThat(leader.leader()).isEqualTo(Ballot.NOBODY);
+        assertThat(leader.leader()).isEqualTo(HardState.NOBODY);
     }
 
     @Test
@@ -382,11 +382,11 @@ class RaftCoreTest {
     }
 
     /** Member 1 in term 2, with two entries of that term of which it keeps none in memory. */
-    private static RaftCore withEntries(Ballot ballot) {
+    private static RaftCore withEntries(HardState hardState) {
         return new RaftCore(
                 RaftOptions.of(SECOND, SECOND / 10, 0).within(2, 1 << 20),
                 1,
-                ballot,
+                hardState,
                 Snapshot.initial(Configuration.ofVoters(1, 2, 3)),
                 List.of(new Entry(1, 2, new Text("first")), new Entry(2, 2, new Text("second"))),
                 new SplittableRandom(1),
@@ -395,31 +395,31 @@ class RaftCoreTest {
 
     private static void elect(RaftCore core, long... voters) {
         core.advanceTo(core.dueNanos());
-        turn(core);
+        iterate(core);
         for (boolean preVote : new boolean[] {true, false}) {
             long term = core.term();
             for (long voter : voters) {
                 core.receive(new VoteResponse(voter, 1, term, preVote, true));
             }
-            turn(core);
+            iterate(core);
         }
     }
 
     @Test
     void aMemberThatIsRecoveringRefusesACandidateThatLacksItsEntries() {
-        RaftCore member = withEntries(new Ballot(2, Ballot.NOBODY, Ballot.UNBOUNDED));
+        RaftCore member = withEntries(new HardState(2, HardState.NOBODY, HardState.UNBOUNDED));
         member.receive(new VoteRequest(3, 1, 3, new Position(1, 2), Purpose.ELECTION));
         assertThat(sent(member)).contains(new VoteResponse(1, 3, 3, false, false));
     }
 
     @Test
     void aMemberThatIsRecoveringIsElectedByAllVotersOnlyAndCountsFromThenOn() {
-        RaftCore member = withEntries(new Ballot(2, Ballot.NOBODY, Ballot.UNBOUNDED));
+        RaftCore member = withEntries(new HardState(2, HardState.NOBODY, HardState.UNBOUNDED));
         elect(member, 2);
-        assertThat(member.ballot()).isEqualTo(new Ballot(2, Ballot.NOBODY, Ballot.UNBOUNDED));
+        assertThat(member.hardState()).isEqualTo(new HardState(2, HardState.NOBODY, HardState.UNBOUNDED));
         elect(member, 2, 3);
         assertThat(member.leader()).isEqualTo(1);
-        assertThat(member.ballot()).isEqualTo(new Ballot(3, 1));
+        assertThat(member.hardState()).isEqualTo(new HardState(3, 1));
     }
 
     @Test
@@ -428,12 +428,12 @@ class RaftCoreTest {
         candidate.receive(new Message.Abstention(1, 3, 2, false));
         candidate.connected(2);
         candidate.receive(new Message.Abstention(2, 3, 2, false));
-        assertThat(candidate.leader()).isEqualTo(Ballot.NOBODY);
+        assertThat(candidate.leader()).isEqualTo(HardState.NOBODY);
     }
 
     @Test
-    void aMemberThatHasJustStartedBeginsNoElectionBeforeEachVoterThatRunsCouldRemindIt() {
-        RaftCore member = withEntries(new Ballot(2, Ballot.NOBODY));
+    void aMemberThatHasJustStartedBeginsNoElectionBeforeTheRollbackChecksOfEachVoterThatRuns() {
+        RaftCore member = withEntries(new HardState(2, HardState.NOBODY));
         member.connected(2);
         member.connected(3);
         elect(member, 2);
@@ -444,17 +444,17 @@ class RaftCoreTest {
 
     @Test
     void aVoterThatStaysSilentDelaysTheFirstElectionByFiveTimeoutsAtMost() {
-        RaftCore member = withEntries(new Ballot(2, Ballot.NOBODY));
+        RaftCore member = withEntries(new HardState(2, HardState.NOBODY));
         member.connected(3);
         member.advanceTo(5 * SECOND);
-        turn(member);
+        iterate(member);
         member.receive(new VoteResponse(2, 1, 2, true, true));
         assertThat(member.term()).isEqualTo(3);
     }
 
     @Test
     void aLeaderThatLacksACommittedEntryEndsTheMemberBeforeItsLogChanges() {
-        RaftCore member = withEntries(new Ballot(2, Ballot.NOBODY));
+        RaftCore member = withEntries(new HardState(2, HardState.NOBODY));
         member.recallAcknowledgedByAll(new Position(2, 2));
         List<Entry> other = List.of(new Entry(2, 3, TermStart.INSTANCE));
         assertThatThrownBy(() -> member.receive(new AppendRequest(2, 1, 3, new Position(1, 2), other, 0, 0)))
@@ -465,7 +465,7 @@ class RaftCoreTest {
 
     private static Ready.LogRead readForMemberTwo(RaftCore leader) {
         leader.receive(new AppendRejection(2, 1, leader.term(), leader.last().index() - 1, Position.ZERO, 0));
-        return turn(leader).stream()
+        return iterate(leader).stream()
                 .flatMap(ready -> ready.logReads().stream())
                 .findFirst()
                 .orElseThrow();
@@ -473,12 +473,12 @@ class RaftCoreTest {
 
     @Test
     void entriesThatWereReadInAnEarlierTermAreNotSent() {
-        RaftCore core = withEntries(new Ballot(2, Ballot.NOBODY));
+        RaftCore core = withEntries(new HardState(2, HardState.NOBODY));
         elect(core, 3);
         Ready.LogRead earlier = readForMemberTwo(core);
         List<Entry> replaced = List.of(new Entry(1, 2, new Text("first")), new Entry(2, 2, new Text("second")));
         core.receive(new AppendRequest(3, 1, 4, new Position(1, 2), List.of(new Entry(2, 4, new Text("new"))), 2, 0));
-        turn(core);
+        iterate(core);
         elect(core, 3);
         Ready.LogRead present = readForMemberTwo(core);
 
@@ -493,15 +493,15 @@ class RaftCoreTest {
         RaftCore member = member(2, 5);
         Snapshot snapshot = new Snapshot(new Position(40, 3), Configuration.ofVoters(1, 2, 3));
         member.receive(new Message.SnapshotReceived(1, 2, 3, snapshot));
-        assertThat(turn(member)).map(Ready::restored).containsExactly(Optional.of(snapshot));
-        assertThat(member.leader()).isEqualTo(Ballot.NOBODY);
+        assertThat(iterate(member)).map(Ready::restored).containsExactly(Optional.of(snapshot));
+        assertThat(member.leader()).isEqualTo(HardState.NOBODY);
     }
 
     private static void assertTheReadWaitsForAnAnswer(RaftCore leader) {
-        assertThat(turn(leader))
+        assertThat(iterate(leader))
                 .as("nobody has answered since the read began")
                 .noneMatch(ready -> ready.reads().isPresent());
         leader.receive(new AppendResponse(3, 1, 3, 1, 1, 1, false));
-        assertThat(turn(leader)).anyMatch(ready -> ready.reads().isPresent());
+        assertThat(iterate(leader)).anyMatch(ready -> ready.reads().isPresent());
     }
 }

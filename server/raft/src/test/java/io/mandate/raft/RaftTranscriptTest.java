@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * The core does exactly what the transcripts say. A transcript has comments ({@code #}), commands ({@code >}) and,
  * below each command, what the members then do, with the time in milliseconds: what they send (-&gt;), write and
- * commit. Reminders are sent but not shown. To write the files anew after a deliberate change: {@code mvn -pl
+ * commit. Rollback checks are sent but not shown. To write the files anew after a deliberate change: {@code mvn -pl
  * server/raft test -Dtest=RaftTranscriptTest -Dtranscripts.rewrite=true}, and read the difference.
  *
  * <pre>

@@ -29,7 +29,7 @@ class SlowDiskElectionTest {
             this.core = new RaftCore(
                     RaftOptions.of(1_000 * MILLIS, 250 * MILLIS, 0),
                     id,
-                    Ballot.FIRST,
+                    HardState.FIRST,
                     Snapshot.initial(Configuration.ofVoters(
                             LongStream.rangeClosed(1, voters).toArray())),
                     List.of(),
@@ -37,7 +37,7 @@ class SlowDiskElectionTest {
                     0);
         }
 
-        void turn(long millis, List<Message> arrived, List<Message> sent) {
+        void iterate(long millis, List<Message> arrived, List<Message> sent) {
             core.advanceTo(millis * MILLIS);
             arrived.forEach(core::receive);
             if (millis >= writtenMillis) {
@@ -99,7 +99,7 @@ class SlowDiskElectionTest {
             for (int i = 0; i < members.size(); i++) {
                 long id = i + 1L;
                 members.get(i)
-                        .turn(
+                        .iterate(
                                 millis,
                                 inFlight.stream()
                                         .filter(message -> message.to() == id)

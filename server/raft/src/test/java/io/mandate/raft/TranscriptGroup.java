@@ -51,7 +51,7 @@ final class TranscriptGroup {
     }
 
     void send(Message message) {
-        if (!(message instanceof Message.Reminder) && !(hidesHeartbeats && isHeartbeat(message))) {
+        if (!(message instanceof Message.RollbackCheck) && !(hidesHeartbeats && isHeartbeat(message))) {
             tell(message.from(), "-> " + message.to() + " " + text(message));
         }
         if (!member(message.from()).isCutOff()) {
@@ -98,7 +98,7 @@ final class TranscriptGroup {
                 Message message = arrivals.remove().message();
                 Objects.requireNonNull(members.get(message.to())).receive(message);
             }
-            members.values().forEach(TranscriptMember::turn);
+            members.values().forEach(TranscriptMember::iterate);
         }
     }
 }

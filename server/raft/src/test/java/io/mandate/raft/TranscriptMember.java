@@ -17,7 +17,7 @@ final class TranscriptMember {
     private final TranscriptGroup group;
     private final TreeMap<Long, Entry> log = new TreeMap<>();
     private Snapshot start = Snapshot.initial(Configuration.EMPTY);
-    private Ballot ballot = Ballot.FIRST;
+    private HardState hardState = HardState.FIRST;
     private @Nullable RaftCore core;
     private boolean cutOff;
     private long committedIndex;
@@ -49,13 +49,13 @@ final class TranscriptMember {
         begin();
         group.tell(
                 id,
-                "has term " + ballot.term() + ", vote " + ballot.vote() + ", entries ["
+                "has term " + hardState.term() + ", vote " + hardState.vote() + ", entries ["
                         + text(List.copyOf(log.values())) + "]");
     }
 
     private void begin() {
         committedIndex = start.last().index();
-        core = new RaftCore(OPTIONS, id, ballot, start, log.values(), new SplittableRandom(id), group.nowNanos());
+        core = new RaftCore(OPTIONS, id, hardState, start, log.values(), new SplittableRandom(id), group.nowNanos());
     }
 
     void die() {
@@ -67,9 +67,9 @@ final class TranscriptMember {
         log.clear();
     }
 
-    /** Its last entry is unreadable, and the witness of the log says what it was. */
+    /** Its last entry is unreadable, and the log's tail marker says what it was. */
     void loseLastEntry() {
-        ballot = ballot.ifLost(
+        hardState = hardState.ifLost(
                 Objects.requireNonNull(log.pollLastEntry()).getValue().position());
     }
 
@@ -88,7 +88,7 @@ final class TranscriptMember {
     }
 
     /** Does what the core says, until it says nothing more. */
-    void turn() {
+    void iterate() {
         act(running -> {
             for (Optional<Ready> ready = running.ready(); ready.isPresent(); ready = running.ready()) {
                 handle(running, ready.get());
@@ -126,11 +126,12 @@ final class TranscriptMember {
             committedIndex = snapshot.last().index();
             log.clear();
         });
-        ready.ballot().ifPresent(changed -> {
+        ready.hardState().ifPresent(changed -> {
             String vote = changed.vote() == 0 ? "" : ", vote " + changed.vote();
-            String doubt = changed.isRecovering() ? ", recovering" : ", doubt " + changed.doubt();
-            group.tell(id, "writes term " + changed.term() + vote + (changed.hasDoubt() ? doubt : ""));
-            ballot = changed;
+            String possiblyLost = changed.isRecovering() ? ", recovering" : ", possibly lost " + changed.possiblyLost();
+            group.tell(
+                    id, "writes term " + changed.term() + vote + (changed.isPossiblyTruncated() ? possiblyLost : ""));
+            hardState = changed;
         });
         if (!ready.entries().isEmpty()) {
             group.tell(id, "writes " + text(ready.entries()));

@@ -1,14 +1,15 @@
 package io.mandate.keyspace.api;
 
 /**
- * The largest {@linkplain AnswerSize answer} for which the proposer of a request has room.
+ * The size limit that the proposing node puts on the response to one write, because it has memory only for that much. A
+ * write whose response would be larger is refused and has no effect. {@link AnswerSize} defines the size.
  *
  * @param bytes 1 or more
- * @param isLast false if the proposer makes more room after a refusal, and proposes the request again. Such a refusal
- *     is not kept as the answer to the request's id
+ * @param isLast false if, after a refusal, the proposer reserves more memory and proposes the request again. Such a
+ *     refusal is not stored as the result of the request's id
  */
 public record AnswerBound(int bytes, boolean isLast) {
-    /** Leaves the bound to the {@link AnswerRules}. */
+    /** No limit of the request's own; only the {@link AnswerRules} apply. */
     public static final AnswerBound NONE = new AnswerBound(Integer.MAX_VALUE, true);
 
     public AnswerBound {

@@ -1,7 +1,8 @@
 package io.mandate.keyspace.api;
 
 /**
- * How the answer to a request from the log is limited.
+ * Tells the keyspace how large a response it may build while it applies a request from the Raft log, and what to do if
+ * the response is larger. A small write can have a huge response, such as a delete that returns the previous values.
  *
  * @param bytesMax the largest {@linkplain AnswerSize answer}
  * @param keptBytesMax the most bytes of answers that are kept for retries, if less than

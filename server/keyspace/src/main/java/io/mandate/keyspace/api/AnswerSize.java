@@ -3,9 +3,9 @@ package io.mandate.keyspace.api;
 import java.util.List;
 
 /**
- * The size of an answer: its keys and values, and {@value #KEY_VALUE_BYTES} bytes for each key-value. The rest of an
- * answer is no larger than its request. Replicas refuse requests by this size, so its definition is part of the format
- * of log entries.
+ * Defines the size of a response for the purpose of limits: its keys and values, plus {@link #KEY_VALUE_BYTES} bytes
+ * for each key-value. The rest of a response is no larger than its request. All replicas must refuse the same requests,
+ * so this definition is part of the format of log entries.
  */
 public final class AnswerSize {
     /** The objects that stand for a key-value in a response, and its numbers on the wire. */

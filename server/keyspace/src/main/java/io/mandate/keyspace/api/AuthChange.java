@@ -3,7 +3,8 @@ package io.mandate.keyspace.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes users or roles. Of the other components, each kind uses those that it names.
+ * A command that changes users or roles, or turns authentication on or off. Its kind determines which of the other
+ * components are used.
  *
  * @param passwordHash null for a user without a password
  */
@@ -55,7 +56,7 @@ public record AuthChange(
         return handler.authChange(this);
     }
 
-    /** Without the hash. */
+    /** Omits the password hash. */
     @Override
     public String toString() {
         return kind + "[user=" + user + ", role=" + role + ", " + permission + "]";

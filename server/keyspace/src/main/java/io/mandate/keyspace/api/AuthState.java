@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The users and roles of a store, and whether they are in force. Group 0 has them for all groups.
+ * The users and roles of a store, and whether authentication is enabled. They are stored in Raft group 0 and apply to
+ * all groups.
  *
  * @param revision etcd's auth revision: from 1, and one more with each change but enabling
  * @param enabledVersion the {@link #version} since which authentication is enabled; 0 if it is not
@@ -15,7 +16,7 @@ public record AuthState(
     /** The role that may do everything, and the user who must have it. */
     public static final String ROOT = "root";
 
-    /** That of a new store. */
+    /** The state of a new store: no users, no roles, and authentication disabled. */
     public static final AuthState INITIAL = new AuthState(1, 0, Map.of(), Map.of());
 
     /** The most users, and the most roles: a change copies their tables, which then takes about a millisecond. */

@@ -9,9 +9,9 @@ import java.util.List;
  * An immutable byte string, ordered as unsigned bytes, which is the order of keys. Records have this type instead of
  * arrays, so that they are immutable and comparable. Thread-safe.
  *
- * <p>A large value is kept in pieces. G1 and Shenandoah give a large array whole regions, and ZGC whole pages, of which
- * up to half stays empty; G1 does not move it either, so free regions between such arrays are lost. Pieces take what
- * they count with every collector.
+ * <p>A large value is split into several small arrays, so that the heap it takes matches its length with every garbage
+ * collector. G1 and Shenandoah give a large array whole regions, and ZGC whole pages, of which up to half stays empty.
+ * G1 also never moves such an array, which fragments the heap.
  */
 public final class Bytes implements Comparable<Bytes> {
     public static final Bytes EMPTY = new Bytes(new byte[0]);

@@ -19,8 +19,8 @@ public sealed interface Command
                 Command.AuthFence,
                 Command.Login,
                 Command.RaiseRevision,
-                Recovery,
-                Command.FinishRecovery {
+                RestorePlan,
+                Command.FinishRestore {
 
     <R> R accept(Handler<R> handler);
 
@@ -63,9 +63,9 @@ public sealed interface Command
 
         R raiseRevision(RaiseRevision raise);
 
-        R beginRecovery(Recovery recovery);
+        R beginRestore(RestorePlan restorePlan);
 
-        R finishRecovery(FinishRecovery finish);
+        R finishRestore(FinishRestore finish);
     }
 
     /** Removes the versions that were superseded at or before {@code revision}. */
@@ -175,14 +175,14 @@ public sealed interface Command
     }
 
     /**
-     * Carries out the {@link Recovery} that waits, if one does.
+     * Carries out the {@link RestorePlan} that waits, if one does.
      *
      * @param nowMicros the proposer's time since 1970
      */
-    record FinishRecovery(long nowMicros) implements Command {
+    record FinishRestore(long nowMicros) implements Command {
         @Override
         public <R> R accept(Handler<R> handler) {
-            return handler.finishRecovery(this);
+            return handler.finishRestore(this);
         }
     }
 }

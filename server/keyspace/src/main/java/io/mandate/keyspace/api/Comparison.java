@@ -1,6 +1,10 @@
 package io.mandate.keyspace.api;
 
-/** A step in comparing the replicas (S4). It changes nothing: the log only gives all replicas the same order. */
+/**
+ * A command of the check that all replicas have equal data (invariant S4 in ARCHITECTURE.md): it either starts a check
+ * or reports one member's hash. It changes no data, and goes through the log only so that all replicas see it at the
+ * same index.
+ */
 public sealed interface Comparison extends Command {
     /** The random number that the steps of one comparison share. */
     long id();

@@ -2,7 +2,10 @@ package io.mandate.keyspace.api;
 
 import java.util.List;
 
-/** A part of the keyspace's history, unless its start was compacted. */
+/**
+ * The result of a {@link HistoryQuery}: a page of events, or the notice that the requested revision was compacted or is
+ * too large for a page.
+ */
 public sealed interface HistoryPage {
 
     /**

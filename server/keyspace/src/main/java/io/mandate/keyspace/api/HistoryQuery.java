@@ -1,7 +1,7 @@
 package io.mandate.keyspace.api;
 
 /**
- * The events that are read from history.
+ * Selects the past events that are read from the keyspace's history.
  *
  * @param previousKeyValues whether events have the key-value before their change
  * @param bytesMax the largest {@linkplain AnswerSize size} of the events of a page

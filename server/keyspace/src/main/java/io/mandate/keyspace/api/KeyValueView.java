@@ -4,7 +4,10 @@ import java.util.AbstractList;
 import java.util.List;
 import java.util.RandomAccess;
 
-/** An immutable list that creates each key-value when it is read. Outcomes do not copy it. */
+/**
+ * An immutable list that creates each {@link KeyValue} only when it is read, to keep large responses small in memory.
+ * An {@link Outcome} makes a defensive copy of any other list, but not of this one.
+ */
 public abstract class KeyValueView extends AbstractList<KeyValue> implements RandomAccess {
     protected KeyValueView() {}
 

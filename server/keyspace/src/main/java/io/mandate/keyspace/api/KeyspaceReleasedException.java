@@ -1,6 +1,9 @@
 package io.mandate.keyspace.api;
 
-/** The keys and leases of a keyspace were given up, because a snapshot that replaces them is being loaded. */
+/**
+ * Thrown by a read of a keyspace that has freed its keys and leases to make room for the leader's snapshot, which is
+ * being loaded.
+ */
 public final class KeyspaceReleasedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

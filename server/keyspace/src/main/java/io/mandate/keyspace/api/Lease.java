@@ -1,7 +1,8 @@
 package io.mandate.keyspace.api;
 
 /**
- * A granted lease. Renewals are not replicated, so only the leader knows the deadlines (L2, L6).
+ * A granted lease. Renewals are not replicated, so only the leader knows the deadlines (invariants L2, L6 in
+ * ARCHITECTURE.md).
  *
  * @param ttlMillis the TTL
  * @param grantIndex the number of this grant, which distinguishes two leases with the same id. (A log index would not:

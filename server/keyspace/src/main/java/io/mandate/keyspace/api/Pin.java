@@ -1,8 +1,8 @@
 package io.mandate.keyspace.api;
 
 /**
- * Keeps the history from a revision on for a long read, whatever is compacted meanwhile. Compared by identity.
- * Thread-safe.
+ * Keeps compaction from freeing the history from a revision on, so that a long read, such as a snapshot, can finish.
+ * The node may revoke a pin if it needs the memory. Compared by identity. Thread-safe.
  */
 public interface Pin {
 

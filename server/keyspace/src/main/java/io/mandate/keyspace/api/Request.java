@@ -3,7 +3,8 @@ package io.mandate.keyspace.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command, and optionally an id with which it is applied once however often it is sent (S3).
+ * A command, and optionally an id with which it is applied once however often it is sent (invariant S3 in
+ * ARCHITECTURE.md).
  *
  * @param authVersion the {@link AuthState#version} by which the caller may do this; the request is refused if that is
  *     out of date when it is applied (A1)

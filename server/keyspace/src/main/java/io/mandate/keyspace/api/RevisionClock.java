@@ -1,11 +1,12 @@
 package io.mandate.keyspace.api;
 
 /**
- * Turns a time into a revision that a keyspace has not reached by then: 100,000 for each second since 2025, plus a
- * lead. A restore goes on from there, so its tokens are above those of every earlier life of the store without knowing
- * them. docs/internals/storage.md has the argument and its assumptions. Times are in microseconds since 1970.
+ * Maps wall-clock time to a revision that the keyspace cannot have reached by then: 100,000 for each second since 2025,
+ * plus an offset called the lead. A restored store continues from this revision, so its fencing tokens are above all
+ * that were handed out after the backup, although it does not know them. docs/internals/storage.md has the argument and
+ * its assumptions. Times are in microseconds since 1970.
  *
- * @param lead 0, unless the keyspace had to get above a revision that the time had not reached; it never falls
+ * @param lead the offset, which never decreases; 0 unless the revision was once raised beyond that of the time
  * @param restoredMicros when the latest restore was finished; 0 if there was none, or 0.0.2 made it
  */
 public record RevisionClock(long lead, long restoredMicros) {
@@ -17,16 +18,16 @@ public record RevisionClock(long lead, long restoredMicros) {
     /** The first number that Lua's JSON rounds. Without a lead the clock reaches it in 2056. */
     public static final long WIDE = 100_000_000_000_000L;
 
-    /** The largest revision that a keyspace can be told to get above; it leaves room for ever. */
+    /** The largest revision that a keyspace can be asked to exceed. It is far from an overflow. */
     public static final long ABOVE_MAX = 1L << 62;
 
     /** 2025-01-01T00:00:00Z. */
     private static final long BEGIN_MICROS = 1_735_689_600_000_000L;
 
     /**
-     * 0.0.2 restored to the time in microseconds, or to hours beyond it, which stays below this until 2096. All such
-     * stores get this one lead, so that their backups agree on it without having recorded it. It is below 2^53, up to
-     * which JavaScript can count.
+     * The offset of every store that release 0.0.2 has restored. That release set the revision to about the time in
+     * microseconds, which stays below this value until 2096. A fixed offset lets all backups of such a store agree
+     * without having recorded it. It is below 2^53, the limit of JavaScript's exact integers.
      */
     private static final long WIDE_LEAD = 4_000_000_000_000_000L;
 
@@ -40,8 +41,8 @@ public record RevisionClock(long lead, long restoredMicros) {
     }
 
     /**
-     * The rule of restores and of {@code --force-new-cluster}. It has no least step: steps add up, and put a store
-     * ahead of the clock, where the next restore of an older backup falls behind it.
+     * The revision after a restore or {@code --force-new-cluster}. There is deliberately no minimum jump: repeated
+     * jumps would put the store ahead of the clock, and a later restore of an older backup would then repeat revisions.
      */
     public long revisionAfterRestore(long revision, long nowMicros) {
         return Math.max(at(nowMicros), revision + 1);

@@ -20,7 +20,7 @@ public record User(@Nullable Bytes passwordHash, long passwordVersion, List<Stri
         return new User(passwordHash, passwordVersion, newRoles);
     }
 
-    /** Without the hash. */
+    /** Omits the password hash. */
     @Override
     public String toString() {
         return "User" + roles;

@@ -10,8 +10,8 @@ import io.mandate.keyspace.api.KeyRange;
 import io.mandate.keyspace.api.LeaseCheckpoint;
 import io.mandate.keyspace.api.MalformedDataException;
 import io.mandate.keyspace.api.Member;
-import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.keyspace.api.TxnOperation;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * existing ones must not change.
  */
 public final class RequestCodec {
-    /** Precedes the origin of a recovery. It is no valid bump, so 0.0.2 refuses what it would finish differently. */
+    /** Precedes the origin of a restore. It is no valid bump, so 0.0.2 refuses what it would finish differently. */
     private static final long WITH_ORIGIN = -2;
 
     /** Added to the tag of a request whose permissions were checked. */
@@ -122,8 +122,8 @@ public final class RequestCodec {
             case Tags.AUTH_FENCE -> new Command.AuthFence(in.number());
             case Tags.LOGIN -> AuthCodec.login(in);
             case Tags.RAISE_REVISION -> new Command.RaiseRevision(in.number(), in.number());
-            case Tags.BEGIN_RECOVERY -> recovery(in);
-            case Tags.FINISH_RECOVERY -> new Command.FinishRecovery(in.number());
+            case Tags.BEGIN_RESTORE -> restorePlan(in);
+            case Tags.FINISH_RESTORE -> new Command.FinishRestore(in.number());
             default -> throw in.malformed("no command has tag " + tag);
         };
     }
@@ -232,22 +232,22 @@ public final class RequestCodec {
         return new Alarm(in.number(), in.choice(ALARMS));
     }
 
-    public static void recovery(Recovery recovery, Sink sink) {
-        if (recovery.origin() != null) {
+    public static void restorePlan(RestorePlan restorePlan, Sink sink) {
+        if (restorePlan.origin() != null) {
             sink.number(WITH_ORIGIN);
-            sink.number(recovery.savedMicros());
-            sink.number(recovery.aboveToken());
+            sink.number(restorePlan.savedMicros());
+            sink.number(restorePlan.aboveToken());
         }
-        sink.number(recovery.bump());
-        sink.flag(recovery.markCompacted());
-        sink.flag(recovery.keepLeases());
+        sink.number(restorePlan.bump());
+        sink.flag(restorePlan.markCompacted());
+        sink.flag(restorePlan.keepLeases());
     }
 
-    public static Recovery recovery(Source in) {
+    public static RestorePlan restorePlan(Source in) {
         try {
             long first = in.number();
-            Recovery.Origin origin = first == WITH_ORIGIN ? new Recovery.Origin(in.number(), in.number()) : null;
-            return new Recovery(origin == null ? first : in.number(), in.flag(), in.flag(), origin);
+            RestorePlan.Origin origin = first == WITH_ORIGIN ? new RestorePlan.Origin(in.number(), in.number()) : null;
+            return new RestorePlan(origin == null ? first : in.number(), in.flag(), in.flag(), origin);
         } catch (IllegalArgumentException wrong) {
             throw in.malformed(String.valueOf(wrong.getMessage()));
         }
@@ -400,13 +400,13 @@ public final class RequestCodec {
         }
 
         @Override
-        public Boolean beginRecovery(Recovery recovery) {
-            recovery(recovery, sink);
+        public Boolean beginRestore(RestorePlan restorePlan) {
+            restorePlan(restorePlan, sink);
             return true;
         }
 
         @Override
-        public Boolean finishRecovery(Command.FinishRecovery finish) {
+        public Boolean finishRestore(Command.FinishRestore finish) {
             sink.number(finish.nowMicros());
             return true;
         }

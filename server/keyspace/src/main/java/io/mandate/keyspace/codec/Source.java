@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Reads the data of a {@link Sink}. The input is untrusted: every length is compared with the remaining bytes, so that
- * memory is limited to a small multiple of the input, and the depth of nesting is limited.
+ * Decodes the data that was written to a {@link Sink}. The input is untrusted: every length is compared with the
+ * remaining bytes, so that memory is limited to a small multiple of the input, and the depth of nesting is limited.
  */
 public final class Source {
     private static final int LIST_CAPACITY_FIRST_MAX = 16;

@@ -4,7 +4,7 @@ import io.mandate.keyspace.api.AuthChange;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Comparison;
 import io.mandate.keyspace.api.LeaseCheckpoint;
-import io.mandate.keyspace.api.Recovery;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.keyspace.api.TxnOperation;
 
 /** The numbers by which the encoding of a request names commands and operations. They must stay below 32. */
@@ -22,8 +22,8 @@ final class Tags implements Command.Handler<Integer> {
     static final int AUTH_CHANGE = 11;
     static final int AUTH_FENCE = 12;
     static final int LOGIN = 13;
-    static final int BEGIN_RECOVERY = 14;
-    static final int FINISH_RECOVERY = 15;
+    static final int BEGIN_RESTORE = 14;
+    static final int FINISH_RESTORE = 15;
     static final int LEASE_CHECKPOINT = 16;
     static final int COMPARISON = 17;
     static final int RAISE_REVISION = 18;
@@ -108,12 +108,12 @@ final class Tags implements Command.Handler<Integer> {
     }
 
     @Override
-    public Integer beginRecovery(Recovery recovery) {
-        return BEGIN_RECOVERY;
+    public Integer beginRestore(RestorePlan restorePlan) {
+        return BEGIN_RESTORE;
     }
 
     @Override
-    public Integer finishRecovery(Command.FinishRecovery finish) {
-        return FINISH_RECOVERY;
+    public Integer finishRestore(Command.FinishRestore finish) {
+        return FINISH_RESTORE;
     }
 }

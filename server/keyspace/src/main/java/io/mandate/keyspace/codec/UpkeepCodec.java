@@ -3,7 +3,10 @@ package io.mandate.keyspace.codec;
 import io.mandate.keyspace.api.Comparison;
 import io.mandate.keyspace.api.LeaseCheckpoint;
 
-/** Encodes the checkpoints of leases and the comparisons of replicas, which batch format 2 has. */
+/**
+ * Encodes and decodes two commands that nodes propose by themselves: {@link LeaseCheckpoint} and {@link Comparison}.
+ * They may appear only in request batches of format 2 or later.
+ */
 final class UpkeepCodec {
     private UpkeepCodec() {}
 

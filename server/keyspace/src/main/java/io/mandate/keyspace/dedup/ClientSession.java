@@ -11,9 +11,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers kept for one session, in the order of their sequence numbers, and the number up to which answers were
- * forgotten. Used by the writer only. It changes a session only in the table's generation in which the session was
- * created; one of an older generation may be part of a capture, and is copied first.
+ * The stored responses of one client session, from which a retried request is answered instead of being applied twice.
+ * They are sorted by the requests' sequence numbers, and the session remembers the highest number whose response was
+ * evicted.
+ *
+ * <p>Only the writer thread changes a session, by copy-on-write: a session from an earlier generation of its
+ * {@link LongTable} may belong to a snapshot in progress, so it is copied first.
  */
 public final class ClientSession extends LongTable.Entry {
 
@@ -22,7 +25,7 @@ public final class ClientSession extends LongTable.Entry {
      * added; only the writer uses the links.
      */
     public static final class Answer {
-        /** What the bound of kept answers counts for one beside its encoded size. */
+        /** The bytes that each stored answer is charged in addition to its encoded size. */
         static final int OVERHEAD_BYTES = 64;
 
         /** A larger outcome that shares its key-values with the keyspace takes less memory than its encoding. */
@@ -40,7 +43,10 @@ public final class ClientSession extends LongTable.Entry {
         /** The {@linkplain AnswerSize size} of the outcome, or {@link Integer#MAX_VALUE} if that is less. */
         public final int answerBytes;
 
-        /** The encoding ({@code byte[]}), which keeps no version from being freed; or the outcome. */
+        /**
+         * The encoded outcome ({@code byte[]}), which holds no references into the keyspace, or the {@link Outcome}
+         * itself if it is large.
+         */
         private final Object content;
 
         @Nullable

@@ -9,10 +9,12 @@ import io.mandate.keyspace.index.LongTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first outcomes of requests that clients may send again (S3). What is forgotten, and when, depends on the log
- * only, so it is the same on all nodes: the lowest sequence numbers of a session beyond
- * {@link KeyspaceLimits#answersPerSessionMax}, the oldest answers of all sessions beyond
- * {@link KeyspaceLimits#answerBytesMax}, and a whole session when its lease ends. Used by the writer only.
+ * De-duplicates requests: stores the outcome of each request that has an id, so that a retry gets the same outcome and
+ * is not applied again (invariant S3 in ARCHITECTURE.md). Used only by the thread that applies commands.
+ *
+ * <p>Eviction depends only on the log, so it is the same on all nodes. A session loses its lowest sequence numbers
+ * beyond {@link KeyspaceLimits#answersPerSessionMax}, the oldest answers of all sessions go beyond
+ * {@link KeyspaceLimits#answerBytesMax}, and a whole session goes when its lease ends.
  *
  * <p>Refusals are kept too: a request that was refused must not be applied when it is sent again.
  */

@@ -8,8 +8,8 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 
 /**
- * A read-only view of elements that the writer may change meanwhile, which takes no memory for them. An iteration
- * returns each element that is there from its start to its end.
+ * A read-only view of a collection that the writer thread may change concurrently. It copies nothing, and is weakly
+ * consistent: an iteration returns every element that exists for the whole of the iteration.
  */
 final class LiveView<S, T> extends AbstractCollection<T> {
     private final Iterable<S> source;

@@ -10,7 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The revisions of long reads, beyond which the trimmer must not go. Thread-safe.
+ * The revisions that long reads have pinned. The trimmer, which frees compacted versions, must not pass the oldest of
+ * them. Thread-safe.
  *
  * <p>A reader pins a revision, and then checks whether the trimmer has passed it. The trimmer publishes how far it will
  * go, and then reads the pins. With a full fence between the two steps on both sides, at least one of them sees the

@@ -8,8 +8,9 @@ import java.nio.ByteOrder;
 import java.util.function.IntPredicate;
 
 /**
- * A 64-bit hash of records. Members, alarms, keys and changes are hashed in their order. Leases, sessions and answers
- * have no order, so the sum of their hashes is used. It detects accidental differences, not attacks.
+ * Computes a 64-bit hash of a keyspace from its snapshot records, to compare replicas. Members, alarms, keys and
+ * changes are hashed in their order. Leases, sessions and answers have no order, so the sum of their hashes is used. It
+ * detects accidental differences, not attacks.
  */
 public final class ContentHash implements RecordSink {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);

@@ -5,8 +5,9 @@ import io.mandate.keyspace.state.State;
 import java.util.Iterator;
 
 /**
- * Writes the keys as records: first as they were at the compacted revision, then the history from there up to a
- * revision. That is all that can be read of them. The compacted revision must be pinned meanwhile.
+ * Writes the keys of a keyspace as snapshot records: first the keys as they were at the compacted revision, then each
+ * change from there up to a given revision. Together these cover every revision that clients can still read. The caller
+ * must pin the compacted revision meanwhile.
  */
 public final class KeyRecords {
     private final State state;

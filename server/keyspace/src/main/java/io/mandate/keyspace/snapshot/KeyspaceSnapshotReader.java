@@ -196,7 +196,7 @@ public final class KeyspaceSnapshotReader {
                         in.number(), in.number(), in.number(), OutcomeCodec.read(in), in.isAtEnd() ? 0 : in.number()));
             case SnapshotFormat.AUTH -> state.auth(AuthCodec.state(in), in.number());
             case SnapshotFormat.CLOCK -> state.revisionClock(new RevisionClock(in.number(), in.number()));
-            case SnapshotFormat.RECOVERY -> state.recovery(RequestCodec.recovery(in));
+            case SnapshotFormat.RESTORE -> state.restorePlan(RequestCodec.restorePlan(in));
             case SnapshotFormat.BASE -> state.addVersion(version(in), false);
             case SnapshotFormat.CHANGE -> state.addVersion(version(in), true);
             case SnapshotFormat.END -> end(in.number());

@@ -4,7 +4,10 @@ import io.mandate.keyspace.codec.Sink;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
-/** Takes records without copying their large values: the pieces join the written bytes one at a time. */
+/**
+ * Buffers encoded snapshot records until they are read. A large value is queued by reference, and {@link #advance}
+ * copies it into the readable bytes one piece at a time, so the buffer never needs a copy of the whole value.
+ */
 final class RecordBuffer extends Sink {
     /** The bytes that can be read. */
     final Sink.Growing front = new Sink.Growing();
@@ -16,7 +19,7 @@ final class RecordBuffer extends Sink {
         return front.size() + behindBytes;
     }
 
-    /** Adds some more of what was written to the front; returns false if all is there. */
+    /** Copies the next queued piece into {@link #front}; returns false if none is queued. */
     boolean advance() {
         byte[] next = behind.poll();
         if (next != null) {

@@ -1,7 +1,7 @@
 package io.mandate.keyspace.snapshot;
 
 import io.mandate.keyspace.api.Alarm;
-import io.mandate.keyspace.api.Recovery;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.keyspace.codec.Sink;
 import io.mandate.keyspace.index.Version;
@@ -18,14 +18,14 @@ import java.util.zip.CRC32C;
  * frame    := length of payload (int) CRC-32C of frame number and payload (int) payload
  * payloads, joined := record*; a record may span frames
  * record   := length of type and content (int) type (byte) content
- * order    := HEADER MEMBER* ALARM* AUTH? CLOCK? RECOVERY? LEASE_CLOCK? LEASE* (SESSION ANSWER*)* BASE* CHANGE* END
+ * order    := HEADER MEMBER* ALARM* AUTH? CLOCK? RESTORE? LEASE_CLOCK? LEASE* (SESSION ANSWER*)* BASE* CHANGE* END
  * </pre>
  *
  * BASE records are the keys that were last changed before the compacted revision and existed at it. CHANGE records are
  * the history from the compacted revision on, including deletes. The keys of each lease follow from them.
  *
- * <p>Version 2 adds the two clocks, the end of a lease, the origin of a recovery and the alarm DIVERGED. A state
- * without any of them is written as version 1, which members of peer protocol 2 read.
+ * <p>Version 2 adds the two clocks, the end of a lease, the origin of a restore and the alarm DIVERGED. A state without
+ * any of them is written as version 1, which members of peer protocol 2 read.
  */
 final class SnapshotFormat {
     static final byte[] MAGIC = "MNDTSNAP".getBytes(StandardCharsets.US_ASCII);
@@ -49,17 +49,17 @@ final class SnapshotFormat {
     static final int CHANGE = 8;
     static final int END = 9;
     static final int AUTH = 10;
-    static final int RECOVERY = 11;
+    static final int RESTORE = 11;
     static final int LEASE_CLOCK = 12;
     static final int CLOCK = 13;
 
     private SnapshotFormat() {}
 
     static int versionOf(CapturedState state) {
-        Recovery recovery = state.recovery();
+        RestorePlan restorePlan = state.restorePlan();
         boolean needsSecond = state.leaseClockNanos() != 0
                 || !state.revisionClock().equals(RevisionClock.INITIAL)
-                || (recovery != null && recovery.origin() != null)
+                || (restorePlan != null && restorePlan.origin() != null)
                 || state.alarms().stream().anyMatch(alarm -> alarm.kind() == Alarm.Kind.DIVERGED);
         return needsSecond ? 2 : 1;
     }

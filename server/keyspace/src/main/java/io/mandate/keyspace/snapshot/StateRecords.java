@@ -35,7 +35,7 @@ final class StateRecords {
             started = true;
             header(captured.header(), sink);
             membersAndAlarms(sink);
-            authAndRecovery(sink);
+            authAndRestore(sink);
             leaseClock(sink);
             return true;
         }
@@ -72,7 +72,7 @@ final class StateRecords {
         }
     }
 
-    private void authAndRecovery(RecordSink sink) {
+    private void authAndRestore(RecordSink sink) {
         if (!captured.auth().equals(AuthState.INITIAL) || captured.authFence() != 0) {
             Sink record = sink.start(SnapshotFormat.AUTH);
             AuthCodec.state(captured.auth(), record);
@@ -85,8 +85,8 @@ final class StateRecords {
             record.number(captured.revisionClock().restoredMicros());
             sink.end();
         }
-        if (captured.recovery() != null) {
-            RequestCodec.recovery(captured.recovery(), sink.start(SnapshotFormat.RECOVERY));
+        if (captured.restorePlan() != null) {
+            RequestCodec.restorePlan(captured.restorePlan(), sink.start(SnapshotFormat.RESTORE));
             sink.end();
         }
     }

@@ -1,6 +1,6 @@
 /**
  * A keyspace as a stream of records: written while the keyspace changes, read back, and hashed to compare replicas
- * (S4).
+ * (invariant S4 in ARCHITECTURE.md).
  */
 @NullMarked
 package io.mandate.keyspace.snapshot;

@@ -3,7 +3,10 @@ package io.mandate.keyspace.state;
 import io.mandate.keyspace.api.AnswerSize;
 import io.mandate.keyspace.index.Version;
 
-/** Measures the answer of one request while it is collected, against a bound. Not thread-safe. */
+/**
+ * The size budget of one response. Range reads charge each key-value to it as they collect them, and stop when it is
+ * exceeded, so an oversized response is never built. Not thread-safe.
+ */
 public final class Allowance {
     /** The least that a key-value takes in an encoded outcome, beside its key and value. */
     private static final int ENCODED_KEY_VALUE_BYTES_MIN = 6;
@@ -18,22 +21,22 @@ public final class Allowance {
         this.builds = builds;
     }
 
-    /** For an answer that is needed, unless its {@linkplain AnswerSize size} is above {@code bytesMax}. */
+    /** A budget for a response that is built, up to a {@linkplain AnswerSize size} of {@code bytesMax}. */
     public static Allowance building(long bytesMax) {
         return new Allowance(bytesMax, AnswerSize.KEY_VALUE_BYTES, true);
     }
 
-    /** For an answer of which it only matters whether its size is above {@code bytesMax}. */
+    /** A budget that only finds out whether the response would exceed {@code bytesMax}, without building it. */
     static Allowance measuring(long bytesMax) {
         return new Allowance(bytesMax, AnswerSize.KEY_VALUE_BYTES, false);
     }
 
-    /** For an answer that is needed, unless its encoding is certainly longer than {@code bytesMax}. */
+    /** A budget for a response that is built unless its encoding is certain to exceed {@code bytesMax}. */
     static Allowance encoding(long bytesMax) {
         return new Allowance(bytesMax, ENCODED_KEY_VALUE_BYTES_MIN, true);
     }
 
-    /** For an answer of which nothing matters. It is exceeded from the start, so no range is read. */
+    /** A budget for a response that nobody needs. It is exceeded from the start, so no range is read. */
     static Allowance none() {
         return measuring(-1);
     }

@@ -7,8 +7,8 @@ import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
 
 /**
- * Measures the answer that a write would have now, without executing it. Its ranges do not see its own changes. Used by
- * the writer only.
+ * Estimates the size of the response to a write without executing the write. Ranges in a transaction are measured on
+ * the present state, without the transaction's own changes. Used only by the thread that applies commands.
  */
 public final class AnswerForecast extends TxnBranches.Executor {
     private final State state;

@@ -11,9 +11,9 @@ import io.mandate.keyspace.api.LeaseCheckpoint;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Outcome.Refused.Reason;
-import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.RequestRules;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.keyspace.dedup.ClientSession;
@@ -25,7 +25,10 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** Executes commands. Used by the writer only. */
+/**
+ * Executes committed commands on the {@link State} of a keyspace, and returns their outcomes. Used only by the thread
+ * that applies commands.
+ */
 public final class Applier implements Command.Handler<Applied> {
     private final State state;
 
@@ -87,7 +90,10 @@ public final class Applier implements Command.Handler<Applied> {
                 : applyAndKeepUnbounded(request, id, rules);
     }
 
-    /** With replicated rules, this depends on the log alone. An answer to an id must fit among the kept ones. */
+    /**
+     * The size limit for the response to a request. With replicated rules it depends only on the log. If the request
+     * has an id, its response must also fit into the store of responses for retries.
+     */
     private long answerBytesMax(Request request, AnswerRules rules) {
         if (!rules.isReplicated()) {
             return rules.bytesMax();
@@ -242,7 +248,7 @@ public final class Applier implements Command.Handler<Applied> {
         return changed(new Outcome.Done(state.revision()), ended);
     }
 
-    /** No alarm forbids it, because renewals may wait for it. */
+    /** A checkpoint is applied even during an alarm, because renewals may be waiting for it. */
     @Override
     public Applied leaseCheckpoint(LeaseCheckpoint checkpoint) {
         if (checkpoint.leaderTerm() != term || checkpoint.clockNanos() <= state.leaseClockNanos()) {
@@ -320,31 +326,31 @@ public final class Applier implements Command.Handler<Applied> {
     }
 
     @Override
-    public Applied beginRecovery(Recovery recovery) {
-        state.revisionClock(recovery.clockAtBegin(state.revisionClock(), state.revision()));
+    public Applied beginRestore(RestorePlan restorePlan) {
+        state.revisionClock(restorePlan.clockAtBegin(state.revisionClock(), state.revision()));
         state.members(List.of());
         state.alarms(List.of());
         state.leases.forgetEnds(); // the lost store may have renewed them after the backup
         state.authFence(0); // the backup of group 0 may be a moment older than this one
-        state.recovery(recovery.after(state.recovery(), state.revision()));
+        state.restorePlan(restorePlan.after(state.restorePlan(), state.revision()));
         return done();
     }
 
     /** Leases end after the bump, so that a watcher that resumes at a revision of the lost store sees their keys go. */
     @Override
-    public Applied finishRecovery(Command.FinishRecovery finish) {
-        Recovery recovery = state.recovery();
-        if (recovery == null) {
+    public Applied finishRestore(Command.FinishRestore finish) {
+        RestorePlan restorePlan = state.restorePlan();
+        if (restorePlan == null) {
             return done();
         }
         RevisionClock clock = state.revisionClock();
-        state.revisionClock(recovery.clockAtEnd(clock, state.revision(), finish.nowMicros()));
-        state.publish(recovery.revisionAtEnd(clock, state.revision(), finish.nowMicros()));
-        if (recovery.markCompacted()) {
+        state.revisionClock(restorePlan.clockAtEnd(clock, state.revision(), finish.nowMicros()));
+        state.publish(restorePlan.revisionAtEnd(clock, state.revision(), finish.nowMicros()));
+        if (restorePlan.markCompacted()) {
             state.compactedRevision(state.revision());
         }
-        Applied applied = recovery.keepLeases() ? done() : endAllLeases();
-        state.recovery(null);
+        Applied applied = restorePlan.keepLeases() ? done() : endAllLeases();
+        state.restorePlan(null);
         return applied;
     }
 

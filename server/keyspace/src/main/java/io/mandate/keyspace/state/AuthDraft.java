@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the users and roles after one change. The refusals and their order are etcd's; each method returns one, or
- * null.
+ * A mutable copy of the users and roles, to which one {@link AuthChange} is applied to get the next {@link AuthState}.
+ * Each operation returns the reason for refusing the change, or null on success. The checks and their order are etcd's.
  */
 final class AuthDraft {
     private final Map<String, User> users;

@@ -6,7 +6,9 @@ import io.mandate.keyspace.api.User;
 import java.util.List;
 import java.util.Map;
 
-/** Bounds the memory of users and roles. */
+/**
+ * Estimates an upper bound for the heap that users and roles take, including their copy while a snapshot is written.
+ */
 final class AuthSize {
     /** A user with the hash of the password, a role, a grant or a permission, without names and keys. */
     private static final int ENTRY_BYTES = 160;

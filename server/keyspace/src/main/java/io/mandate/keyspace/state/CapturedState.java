@@ -3,7 +3,7 @@ package io.mandate.keyspace.state;
 import io.mandate.keyspace.api.Alarm;
 import io.mandate.keyspace.api.AuthState;
 import io.mandate.keyspace.api.Member;
-import io.mandate.keyspace.api.Recovery;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.keyspace.dedup.ClientSession;
 import io.mandate.keyspace.index.LeaseEntry;
@@ -12,8 +12,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state at one moment. Later changes affect none of its parts except {@code state}, of whose versions those up to the
- * captured revision are to be read, under a pin.
+ * A point-in-time view of a keyspace, from which a snapshot or a hash is computed while writes continue. All components
+ * are frozen except {@code state}, which is the live state: a reader must hold a pin, and ignore versions after the
+ * captured revision.
  */
 public record CapturedState(
         State state,
@@ -22,7 +23,7 @@ public record CapturedState(
         List<Alarm> alarms,
         AuthState auth,
         long authFence,
-        @Nullable Recovery recovery,
+        @Nullable RestorePlan restorePlan,
         RevisionClock revisionClock,
         long leaseClockNanos,
         LongTable.Captured<LeaseEntry> leases,

@@ -8,7 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Reports the changes of a request to listeners. Used by the writer only. */
+/**
+ * Builds the {@link Applied} result of a request, with a watch event for each change that the request added to the
+ * history. If there are too many changes, the events are omitted, and watchers read them from the history. Used only by
+ * the thread that applies commands.
+ */
 final class Changes {
     private Changes() {}
 

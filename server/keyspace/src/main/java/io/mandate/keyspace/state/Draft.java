@@ -12,9 +12,10 @@ import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
- * Makes the changes of the next revision. Its versions are added to the index and staged in history at once: reads of
- * the same request find them, and other readers skip them, as their revision is not published. {@link #commit}
- * completes the revision, {@link #undo} removes it. A request without a change makes no revision.
+ * The uncommitted changes of the request that is being applied, which become the next revision. New versions go into
+ * the index and the history at once: reads of the same request find them, and other readers skip them because their
+ * revision is not published yet. {@link #commit} completes the revision, and {@link #undo} rolls it back. A request
+ * without a change makes no revision.
  *
  * <p>A change needs no memory but its version and its place in history.
  */

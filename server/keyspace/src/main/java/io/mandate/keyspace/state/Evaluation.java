@@ -3,7 +3,7 @@ package io.mandate.keyspace.state;
 import io.mandate.keyspace.api.Compare;
 import io.mandate.keyspace.index.Version;
 
-/** Evaluates compares at one revision. */
+/** Evaluates the conditions ({@link Compare}) of a transaction against the keys at one revision. */
 public final class Evaluation {
     private Evaluation() {}
 

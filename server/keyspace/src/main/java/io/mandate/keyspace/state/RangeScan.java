@@ -15,15 +15,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one range at one revision. It holds at most twice as many references as its answer has key-values, and stops
- * when the answer exceeds its {@link Allowance}.
+ * Executes one etcd Range request at one revision: walks the key index, and applies the request's filters, sort order
+ * and limit. It stops when the response exceeds its size budget, the {@link Allowance}. A sorted scan with a limit
+ * regularly drops the keys that cannot be in the result, so its memory depends on the limit and not on the size of the
+ * range.
  *
  * <p>As in etcd, a limit without a sort order is applied before a sort by a field other than the key: the first
  * {@code limit + 1} keys are sorted, and the last of them is omitted. With a sort order or a filter, the limit is
  * applied last.
  */
 public final class RangeScan {
-    /** The candidates beyond the limit that a sorted range collects at least before it sorts them. */
+    /** A sorted scan collects at least this many keys beyond the limit before it sorts and drops the excess. */
     private static final int SORTED_TOGETHER_MIN = 32;
 
     private final State state;
@@ -43,7 +45,9 @@ public final class RangeScan {
 
     private long visitedToLast;
 
-    /** Of a sorted range: what is not before this version is beyond the limit. */
+    /**
+     * In a sorted scan, the last version that is within the limit so far. Only versions that sort before it are kept.
+     */
     private @Nullable Version worst;
 
     private RangeScan(State state, TxnOperation.Range range, long revision, Allowance allowance) {
@@ -65,7 +69,10 @@ public final class RangeScan {
         return new RangeScan(state, range, revision, allowance).outcome(storeRevision, state.counts);
     }
 
-    /** As {@link #read}, for a command. Its revision may be undone, so it has no use of {@link RangeCounts}. */
+    /**
+     * As {@link #read}, for a range within a write. Its revision may be rolled back, so counts are not cached in
+     * {@link RangeCounts}.
+     */
     static Outcome.Ranged readInCommand(
             State state, TxnOperation.Range range, long revision, long storeRevision, Allowance allowance) {
         return new RangeScan(state, range, revision, allowance).outcome(storeRevision, null);

@@ -6,7 +6,10 @@ import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.keyspace.index.Version;
 import java.util.List;
 
-/** Counts the keys that a read examines, and the bytes of their values, until there are too many for a small read. */
+/**
+ * Decides whether a read is small, by counting the keys that it would examine and the bytes of their values. Counting
+ * stops at the limit, so the decision is cheap even for a huge range.
+ */
 public final class ReadSize implements TxnOperation.Handler<Boolean> {
     private static final int KEYS_MAX = 256;
     private static final int BYTES_MAX = 64 << 10;
@@ -19,7 +22,7 @@ public final class ReadSize implements TxnOperation.Handler<Boolean> {
         this.state = state;
     }
 
-    /** An old revision may be behind any number of newer versions, and its values are not counted. */
+    /** A read at a past revision never counts as small: it may have to skip any number of newer versions. */
     @Override
     public Boolean range(TxnOperation.Range range) {
         return range.revision() <= 0 && staysSmall(range.keys());

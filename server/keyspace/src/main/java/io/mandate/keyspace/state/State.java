@@ -8,7 +8,7 @@ import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Lease;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Pin;
-import io.mandate.keyspace.api.Recovery;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.keyspace.dedup.ClientSessions;
 import io.mandate.keyspace.index.HeapBytes;
@@ -52,7 +52,7 @@ public final class State {
     private volatile AuthState auth = AuthState.INITIAL;
     private volatile long authFence;
     private volatile long leaseClockNanos;
-    private volatile @Nullable Recovery recovery;
+    private volatile @Nullable RestorePlan restorePlan;
     private volatile RevisionClock revisionClock = RevisionClock.INITIAL;
     private volatile long compactedTombstoneBytes;
     private volatile long heapBytes;
@@ -143,9 +143,9 @@ public final class State {
         return revisionClock;
     }
 
-    /** The recovery that has begun and is not finished, if any. */
-    public @Nullable Recovery recovery() {
-        return recovery;
+    /** The restore that has begun and is not finished, if any. */
+    public @Nullable RestorePlan restorePlan() {
+        return restorePlan;
     }
 
     public Optional<Lease> lease(long leaseId) {
@@ -231,7 +231,7 @@ public final class State {
         copy.members = members;
         copy.auth = auth;
         copy.authFence = authFence;
-        copy.recovery = recovery;
+        copy.restorePlan = restorePlan;
         copy.leaseClockNanos = leaseClockNanos;
         copy.revisionClock = revisionClock;
         return copy;
@@ -246,7 +246,7 @@ public final class State {
                 alarms,
                 auth,
                 authFence,
-                recovery,
+                restorePlan,
                 revisionClock,
                 leaseClockNanos,
                 leases.capture(),
@@ -345,8 +345,8 @@ public final class State {
         revisionClock = newClock;
     }
 
-    void recovery(@Nullable Recovery newRecovery) {
-        recovery = newRecovery;
+    void restorePlan(@Nullable RestorePlan newRestorePlan) {
+        restorePlan = newRestorePlan;
     }
 
     boolean hasAlarm(Alarm.Kind kind) {

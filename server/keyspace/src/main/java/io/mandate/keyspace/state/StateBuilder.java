@@ -5,7 +5,7 @@ import io.mandate.keyspace.api.AuthState;
 import io.mandate.keyspace.api.KeyValue;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Member;
-import io.mandate.keyspace.api.Recovery;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.keyspace.dedup.ClientSession.Answer;
 import io.mandate.keyspace.index.LeaseEntry;
@@ -52,8 +52,8 @@ public final class StateBuilder {
         state.revisionClock(clock);
     }
 
-    public void recovery(Recovery recovery) {
-        state.recovery(recovery);
+    public void restorePlan(RestorePlan restorePlan) {
+        state.restorePlan(restorePlan);
     }
 
     public void leaseClock(long nanos) {

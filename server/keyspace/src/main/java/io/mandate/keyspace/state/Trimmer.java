@@ -3,7 +3,8 @@ package io.mandate.keyspace.state;
 import io.mandate.keyspace.index.Version;
 
 /**
- * Removes the versions that a compaction has superseded, a few history entries at a time. Used by the writer only.
+ * Removes the versions that a compaction has superseded, a few history entries at a time. Used only by the thread that
+ * applies commands.
  *
  * <p>Only keys that changed up to the compacted revision can have superseded versions, so a pass follows the history up
  * to there: for each entry it removes the versions that are older, and for a tombstone that is the newest version of

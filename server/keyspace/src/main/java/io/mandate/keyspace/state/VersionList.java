@@ -5,7 +5,10 @@ import io.mandate.keyspace.api.KeyValueView;
 import io.mandate.keyspace.index.Version;
 import java.util.List;
 
-/** The key-values of an answer, which take one reference each until they are read. */
+/**
+ * The key-values of a response, held as references to the stored versions. Each is converted when it is read, so a
+ * large response takes only one reference for each key.
+ */
 final class VersionList extends KeyValueView {
     private final List<Version> versions;
     private final boolean keysOnly;

@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file of lines that never makes a request wait: a thread of its own writes them, and those that do not fit into its
- * queue or onto the disk are counted. A full file becomes {@code FILE.1}, that becomes {@code FILE.2}, and so on.
- * Thread-safe.
+ * Appends lines to the audit log file without ever making a request wait. A dedicated thread writes them; lines that do
+ * not fit into its queue or onto the disk are dropped and counted. A full file is rotated to {@code FILE.1}, that one
+ * to {@code FILE.2}, and so on. Thread-safe.
  */
 public final class AuditLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);

@@ -20,7 +20,7 @@ public final class LoginThrottle {
     private static final DoublingDelay BLOCK_SECONDS = new DoublingDelay(1, 60);
     private static final long FORGET_NANOS = TimeUnit.MINUTES.toNanos(15);
 
-    /** Of each table: more than a node can hash until they are forgotten anyway. */
+    /** The capacity of each table. A node cannot check this many passwords before the entries expire anyway. */
     private static final int ENTRIES_MAX = 50_000;
 
     /** Who tries to log in, and from which host. */

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tokens that a node knows, by their hashes. Thread-safe.
+ * The auth tokens that are valid on this node, stored by their hashes. Thread-safe.
  *
  * <p>A simple token is random. All nodes learn of it from the log of group 0, and each keeps it for as long as it is
  * used there. It is in no snapshot, so a node may have forgotten it after a restart; the client then logs in again, as

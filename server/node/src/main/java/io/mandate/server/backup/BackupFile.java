@@ -29,7 +29,8 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file of a {@link Backup}, a {@link BareSnapshot} or an {@link EtcdSnapshot}, whose digest is right.
+ * A backup file whose checksum has been verified, with its metadata. It is in one of three formats: Mandate's
+ * {@link Backup}, the {@link BareSnapshot} of release 0.0.1, or etcd's {@link EtcdSnapshot}.
  *
  * @param clusterId 0 if the file does not say
  * @param taken {@link Instant#EPOCH} if the file does not say

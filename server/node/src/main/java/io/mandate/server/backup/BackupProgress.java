@@ -6,24 +6,30 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells when the thread of scheduled backups waits for a directory that does not answer. Thread-safe. */
+/**
+ * Detects that scheduled backups are stuck in a file operation, as on a hanging network mount. The backup thread
+ * announces each operation, and a timer logs a warning if one lasts for five seconds. Thread-safe.
+ */
 final class BackupProgress {
     private static final Logger LOG = LoggerFactory.getLogger(BackupProgress.class);
 
-    /** How often {@link #look} must be called. Looks are counted, so a pause of the process is no stall. */
-    static final Duration LOOK = Duration.ofSeconds(1);
+    /**
+     * How often {@link #poll} must be called. Time is measured in polls, so a pause of the process is not taken for a
+     * stall.
+     */
+    static final Duration POLL = Duration.ofSeconds(1);
 
-    static final int STALLED_LOOKS = 5;
+    static final int STALLED_POLLS = 5;
 
     /** The warning is repeated, because no backup is saved meanwhile. */
-    private static final long WARNING_LOOKS = TimeUnit.MINUTES.toSeconds(10);
+    private static final long WARNING_POLLS = TimeUnit.MINUTES.toSeconds(10);
 
     private Path directory = Path.of("");
 
     /** Empty while the thread waits for no directory. */
     private String operation = "";
 
-    private long looks;
+    private long polls;
 
     /** The thread begins an operation on a directory, and has ended the one before. */
     void begin(String next, Path in) {
@@ -34,7 +40,7 @@ final class BackupProgress {
             before = directory;
             directory = in;
             operation = next;
-            looks = 0;
+            polls = 0;
         }
         if (waitedSeconds > 0) {
             LOG.info("backup-stall-ended directory={} seconds={}", before, waitedSeconds);
@@ -46,20 +52,20 @@ final class BackupProgress {
         begin("", Path.of(""));
     }
 
-    synchronized void look() {
-        looks += operation.isEmpty() ? 0 : 1;
-        if (looks % WARNING_LOOKS == STALLED_LOOKS) {
+    synchronized void poll() {
+        polls += operation.isEmpty() ? 0 : 1;
+        if (polls % WARNING_POLLS == STALLED_POLLS) {
             LOG.warn(
                     "backup-stalled directory={} operation={} seconds={} consequence=\"no backup is saved until the"
                             + " directory answers\" remedy=\"check its disk or file server\"",
                     directory,
                     operation,
-                    looks);
+                    polls);
         }
     }
 
     /** For how long the present operation has lasted, if that is a stall; otherwise 0. */
     synchronized long stalledSeconds() {
-        return looks < STALLED_LOOKS ? 0 : looks;
+        return polls < STALLED_POLLS ? 0 : polls;
     }
 }

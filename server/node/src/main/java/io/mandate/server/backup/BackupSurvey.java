@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
-/** Checks and measures the content of a backup without keeping its keys, so in a small heap. Not thread-safe. */
+/**
+ * Validates a backup and measures the size of its data. It keeps no keys in memory, so it also works on a backup that
+ * is larger than the heap. Not thread-safe.
+ */
 public final class BackupSurvey {
     /** The fields of a put beside its key and value, with a lease. */
     private static final int PUT_BYTES = 24;

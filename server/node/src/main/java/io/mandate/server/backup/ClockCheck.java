@@ -1,6 +1,6 @@
 package io.mandate.server.backup;
 
-import io.mandate.keyspace.api.Recovery;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.keyspace.api.RevisionClock;
 import java.time.Duration;
 import java.time.Instant;
@@ -8,7 +8,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Compares the time of a restore with what the restored data know of time. */
+/**
+ * Checks that the system clock is plausible before a restore. The restored revision is derived from the time (see
+ * {@link RevisionClock}), so a wrong clock could repeat fencing tokens. The clock is refused if it is behind the
+ * backup's time or revision, or years ahead.
+ */
 final class ClockCheck {
     /** A clock that is further ahead of a backup is more likely wrong than the backup is that old. */
     private static final Duration AGE_MAX = Duration.ofDays(5 * 365);
@@ -24,12 +28,12 @@ final class ClockCheck {
                 0, TimeUnit.SECONDS.toMicros(time.getEpochSecond()) + TimeUnit.NANOSECONDS.toMicros(time.getNano()));
     }
 
-    /** Returns why tokens could repeat or fall if a keyspace finished its recovery now, with the remedy. */
-    static Optional<String> objection(Recovery recovery, RevisionClock clock, long revision, Instant now) {
-        if (!recovery.reliesOnClock()) {
+    /** Returns why tokens could repeat or fall if a keyspace finished its restore now, with the remedy. */
+    static Optional<String> objection(RestorePlan restorePlan, RevisionClock clock, long revision, Instant now) {
+        if (!restorePlan.reliesOnClock()) {
             return Optional.empty();
         }
-        return faultOfTime(Instant.EPOCH.plus(recovery.savedMicros(), ChronoUnit.MICROS), now)
+        return faultOfTime(Instant.EPOCH.plus(restorePlan.savedMicros(), ChronoUnit.MICROS), now)
                 .or(() -> faultOfRevision(clock, revision, now))
                 .map(fault -> fault + ". Set the clock. If it is right, " + ABOVE_TOKEN);
     }

@@ -10,12 +10,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The later backups in the directory of one that is restored. A backup knows nothing of what came after it, such as a
- * restore by 0.0.2, and these are all that can show it. They only ever refuse a restore: each member has other files
- * beside its copy, and all must begin with the same state.
+ * Checks a restore against the newer backups in the same directory. If one of them has reached the revision from which
+ * the restored store would continue, fencing tokens would repeat, and the restore is refused.
+ *
+ * <p>The newer backups are never used to choose a higher revision: each member may see different files, and all must
+ * start with the same state.
  */
 final class LaterBackups {
-    /** The file may be in a directory that has much else. */
+    /** Limits the search, because the backup may be in a directory with many other files. */
     private static final int FILES_MAX = 10_000;
 
     private record Later(Path file, List<Long> revisions) {}
@@ -26,7 +28,7 @@ final class LaterBackups {
         this.backups = backups;
     }
 
-    /** What cannot be read is no evidence. */
+    /** Finds the newer backups in the directory of {@code backup}. Unreadable files are ignored. */
     static LaterBackups beside(BackupFile backup) {
         try (Stream<Path> files = Files.list(backup.file().toAbsolutePath().getParent())) {
             return new LaterBackups(files.limit(FILES_MAX)

@@ -2,8 +2,8 @@ package io.mandate.server.backup;
 
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Command;
-import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.server.files.PrivateFiles;
 import io.mandate.server.raft.IdentityException;
@@ -24,7 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the data directory of a member of a new cluster, from a backup or from what the last survivor of a cluster has.
+ * Creates the data directory for a member of a new cluster, either from a backup or, for {@code --force-new-cluster},
+ * from the files of a surviving member.
  */
 public final class Restore {
     private static final Logger LOG = LoggerFactory.getLogger(Restore.class);
@@ -43,14 +44,15 @@ public final class Restore {
 
     private Restore() {}
 
-    /** As {@link #fromBackup(BackupFile, Recovery, ReplicaOptions, LongConsumer, Instant)}, at the present time. */
-    public static long fromBackup(BackupFile backup, Recovery recovery, ReplicaOptions member, LongConsumer progress)
+    /** As {@link #fromBackup(BackupFile, RestorePlan, ReplicaOptions, LongConsumer, Instant)}, at the present time. */
+    public static long fromBackup(
+            BackupFile backup, RestorePlan restorePlan, ReplicaOptions member, LongConsumer progress)
             throws IOException {
-        return fromBackup(backup, recovery, member, progress, Instant.now());
+        return fromBackup(backup, restorePlan, member, progress, Instant.now());
     }
 
     /**
-     * Restores one member. The ids follow from the members, the file and the recovery: members that were restored in
+     * Restores one member. The ids follow from the members, the file and the restore: members that were restored in
      * different ways refuse each other, and so do those of the lost cluster. Returns the id of the cluster.
      *
      * @param progress is told how many bytes of the file have been read
@@ -58,17 +60,17 @@ public final class Restore {
      *     tokens would repeat or fall
      */
     public static long fromBackup(
-            BackupFile backup, Recovery options, ReplicaOptions member, LongConsumer progress, Instant now)
+            BackupFile backup, RestorePlan options, ReplicaOptions member, LongConsumer progress, Instant now)
             throws IOException {
-        Recovery recovery = options.from(ClockCheck.micros(backup.taken()));
+        RestorePlan restorePlan = options.from(ClockCheck.micros(backup.taken()));
         try (StoppedNode node = StoppedNode.lock(member)) {
             node.requireNoData();
             LaterBackups later = LaterBackups.beside(backup);
-            long clusterId = write(backup, recovery, node, progress, now, (keyspace, group) -> {
-                refuse(objection(recovery, keyspace, now), "");
-                if (recovery.bump() == Recovery.BY_CLOCK) {
-                    long first = recovery.revisionAtEnd(
-                            clockOf(recovery, keyspace), keyspace.revision(), ClockCheck.micros(now));
+            long clusterId = write(backup, restorePlan, node, progress, now, (keyspace, group) -> {
+                refuse(objection(restorePlan, keyspace, now), "");
+                if (restorePlan.bump() == RestorePlan.BY_CLOCK) {
+                    long first = restorePlan.revisionAtEnd(
+                            clockOf(restorePlan, keyspace), keyspace.revision(), ClockCheck.micros(now));
                     refuse(later.objection(group, first), "");
                 }
             });
@@ -79,15 +81,16 @@ public final class Restore {
 
     /** Why a restore without options would refuse a group of a backup. */
     static Optional<String> objectionByDefault(BackupFile backup, Keyspace saved, Instant now) {
-        return objection(Recovery.SAFE.from(ClockCheck.micros(backup.taken())), saved, now);
+        return objection(RestorePlan.SAFE.from(ClockCheck.micros(backup.taken())), saved, now);
     }
 
-    private static RevisionClock clockOf(Recovery recovery, Keyspace saved) {
-        return recovery.clockAtBegin(saved.revisionClock(), saved.revision());
+    private static RevisionClock clockOf(RestorePlan restorePlan, Keyspace saved) {
+        return restorePlan.clockAtBegin(saved.revisionClock(), saved.revision());
     }
 
-    private static Optional<String> objection(Recovery recovery, Keyspace saved, Instant now) {
-        return ClockCheck.objection(recovery, clockOf(recovery, saved), saved.revision(), now.plus(CLOCK_TOLERANCE));
+    private static Optional<String> objection(RestorePlan restorePlan, Keyspace saved, Instant now) {
+        return ClockCheck.objection(
+                restorePlan, clockOf(restorePlan, saved), saved.revision(), now.plus(CLOCK_TOLERANCE));
     }
 
     private static void refuse(Optional<String> objection, String addition) {
@@ -98,15 +101,15 @@ public final class Restore {
 
     private static long write(
             BackupFile backup,
-            Recovery recovery,
+            RestorePlan restorePlan,
             StoppedNode node,
             LongConsumer progress,
             Instant now,
             ObjIntConsumer<Keyspace> check)
             throws IOException {
         long clusterId = node.beginRestore(
-                backup.digest() + " " + recovery.bump() + " " + recovery.markCompacted() + " " + recovery.keepLeases()
-                        + " " + recovery.aboveToken(),
+                backup.digest() + " " + restorePlan.bump() + " " + restorePlan.markCompacted() + " "
+                        + restorePlan.keepLeases() + " " + restorePlan.aboveToken(),
                 now);
         AtomicLong fence = new AtomicLong();
         backup.forEachGroup(progress, null, (keyspace, group) -> {
@@ -114,7 +117,7 @@ public final class Restore {
             if (group == 0 && keyspace.auth().isEnabled()) {
                 fence.set(keyspace.auth().version());
             }
-            keyspace.apply(1, 1, Request.of(recovery));
+            keyspace.apply(1, 1, Request.of(restorePlan));
             // A member that joins later knows no users at first.
             keyspace.apply(1, 1, Request.of(new Command.AuthFence(fence.get())));
             node.restore(group, keyspace);
@@ -129,7 +132,7 @@ public final class Restore {
 
     /**
      * Makes a node the only member of a new cluster, with all that is readable of its data. It may lack acknowledged
-     * writes, so it recovers as from a backup. Its files are set aside. Can be repeated after a crash.
+     * writes, so it is restored as from a backup. Its files are set aside. Can be repeated after a crash.
      *
      * @param survivor has only itself as a member
      * @throws IdentityException if nothing is readable, authentication is lost, or the clock is implausible; the data
@@ -158,10 +161,10 @@ public final class Restore {
                             + " was interrupted, and it has nothing to force: repeat 'mandate snapshot restore'");
                 }
                 Files.move(salvaged, file, StandardCopyOption.ATOMIC_MOVE);
-                PrivateFiles.forceNameOf(file);
+                PrivateFiles.fsyncNameOf(file);
             }
-            Recovery recovery = Recovery.SAFE.from(ClockCheck.micros(now));
-            long clusterId = write(BackupFile.open(file), recovery, node, read -> {}, now, (keyspace, group) -> {});
+            RestorePlan restorePlan = RestorePlan.SAFE.from(ClockCheck.micros(now));
+            long clusterId = write(BackupFile.open(file), restorePlan, node, read -> {}, now, (keyspace, group) -> {});
             PrivateFiles.write(forced, out -> {});
             node.finishRestore();
             LOG.warn("new-cluster-forced cluster={} earlier-data={}", Long.toHexString(clusterId), file);
@@ -186,7 +189,7 @@ public final class Restore {
         }
         for (Keyspace group : groups) {
             refuse(
-                    objection(Recovery.SAFE.from(ClockCheck.micros(now)), group, now),
+                    objection(RestorePlan.SAFE.from(ClockCheck.micros(now)), group, now),
                     ". The snapshot for that is " + file);
         }
     }

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports revisions that are ahead of their clock: a restore at such a time would repeat them. It does not slow writes
- * down, because a clock that is set back would then stop the store.
+ * Warns, in the log and by a metric, when a group's revision is higher than the one that {@code RevisionClock} derives
+ * from the current time. A restore continues from the derived revision, so it would then repeat fencing tokens. Writes
+ * are not throttled, because a system clock that is set back would then stop the store.
  */
 public final class RevisionWatch {
     private static final Logger LOG = LoggerFactory.getLogger(RevisionWatch.class);
@@ -45,7 +46,10 @@ public final class RevisionWatch {
         scheduler.scheduleWithFixedDelay(watch::check, 1, 1, TimeUnit.SECONDS);
     }
 
-    /** Of the group that is furthest ahead. The time is read last, so that a restore that just ended is not ahead. */
+    /**
+     * The largest number of revisions by which a group is ahead of its clock. The time is read after the revision, so
+     * that a restore that has just finished causes no false alarm.
+     */
     long revisionsAhead() {
         long most = 0;
         for (Keyspace group : groups.get()) {

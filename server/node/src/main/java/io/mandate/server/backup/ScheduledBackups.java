@@ -129,7 +129,7 @@ public final class ScheduledBackups implements AutoCloseable {
 
     private void await(Future<Instant> prepared) throws IOException {
         try {
-            prepared.get(BackupProgress.STALLED_LOOKS, TimeUnit.SECONDS);
+            prepared.get(BackupProgress.STALLED_POLLS, TimeUnit.SECONDS);
         } catch (TimeoutException hangs) {
             LOG.warn("snapshot-dir-not-checked directory={} cause=\"it does not answer\"", schedule.directory());
         } catch (ExecutionException failed) {
@@ -151,8 +151,8 @@ public final class ScheduledBackups implements AutoCloseable {
      * @param observer reports a directory that hangs, until it is shut down
      */
     public void start(ScheduledExecutorService observer) {
-        long nanos = BackupProgress.LOOK.toNanos();
-        observer.scheduleWithFixedDelay(progress::look, nanos, nanos, TimeUnit.NANOSECONDS);
+        long nanos = BackupProgress.POLL.toNanos();
+        observer.scheduleWithFixedDelay(progress::poll, nanos, nanos, TimeUnit.NANOSECONDS);
         thread.execute(() -> runAfter(Duration.between(Instant.now(), latest.plus(schedule.interval()))));
     }
 

@@ -8,8 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A backup in a temporary file, which a slow reader takes without keeping history in memory. Closing deletes the file.
- * Used by one thread at a time.
+ * A backup that is first written to a temporary file, so that a slow reader does not keep old revisions pinned in
+ * memory. Closing deletes the file. Used by one thread at a time.
  */
 public final class SpooledBackup implements Closeable {
     private final FileChannel file;

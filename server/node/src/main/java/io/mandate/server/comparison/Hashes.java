@@ -6,7 +6,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The hashes that members have reported in one comparison, and what follows from them. Pure; not thread-safe. */
+/**
+ * Collects the keyspace hashes that the members report in one {@link ReplicaComparison}, and determines whether a
+ * majority agrees and which members differ from it. Pure; not thread-safe.
+ */
 final class Hashes {
     private final List<Long> voters;
     private final Map<Long, Long> byMember = new TreeMap<>();

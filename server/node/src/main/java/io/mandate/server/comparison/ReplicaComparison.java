@@ -26,7 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One member's part in comparing the replicas of a group (S4).
+ * Checks that the replicas of a group have equal data (invariant S4 in ARCHITECTURE.md). Every member runs one instance
+ * for each group.
  *
  * <p>A member that has started proposes a comparison, and so does the leader periodically. Each replica captures its
  * keyspace at that place in the log, hashes it on another thread, and proposes the hash. So all see the same reports,

@@ -2,7 +2,11 @@ package io.mandate.server.etcd;
 
 import io.grpc.ManagedChannel;
 
-/** @deprecated use {@link InProcessServer} */
+/**
+ * The former name of {@link InProcessServer}.
+ *
+ * @deprecated use {@link InProcessServer}
+ */
 @Deprecated
 public interface InProcessDoor extends AutoCloseable {
     ManagedChannel channel();

@@ -18,11 +18,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds long answers whole, for callers in this JVM, and counts their refusals as the client port does. The messages
- * share keys and values with the store, but their objects are on the node's heap, so their number is bounded.
+ * Converts a {@link LongAnswer}, which the network port would encode piece by piece, into ordinary protobuf messages
+ * for in-process callers. The messages share keys and values with the store, but their objects take heap, so a response
+ * with too many entries is refused. Refusals are counted as on the client port.
  */
 record WholeAnswers(MemoryBudget memory, Refusals refusals) implements ServerInterceptor {
-    /** The objects of a lease, or of a key without its value, in a list. */
+    /** The estimated heap for one lease or key in a response of the Lease service. */
     private static final int LEASE_ENTRY_BYTES = 64;
 
     @Override

@@ -16,7 +16,7 @@ import java.util.zip.CRC32C;
 
 /**
  * A small file of names and values that a power failure leaves either old or new, never partial: written to a temporary
- * file, forced, renamed, and the directory forced. Its last line is a checksum of the others.
+ * file, fsynced, renamed, and the directory fsynced. Its last line is a checksum of the others.
  */
 public final class DurableProperties {
     private static final String CHECKSUM = "crc32c=";
@@ -92,7 +92,7 @@ public final class DurableProperties {
                 channel.force(true);
             }
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            PrivateFiles.forceNameOf(file);
+            PrivateFiles.fsyncNameOf(file);
         } catch (IOException failed) {
             throw new UncheckedIOException("cannot write " + file + ": " + DiskFault.reason(failed), failed);
         }

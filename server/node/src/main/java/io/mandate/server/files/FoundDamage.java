@@ -6,7 +6,10 @@ import java.io.UncheckedIOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs and counts the damage that a running node finds in its files, and heals from memory. Thread-safe. */
+/**
+ * Logs and counts the cases in which a running node finds one of its files damaged. The caller then rewrites the file
+ * from memory. Thread-safe.
+ */
 public final class FoundDamage {
     private static final Logger LOG = LoggerFactory.getLogger(FoundDamage.class);
 

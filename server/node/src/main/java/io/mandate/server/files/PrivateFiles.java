@@ -70,14 +70,14 @@ public final class PrivateFiles {
                 channel.force(true);
             }
             Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
-            forceNameOf(target);
+            fsyncNameOf(target);
         } finally {
             Files.deleteIfExists(part);
         }
     }
 
-    /** Makes a file's directory entry durable: otherwise a crash can lose a file whose content was forced. */
-    public static void forceNameOf(Path file) throws IOException {
+    /** Makes a file's directory entry durable: otherwise a crash can lose a file whose content was fsynced. */
+    public static void fsyncNameOf(Path file) throws IOException {
         Directories.force(requireNonNull(file.toAbsolutePath().getParent()));
     }
 

@@ -19,7 +19,7 @@ public final class Sha256 {
         }
     }
 
-    /** Of a text in UTF-8. */
+    /** Hashes the UTF-8 encoding of a text. */
     public static byte[] of(String text) {
         return digest().digest(text.getBytes(StandardCharsets.UTF_8));
     }

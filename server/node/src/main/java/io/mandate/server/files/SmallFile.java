@@ -11,8 +11,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of {@link DurableProperties} that belongs to one disk. One of its lines says which file of which disk it is,
- * so that no other file passes for it. Its values stay in memory, from where it can be written anew. Thread-safe.
+ * A small metadata file in the data directory, stored as {@link DurableProperties}. It contains a label with its own
+ * name and the directory's unique id, so a file that was swapped, or copied from another node, is detected. Its values
+ * stay in memory, so that it can be rewritten if it is damaged. Thread-safe.
  */
 public final class SmallFile {
     private static final String LABEL = "this-file";
@@ -71,7 +72,7 @@ public final class SmallFile {
         write(values);
     }
 
-    /** Gives the label to a file of a format without labels, which may be missing. Can be repeated. */
+    /** Adds the label to a file from an older directory format, and creates the file if it is missing. Idempotent. */
     public synchronized void adopt() {
         Map<String, String> values = DurableProperties.read(file);
         values.remove(LABEL);

@@ -1,4 +1,7 @@
-/** What all files of a node share: modes that keep secrets, durable names, digests, and errors in plain words. */
+/**
+ * File handling that all parts of a node share: owner-only permissions, atomic and durable writes, checksums, and
+ * readable messages for disk errors.
+ */
 @NullMarked
 package io.mandate.server.files;
 

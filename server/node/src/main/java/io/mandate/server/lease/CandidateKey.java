@@ -5,7 +5,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/** The form of a candidate's key on its lease: {@code NAME/LEASE}, or {@code NAME/LEASE-…} in the election library. */
+/**
+ * Recognizes the key of an election candidate by its name, which contains the id of its lease: {@code NAME/LEASE}, or
+ * {@code NAME/LEASE-…} in the election library.
+ */
 public final class CandidateKey {
     private CandidateKey() {}
 

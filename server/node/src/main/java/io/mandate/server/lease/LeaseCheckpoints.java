@@ -9,7 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries the remaining time of leases from one leader to the next (L4). Confined to the keeper's thread.
+ * Carries the remaining time of leases from one leader to the next (invariant L4 in ARCHITECTURE.md). Confined to the
+ * keeper's thread.
  *
  * <p>The keyspace has a clock that only checkpoints advance. When a lease is idle, a checkpoint says at which time of
  * that clock it ends. A checkpoint each second then ages all such leases at once, however many they are. The next
@@ -83,7 +84,7 @@ final class LeaseCheckpoints {
     private List<LeaseCheckpoint.End> idleEnds() {
         Keyspace keyspace = context.replica.keyspace();
         boolean isReadByAll = keyspace.leaseClockNanos() > 0 || context.replica.mayProposeFormat2();
-        return isReadByAll && context.unsettled.isEmpty() && !keyspace.isRecovering()
+        return isReadByAll && context.unsettled.isEmpty() && !keyspace.isRestoring()
                 ? context.clock.takeIdle(context.nowNanos, offsetNanos, LEASES_MAX)
                 : List.of();
     }

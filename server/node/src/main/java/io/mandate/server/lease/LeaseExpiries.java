@@ -15,14 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Expires due leases by commands. Confined to the keeper's thread.
+ * Proposes the commands that expire overdue leases. Runs on the leader, confined to the thread of the
+ * {@link LeaseKeeper}.
  *
  * <p>The expiry of a due lease is proposed only after a proof of leadership that began when the lease was due, and only
- * if no request about the lease waits (L3). From the proposal on the lease is expiring: no renewal of it is
- * acknowledged until the outcome of the command is known. If the outcome is unknown (the command may be in the log and
- * be applied late), the same command is proposed again until there is one; applying it twice has no further effect.
- * Commands that an earlier term left in the log are applied before leadership of a later term is announced, so a new
- * leader has none to resolve.
+ * if no request about the lease waits (invariant L3 in ARCHITECTURE.md). From the proposal on the lease is expiring: no
+ * renewal of it is acknowledged until the outcome of the command is known. If the outcome is unknown (the command may
+ * be in the log and be applied late), the same command is proposed again until there is one; applying it twice has no
+ * further effect. Commands that an earlier term left in the log are applied before leadership of a later term is
+ * announced, so a new leader has none to resolve.
  */
 final class LeaseExpiries {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseExpiries.class);

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A request about one lease. It is completed once, by the keeper's thread or when the keeper ends. */
+/**
+ * A pending request to the {@link LeaseKeeper} about one lease, such as a renewal. It is completed once, by the
+ * keeper's thread or when the keeper stops.
+ */
 abstract sealed class LeaseRequest {
     final long leaseId;
     final LeaseItem item;

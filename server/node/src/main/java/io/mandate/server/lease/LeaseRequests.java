@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers renewals and queries of the remaining time. Confined to the keeper's thread.
  *
- * <p>On the leader, all waiting requests share one proof of leadership that begins after they arrived (L2). Another
- * node sends them to the leader in one message. While there is no leader they are held back for a moment and retried: a
- * renewal that was not acknowledged promised nothing, so a retry is harmless.
+ * <p>On the leader, all waiting requests share one proof of leadership that begins after they arrived (invariant L2 in
+ * ARCHITECTURE.md). Another node sends them to the leader in one message. While there is no leader they are held back
+ * for a moment and retried: a renewal that was not acknowledged promised nothing, so a retry is harmless.
  */
 final class LeaseRequests {
     /** Requests in one message to the leader. */

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Requests about leases and their responses on the peer wire. A request is lease ids of 8 bytes each; its response has,
- * for each, the remaining and the granted time in milliseconds, of 8 bytes each. For bound leases, each id is followed
- * by the connection and the grace, of 8 bytes each.
+ * Encodes the lease renewals and TTL queries that a follower forwards to the leader, and their responses. A request is
+ * a list of lease ids. The response has the remaining and the granted milliseconds of each. For leases that are bound
+ * to a connection, each id is followed by the connection's number and the grace period. All numbers take 8 bytes.
  */
 final class LeaseTimesCodec {
     private static final int LEASE_TIME_BYTES = 2 * Long.BYTES;

@@ -3,8 +3,9 @@ package io.mandate.server.lease;
 import java.util.Arrays;
 
 /**
- * A binary min-heap of slots by time that tracks each slot's position, so that any slot can be removed. Times and slots
- * are in arrays; 16 bytes a slot. Not thread-safe.
+ * The priority queue of lease deadlines: a binary min-heap of slots, which are the leases' indexes in the arrays of
+ * {@link LeaseClock}. It tracks each slot's position, so that any lease can be removed. It uses primitive arrays, and
+ * takes 16 bytes a slot. Not thread-safe.
  */
 final class SlotHeap {
     private static final int ABSENT = -1;

@@ -4,8 +4,8 @@ package io.mandate.server.lease;
  * A clock that stops while the process does not run. A leader that was suspended finds its leases overdue, although
  * their holders' renewals are unread in its sockets; so the clock counts neither the time by which the process
  * overslept nor a grace period for reading those renewals. The clock never goes back and is only ever slow, and late
- * expiry is safe (L1, L3). It always advances, so that a leader that is late at every run still expires leases. Not
- * thread-safe.
+ * expiry is safe (invariants L1, L3 in ARCHITECTURE.md). It always advances, so that a leader that is late at every run
+ * still expires leases. Not thread-safe.
  */
 final class SuspensionAwareClock {
     /** A delay up to this is ordinary; of a longer one, this much is counted. */

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The directory of a log in a file system. */
+/** The {@link LogDisk} of a real node: a directory in the file system that holds the log's segment files. */
 final class DirectoryDisk implements LogDisk {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryDisk.class);
 
@@ -24,17 +24,17 @@ final class DirectoryDisk implements LogDisk {
     private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Path directory;
-    private final Histogram forces;
+    private final Histogram fsyncs;
 
-    DirectoryDisk(Path directory, Histogram forces) {
+    DirectoryDisk(Path directory, Histogram fsyncs) {
         this.directory = directory;
-        this.forces = forces;
+        this.fsyncs = fsyncs;
     }
 
     /** Opens a directory, which is created durably if it does not exist. */
-    static DirectoryDisk at(Path directory, Histogram forces) throws IOException {
+    static DirectoryDisk at(Path directory, Histogram fsyncs) throws IOException {
         createIfMissing(directory);
-        return new DirectoryDisk(directory, forces);
+        return new DirectoryDisk(directory, fsyncs);
     }
 
     private static void createIfMissing(Path directory) throws IOException {
@@ -55,12 +55,12 @@ final class DirectoryDisk implements LogDisk {
     @Override
     public LogFile create(String name) throws IOException {
         createIfMissing(directory); // the scrub heals a log that was deleted with its directory
-        return new DiskFile(directory.resolve(name), StandardOpenOption.CREATE_NEW, forces);
+        return new DiskFile(directory.resolve(name), StandardOpenOption.CREATE_NEW, fsyncs);
     }
 
     @Override
     public LogFile open(String name) throws IOException {
-        return new DiskFile(directory.resolve(name), StandardOpenOption.WRITE, forces);
+        return new DiskFile(directory.resolve(name), StandardOpenOption.WRITE, fsyncs);
     }
 
     @Override
@@ -79,16 +79,16 @@ final class DirectoryDisk implements LogDisk {
     }
 
     /**
-     * Written through a channel, whose force is {@code fdatasync}; read through a separate handle, because the
+     * Written through a channel, whose fsync is {@code fdatasync}; read through a separate handle, because the
      * interrupt of a thread that reads from a channel closes it for all threads.
      */
     private static final class DiskFile implements LogFile {
         private final FileChannel channel;
         private final RandomAccessFile handle;
-        private final Histogram forces;
+        private final Histogram fsyncs;
 
-        DiskFile(Path file, StandardOpenOption option, Histogram forces) throws IOException {
-            this.forces = forces;
+        DiskFile(Path file, StandardOpenOption option, Histogram fsyncs) throws IOException {
+            this.fsyncs = fsyncs;
             this.channel = FileChannel.open(file, option, StandardOpenOption.WRITE);
             try {
                 this.handle = new RandomAccessFile(file.toFile(), "r");
@@ -130,7 +130,7 @@ final class DirectoryDisk implements LogDisk {
             long startNanos = System.nanoTime();
             channel.force(false);
             long nanos = System.nanoTime() - startNanos;
-            forces.observeNanos(nanos);
+            fsyncs.observeNanos(nanos);
             if (nanos > SLOW_NANOS) {
                 LOG.warn("log-fsync-slow millis={}", TimeUnit.NANOSECONDS.toMillis(nanos));
             }

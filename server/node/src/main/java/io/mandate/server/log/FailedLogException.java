@@ -3,8 +3,8 @@ package io.mandate.server.log;
 import io.mandate.server.files.DiskFault;
 
 /**
- * A write or a force failed. The log then refuses all writes: after a failed force it is unknown which of the pages
- * before it are on the disk, and the next force may succeed without them (LWN 752063, "PostgreSQL's fsync() surprise").
+ * A write or an fsync failed. The log then refuses all writes: after a failed fsync it is unknown which of the pages
+ * before it are on the disk, and the next fsync may succeed without them (LWN 752063, "PostgreSQL's fsync() surprise").
  */
 public final class FailedLogException extends RuntimeException {
     FailedLogException(LogDisk disk, Throwable cause) {

@@ -4,9 +4,15 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.LongConsumer;
 
-/** The locations of one group's entries, in a ring. Guarded by the log's lock. */
+/**
+ * The in-memory index of one Raft group's entries in the shared log. It maps each entry's index to its {@link Location}
+ * in the segment files, in a ring buffer that grows and shrinks. It also holds the group's note, the small record in
+ * which Raft keeps its term and vote. Guarded by the log's lock.
+ */
 final class GroupIndex {
-    /** No log gets so far, and no sum of two overflows. */
+    /**
+     * The largest valid entry index. It is far above any real index, and leaves room for arithmetic without overflow.
+     */
     static final long INDEX_MAX = 1L << 62;
 
     /** The largest power of two that an array can have. */
@@ -50,7 +56,7 @@ final class GroupIndex {
         return next == 1 && note.length == 0;
     }
 
-    /** What a segment's head says of the group besides its first index. */
+    /** Encodes the next index and the note, for the group's record at the start of a new segment. */
     byte[] headPayload() {
         return ByteBuffer.allocate(Long.BYTES + note.length)
                 .putLong(next)
@@ -108,7 +114,10 @@ final class GroupIndex {
         shrink();
     }
 
-    /** Sets the indexes that the deleted segments result in; the locations of the entries are unknown yet. */
+    /**
+     * Sets the range of indexes that the oldest remaining segment records at its start. The entries' locations stay
+     * unknown until the replay finds their copies.
+     */
     void restore(long firstIndex, long nextIndex) {
         first = firstIndex;
         next = firstIndex;

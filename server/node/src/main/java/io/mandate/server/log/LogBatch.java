@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Changes of a log that are written together, with one force. After a crash the log has all of them, none, or the first
+ * Changes of a log that are written together, with one fsync. After a crash the log has all of them, none, or the first
  * ones. For one thread at a time.
  */
 public final class LogBatch {
@@ -82,9 +82,9 @@ public final class LogBatch {
     }
 
     /**
-     * Names the note that a group gets if this batch is the last one and is found incomplete. Nobody can then tell
-     * whether the power failed while it was written, or the disk has damaged it after it was acknowledged. The note is
-     * stored away from the batch.
+     * Sets the note that a group gets if the next start finds this batch incomplete at the end of the log. The power
+     * may have failed during the write, or the disk may have damaged the batch after it was acknowledged; the two
+     * cannot be told apart. The note is stored in the {@link TailMarker}, so it survives the batch.
      */
     public LogBatch noteIfLost(int group, byte[] note) {
         notesIfLost.put(group, new Payload(note));

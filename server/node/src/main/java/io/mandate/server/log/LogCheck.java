@@ -7,9 +7,10 @@ import java.util.Optional;
 import java.util.function.LongFunction;
 
 /**
- * Reads all durable records of a log once, piece by piece, while the log is in use. Dead records count too, because
- * {@link Recovery} replays them. Witnesses do not, because they are overwritten. It opens the files by their names, so
- * it also notices one that was deleted or replaced. Used by one thread at a time.
+ * One pass that verifies the checksums of a log's durable records, in small steps while the log is in use. It includes
+ * records of dropped entries, because {@link LogReplay} reads them at the next start. It skips the tail markers, which
+ * are overwritten all the time. It opens the files by name, so it also notices one that was deleted or replaced. Used
+ * by one thread at a time.
  */
 public final class LogCheck {
     /**

@@ -6,8 +6,9 @@ import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 
 /**
- * The directory of a log; a simulation of power losses replaces it. The name of a file that was created or deleted is
- * durable after {@link #force} of the directory, its content after that of the file.
+ * The file operations that the log needs on its directory. It is an interface so that tests can simulate power
+ * failures. Creating or deleting a file is durable after {@link #force} of the directory, and a file's content after an
+ * fsync of the file.
  */
 public interface LogDisk {
     /** The names of all files. */

@@ -3,7 +3,7 @@ package io.mandate.server.log;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** A file of a log. One thread writes and forces; any thread reads. */
+/** A file of a log. One thread writes and fsyncs; any thread reads. */
 public interface LogFile extends AutoCloseable {
     long size() throws IOException;
 

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  *  8  type
  * 12  group
  * 16  index
- * 24  batch start  offset of the first record that was forced together with this one
+ * 24  batch start  offset of the first record that was fsynced together with this one
  * 28  payload
  * </pre>
  *
  * <p>The checksum covers the position, so that only bytes written as a record at this position are accepted as one,
  * whatever clients store. The batch start distinguishes a torn write from a damaged disk: a write begins after the
- * force of the one before has returned, so everything before a batch of which a record is found had been forced.
+ * fsync of the one before has returned, so everything before a batch of which a record is found had been fsynced.
  */
 final class LogRecord {
     static final int HEADER_BYTES = 28;

@@ -4,7 +4,10 @@ import io.mandate.server.log.LogBatch.Item;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What a log accepts: entries that follow each other, within its limits. */
+/**
+ * Validates a batch before the log writes it: each group's entries must have consecutive indexes, and records must be
+ * within the size limits.
+ */
 final class LogRules {
     private final SegmentLogOptions options;
     private final GroupIndex[] groups;
@@ -53,7 +56,7 @@ final class LogRules {
             case TRUNCATE_PREFIX -> Math.max(next, requireIndex(item, 1));
             case TRUNCATE_SUFFIX -> Math.min(next, requireIndex(item, 0) + 1);
             case RESET -> requireIndex(item, 1);
-            case SEGMENT, GROUP, COPY, SEAL, WITNESS -> throw new AssertionError(item.type());
+            case SEGMENT, GROUP, COPY, SEAL, TAIL_MARKER -> throw new AssertionError(item.type());
         };
     }
 

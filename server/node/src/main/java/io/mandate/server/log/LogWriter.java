@@ -36,17 +36,17 @@ final class LogWriter {
     private final LogRecord format;
     private final SegmentLayout layout;
 
-    /** The records that were written and not forced; they are not in the indexes yet. */
-    private final List<UnforcedRecord> unforced = new ArrayList<>();
+    /** The records that were written and not fsynced; they are not in the indexes yet. */
+    private final List<UnsyncedRecord> unsynced = new ArrayList<>();
 
     /** The position of the search for entries to copy. */
     private int copyGroup;
 
     private long copyIndex;
 
-    private record UnforcedRecord(RecordType type, int group, long index, long location, LogBatch.Payload payload) {}
+    private record UnsyncedRecord(RecordType type, int group, long index, long location, LogBatch.Payload payload) {}
 
-    /** Continues after the records that recovery found, or creates the log. */
+    /** Continues after the records that log replay found, or creates the log. */
     LogWriter(LogDisk disk, SegmentLogOptions options, ReentrantLock lock, GroupIndex[] groups, Segments segments)
             throws IOException {
         this.disk = disk;
@@ -74,9 +74,9 @@ final class LogWriter {
     }
 
     /**
-     * Takes over from recovery, which has made all readable records durable.
+     * Takes over from log replay, which has made all readable records durable.
      *
-     * @param notes those that the witness of an incomplete last batch has
+     * @param notes those that the tail marker of an incomplete last batch has
      */
     void resume(Map<Integer, LogBatch.Payload> notes) throws IOException {
         if (notes.isEmpty()) {
@@ -87,17 +87,17 @@ final class LogWriter {
         if (!active.segment().layout().equals(layout)) {
             roll();
         }
-        // The caller may now acknowledge records that no witness has covered yet.
+        // The caller may now acknowledge records that no tail marker has covered yet.
         force();
         deleteDead();
     }
 
     /**
-     * Until all notes are durable, the latest witness must ask for them, however many of them a crash leaves. So they
-     * go into this segment, even if that makes it longer than the others.
+     * Until all notes are durable, the latest tail marker must ask for them, however many of them a crash leaves. So
+     * they go into this segment, even if that makes it longer than the others.
      */
     private void writeNotes(Map<Integer, LogBatch.Payload> notes) throws IOException {
-        active.witness(Integer.MAX_VALUE, notes);
+        active.tailMarker(Integer.MAX_VALUE, notes);
         sync();
         for (Map.Entry<Integer, LogBatch.Payload> note : notes.entrySet()) {
             putHere(RecordType.NOTE, note.getKey(), 0, note.getValue());
@@ -105,9 +105,9 @@ final class LogWriter {
         force(notes);
     }
 
-    /** Says that the last batch is complete, so that its loss would be damage beyond doubt. Needs no fsync. */
+    /** Says that the last batch is complete, so that its loss would be certain damage. Needs no fsync. */
     void finish() throws IOException {
-        active.witness(active.position(), Map.of());
+        active.tailMarker(active.position(), Map.of());
     }
 
     /** Returns when the batch is on the disk and in the indexes. */
@@ -132,7 +132,7 @@ final class LogWriter {
 
     private void putHere(RecordType type, int group, long index, LogBatch.Payload payload) throws IOException {
         long location = active.put(type, group, index, payload.bytes);
-        unforced.add(new UnforcedRecord(type, group, index, location, payload));
+        unsynced.add(new UnsyncedRecord(type, group, index, location, payload));
     }
 
     private void force() throws IOException {
@@ -140,7 +140,7 @@ final class LogWriter {
     }
 
     private void force(Map<Integer, LogBatch.Payload> notesIfLost) throws IOException {
-        active.witness(active.position(), notesIfLost);
+        active.tailMarker(active.position(), notesIfLost);
         sync();
     }
 
@@ -149,14 +149,14 @@ final class LogWriter {
         lock.lock();
         try {
             segments.setEnd(active.segment(), active.position());
-            unforced.forEach(this::apply);
+            unsynced.forEach(this::apply);
         } finally {
             lock.unlock();
         }
-        unforced.clear();
+        unsynced.clear();
     }
 
-    private void apply(UnforcedRecord record) {
+    private void apply(UnsyncedRecord record) {
         GroupIndex group = groups[record.group()];
         switch (record.type()) {
             case ENTRY -> {
@@ -172,7 +172,7 @@ final class LogWriter {
             case TRUNCATE_SUFFIX -> group.truncateSuffix(record.index(), segments::markDead);
             case RESET -> group.reset(record.index(), segments::markDead);
             case NOTE -> group.note(record.payload().bytes);
-            case SEGMENT, GROUP, SEAL, WITNESS -> throw new AssertionError(record.type());
+            case SEGMENT, GROUP, SEAL, TAIL_MARKER -> throw new AssertionError(record.type());
         }
     }
 

@@ -27,8 +27,8 @@ enum RecordType {
     NOTE(8),
     /** The last record of a segment: the next segment exists. Index: its sequence number. */
     SEAL(9),
-    /** See {@link Witness}. Index: its serial number. The only record that is overwritten. */
-    WITNESS(10);
+    /** See {@link TailMarker}. Index: its serial number. The only record that is overwritten. */
+    TAIL_MARKER(10);
 
     private static final RecordType[] BY_CODE = values();
 

@@ -4,7 +4,10 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The locations of one group's readable entries, between which any number may be missing. */
+/**
+ * The index of one group's entries in a {@link SalvagedLog}: maps each readable entry to its location in the files.
+ * Unlike a {@link GroupIndex}, it may have gaps.
+ */
 final class SalvagedEntries {
     private static final int BLOCK = 1_024;
 

@@ -15,15 +15,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that can still be read of a log that {@link Recovery} may refuse. It changes no file. A record's checksum covers
- * its position, so the next record after any damage is found by trying each offset. Entries that were dropped from the
- * start count too, because they can stand in for a damaged snapshot. Used by one thread at a time.
+ * Reads whatever is still intact in a damaged log, for {@code --force-new-cluster}. Where {@link LogReplay} would
+ * refuse the log, this class lists the damage and skips it. It changes no file. Used by one thread at a time.
+ *
+ * <p>A record's checksum covers its position, so the next record after damage is found by trying each aligned offset.
+ * Entries that were already dropped after a snapshot are included if they are still in the files, because the snapshot
+ * may be damaged too.
  */
 public final class SalvagedLog implements AutoCloseable {
     private final LogDisk disk;
     private final LogRecord format;
 
-    /** By the part of the sequence number that a {@link Location} has. */
+    /** The readers of the segments, by the low bits of the sequence number that a {@link Location} stores. */
     private final Map<Integer, SegmentReader> segments = new HashMap<>();
 
     private final List<LogFile> files = new ArrayList<>();
@@ -42,7 +45,7 @@ public final class SalvagedLog implements AutoCloseable {
      * @throws IOException if a file cannot be opened, or has an unknown format
      */
     public static SalvagedLog read(Path directory) throws IOException {
-        LogDisk disk = new DirectoryDisk(directory, SegmentLog.forceDurations());
+        LogDisk disk = new DirectoryDisk(directory, SegmentLog.fsyncDurations());
         return read(disk, Files.isDirectory(directory) ? disk.names() : List.of());
     }
 
@@ -88,11 +91,11 @@ public final class SalvagedLog implements AutoCloseable {
         if (layout == null && head != null) {
             throw new IOException(file(sequence) + " has format " + head.group() + ": run the release that wrote it");
         }
-        Witness witness = layout == null ? null : latestWitness(sequence, reader, layout);
+        TailMarker tailMarker = layout == null ? null : latestTailMarker(sequence, reader, layout);
         int end = layout == null ? 0 : layout.recordsOffset();
         for (int offset = end; offset < reader.size(); ) {
             LogRecord.Header header = reader.at(offset);
-            if (header == null || header.type() == RecordType.WITNESS) {
+            if (header == null || header.type() == RecordType.TAIL_MARKER) {
                 offset += Long.BYTES;
                 continue;
             }
@@ -106,9 +109,9 @@ public final class SalvagedLog implements AutoCloseable {
             offset += header.bytes();
             end = offset;
         }
-        boolean incomplete = witness != null && witness.raisesDoubt(end);
-        if (witness != null && incomplete) {
-            witness.notes().forEach((group, note) -> notes.put(group, note.bytes));
+        boolean incomplete = tailMarker != null && tailMarker.isLastBatchIncomplete(end);
+        if (tailMarker != null && incomplete) {
+            tailMarker.notes().forEach((group, note) -> notes.put(group, note.bytes));
         }
         if (incomplete || layout == null || reader.hasNonZero(end)) {
             damage.add(file(sequence) + " is unreadable from byte " + end + " on");
@@ -116,26 +119,26 @@ public final class SalvagedLog implements AutoCloseable {
         return false;
     }
 
-    private @Nullable Witness latestWitness(long sequence, SegmentReader reader, SegmentLayout layout)
+    private @Nullable TailMarker latestTailMarker(long sequence, SegmentReader reader, SegmentLayout layout)
             throws IOException {
-        List<Witness> readable = new ArrayList<>();
-        for (int slot = 0; slot < Witness.SLOTS && layout.slotBytes() > 0; slot++) {
+        List<TailMarker> readable = new ArrayList<>();
+        for (int slot = 0; slot < TailMarker.SLOTS && layout.slotBytes() > 0; slot++) {
             int offset = layout.slotOffset(slot);
             LogRecord.Header header = reader.at(offset);
-            Witness witness = header == null || header.type() != RecordType.WITNESS
+            TailMarker tailMarker = header == null || header.type() != RecordType.TAIL_MARKER
                     ? null
-                    : Witness.read(
+                    : TailMarker.read(
                             layout,
                             header,
                             ByteBuffer.wrap(reader.payload(offset, header)),
                             SegmentLogOptions.GROUPS_MAX);
-            if (witness == null) {
-                damage.add(file(sequence) + " has no witness at byte " + offset + ", so its end may be missing");
+            if (tailMarker == null) {
+                damage.add(file(sequence) + " has no tail marker at byte " + offset + ", so its end may be missing");
             } else {
-                readable.add(witness);
+                readable.add(tailMarker);
             }
         }
-        return readable.isEmpty() ? null : Witness.mend(reader, readable);
+        return readable.isEmpty() ? null : TailMarker.repair(reader, readable);
     }
 
     private void apply(LogRecord.Header header, long location, SegmentReader reader) {
@@ -160,7 +163,7 @@ public final class SalvagedLog implements AutoCloseable {
                 group.endWith(ByteBuffer.wrap(state).getLong() - 1);
                 notes.put(header.group(), Arrays.copyOfRange(state, Long.BYTES, state.length));
             }
-            case SEGMENT, SEAL, WITNESS -> throw new AssertionError(header.type());
+            case SEGMENT, SEAL, TAIL_MARKER -> throw new AssertionError(header.type());
         }
     }
 
@@ -168,7 +171,7 @@ public final class SalvagedLog implements AutoCloseable {
         return disk + "/" + Segment.name(sequence);
     }
 
-    /** What is unreadable or missing, each with its file. */
+    /** A description of each unreadable or missing part, with the name of its file. */
     public List<String> damage() {
         return List.copyOf(damage);
     }

@@ -21,10 +21,10 @@ final class Segment {
     /** Whether the segment may be damaged, so that nothing more is written to it or copied from it. Needs no lock. */
     volatile boolean abandoned;
 
-    /** The records' bytes in the sector within which they end, for the {@link Witness}. Only the writer uses it. */
+    /** The records' bytes in the sector within which they end, for the {@link TailMarker}. Only the writer uses it. */
     final byte[] tail = new byte[SegmentLayout.SECTOR_BYTES_MAX];
 
-    /** The serial number of the next witness. Only the writer uses it. */
+    /** The serial number of the next tail marker. Only the writer uses it. */
     long nextSerial;
 
     /** Null until the head has been read or written. Only the writer uses it. */

@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
  * a sector:
  *
  * <pre>
- *   the record SEGMENT | slot 0 of the witness | slot 1 | all other records
+ *   the record SEGMENT | slot 0 of the tail marker | slot 1 | all other records
  * </pre>
  *
- * @param version of the format. 2 has no {@link Witness}, and 3 has no sectors. Such a segment is read, and sealed when
- *     the log is opened
+ * @param version of the format. 2 has no {@link TailMarker}, and 3 has no sectors. Such a segment is read, and sealed
+ *     when the log is opened
  * @param sectorBytes a power of two; before format 4, the alignment of records
  * @param slotBytes the size of each slot; 0 if there are none
  */
@@ -23,7 +23,7 @@ record SegmentLayout(int version, int sectorBytes, int slotBytes) {
     /** The page of the kernel, and the largest sector of common disks. */
     static final int SECTOR_BYTES_MAX = 4_096;
 
-    private static final int VERSION_WITHOUT_WITNESS = 2;
+    private static final int VERSION_WITHOUT_TAIL_MARKER = 2;
     private static final int RECORD_ALIGNMENT = 8;
 
     /** The small segments of tests have smaller sectors, so that they have room for records. */
@@ -35,15 +35,15 @@ record SegmentLayout(int version, int sectorBytes, int slotBytes) {
     }
 
     private static SegmentLayout withSectors(int groups, int sectorBytes) {
-        return new SegmentLayout(VERSION, sectorBytes, roundUp(Witness.bytesMax(groups, sectorBytes), sectorBytes));
+        return new SegmentLayout(VERSION, sectorBytes, roundUp(TailMarker.bytesMax(groups, sectorBytes), sectorBytes));
     }
 
     /** Reads the payload of a record SEGMENT whose checksum was verified; null if no known format has it. */
     static @Nullable SegmentLayout read(int version, ByteBuffer payload) {
-        if (version < VERSION_WITHOUT_WITNESS || version > VERSION || payload.limit() != payloadBytes(version)) {
+        if (version < VERSION_WITHOUT_TAIL_MARKER || version > VERSION || payload.limit() != payloadBytes(version)) {
             return null;
         }
-        int slotBytes = version == VERSION_WITHOUT_WITNESS ? 0 : payload.getInt(Integer.BYTES);
+        int slotBytes = version == VERSION_WITHOUT_TAIL_MARKER ? 0 : payload.getInt(Integer.BYTES);
         int sectorBytes = version == VERSION ? payload.getInt(2 * Integer.BYTES) : RECORD_ALIGNMENT;
         boolean valid = Integer.bitCount(sectorBytes) == 1
                 && sectorBytes >= RECORD_ALIGNMENT
@@ -67,19 +67,19 @@ record SegmentLayout(int version, int sectorBytes, int slotBytes) {
                 .array();
     }
 
-    /** Whether each witness has a copy of the last sector. */
+    /** Whether each tail marker has a copy of the last sector. */
     boolean copiesTail() {
         return version == VERSION;
     }
 
-    /** The offset of the slot in which the witness with this serial number is. */
+    /** The offset of the slot in which the tail marker with this serial number is. */
     int slotOffset(long serial) {
-        return sectorEnd(LogRecord.bytes(payloadBytes(version))) + (int) (serial % Witness.SLOTS) * slotBytes;
+        return sectorEnd(LogRecord.bytes(payloadBytes(version))) + (int) (serial % TailMarker.SLOTS) * slotBytes;
     }
 
     /** The offset of the first record after the slots. */
     int recordsOffset() {
-        return slotOffset(0) + Witness.SLOTS * slotBytes;
+        return slotOffset(0) + TailMarker.SLOTS * slotBytes;
     }
 
     /** The start of the sector in which an offset is. */

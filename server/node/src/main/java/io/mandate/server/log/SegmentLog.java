@@ -16,14 +16,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One log for many groups. Each group has entries with consecutive indexes, from 1 at first; entries are appended at
- * the end, and dropped from the start or the end. A group also has a note, which is replaced as a whole.
+ * The write-ahead log that all Raft groups of a node share, so that one fsync serves them all. Each group has entries
+ * with consecutive indexes, from 1 at first; entries are appended at the end, and dropped from the start or the end. A
+ * group also has a <em>note</em>: a few bytes that are replaced as a whole, in which Raft keeps its term and vote.
  *
  * <p>One thread at a time writes; any thread can read meanwhile. {@link RecordType} and {@link LogRecord} describe the
- * files, {@link Recovery} the treatment of unfinished and damaged ones. The oldest file is deleted when it has no live
+ * files, {@link LogReplay} the treatment of unfinished and damaged ones. The oldest file is deleted when it has no live
  * entry; see {@link LogWriter}. The caller of {@link #open} must ensure that the log is opened once.
  *
- * <p>After a write or a force has failed, every change is refused with {@link FailedLogException}.
+ * <p>After a write or an fsync has failed, every change is refused with {@link FailedLogException}.
  */
 public final class SegmentLog implements AutoCloseable {
     /** The longest note of a group: every file begins with those of all groups. */
@@ -49,31 +50,31 @@ public final class SegmentLog implements AutoCloseable {
      * @throws UncheckedIOException if it cannot be read
      */
     public static SegmentLog open(Path directory, SegmentLogOptions options) {
-        return open(directory, options, forceDurations());
+        return open(directory, options, fsyncDurations());
     }
 
     /**
      * As {@link #open(Path, SegmentLogOptions)}.
      *
-     * @param forces records the durations of forces of the files, in seconds, see {@link #forceDurations}
+     * @param fsyncs records the durations of fsyncs of the files, in seconds, see {@link #fsyncDurations}
      */
-    public static SegmentLog open(Path directory, SegmentLogOptions options, Histogram forces) {
-        return open(directory, options, forces, UnaryOperator.identity());
+    public static SegmentLog open(Path directory, SegmentLogOptions options, Histogram fsyncs) {
+        return open(directory, options, fsyncs, UnaryOperator.identity());
     }
 
     /** As above, through a disk that {@code around} wraps around the directory. */
     public static SegmentLog open(
-            Path directory, SegmentLogOptions options, Histogram forces, UnaryOperator<LogDisk> around) {
+            Path directory, SegmentLogOptions options, Histogram fsyncs, UnaryOperator<LogDisk> around) {
         try {
-            return new SegmentLog(around.apply(DirectoryDisk.at(directory, forces)), options);
+            return new SegmentLog(around.apply(DirectoryDisk.at(directory, fsyncs)), options);
         } catch (IOException failed) {
             throw new UncheckedIOException(
                     "cannot open the log in " + directory + ": " + DiskFault.reason(failed), failed);
         }
     }
 
-    /** Creates a histogram of forces with etcd's buckets: from 1 ms, each twice the one before. */
-    public static Histogram forceDurations() {
+    /** Creates a histogram of fsyncs with etcd's buckets: from 1 ms, each twice the one before. */
+    public static Histogram fsyncDurations() {
         return Histogram.exponential(0.001, 2, 14);
     }
 
@@ -84,7 +85,7 @@ public final class SegmentLog implements AutoCloseable {
         this.groups = new GroupIndex[options.groups()];
         Arrays.setAll(groups, number -> new GroupIndex());
         try {
-            Recovery recovery = new Recovery(disk, options.create(), groups, segments);
+            LogReplay recovery = new LogReplay(disk, options.create(), groups, segments);
             Map<Integer, LogBatch.Payload> notes = recovery.run();
             this.hadTornWrite = recovery.foundTornWrite();
             if (segments.count() == 0 && !options.create()) {

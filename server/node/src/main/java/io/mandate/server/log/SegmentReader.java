@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a segment sequentially through a window, so that recovery does not need memory for a whole file. */
+/** Reads a segment sequentially through a window, so that log replay does not need memory for a whole file. */
 final class SegmentReader {
     private static final int WINDOW_BYTES_MAX = 256 << 10;
 
@@ -17,13 +17,13 @@ final class SegmentReader {
     private final int fileBytes;
 
     /** The bytes that are read in place of the file's, in the order in which they were given. */
-    private final List<Mended> mended = new ArrayList<>();
+    private final List<Repaired> repaired = new ArrayList<>();
 
     private int size;
     private ByteBuffer window;
     private int windowStart;
 
-    private record Mended(int offset, LogBatch.Payload content) {}
+    private record Repaired(int offset, LogBatch.Payload content) {}
 
     SegmentReader(LogFile file, long sequence, LogRecord format) throws IOException {
         this.file = file;
@@ -39,26 +39,26 @@ final class SegmentReader {
     }
 
     /** Reads these bytes from now on in place of the file's, unless the file ends before their start. */
-    void mend(int offset, byte[] bytes) throws IOException {
+    void repair(int offset, byte[] bytes) throws IOException {
         if (bytes.length == 0 || offset > size || offset + bytes.length > Location.OFFSET_MAX) {
             return;
         }
         int from = fill(offset, bytes.length) ? offset - windowStart : -1;
         if (from < 0 || !Arrays.equals(bytes, 0, bytes.length, window.array(), from, from + bytes.length)) {
-            mended.add(new Mended(offset, new LogBatch.Payload(bytes)));
+            repaired.add(new Repaired(offset, new LogBatch.Payload(bytes)));
             size = Math.max(size, offset + bytes.length);
             window.limit(0);
         }
     }
 
     /** Whether the file differs from what is read. */
-    boolean isMended() {
-        return !mended.isEmpty();
+    boolean isRepaired() {
+        return !repaired.isEmpty();
     }
 
     /** Makes the file what is read; that is not durable yet. */
-    void writeMended() throws IOException {
-        for (Mended part : mended) {
+    void writeRepaired() throws IOException {
+        for (Repaired part : repaired) {
             file.write(ByteBuffer.wrap(part.content().bytes), part.offset());
         }
     }
@@ -96,10 +96,10 @@ final class SegmentReader {
     }
 
     /**
-     * Whether the bytes at {@code offset} had been forced once: a later record belongs to a batch that started after
+     * Whether the bytes at {@code offset} had been fsynced once: a later record belongs to a batch that started after
      * them.
      */
-    boolean wasForced(int offset) throws IOException {
+    boolean wasFsynced(int offset) throws IOException {
         for (int at = offset + 8; at < size; at += 8) {
             LogRecord.Header header = at(at);
             if (header != null && header.batchStart() > offset) {
@@ -135,7 +135,7 @@ final class SegmentReader {
                         "the file ended at byte " + (offset + window.position()) + " although its size is " + size);
             }
             windowStart = offset;
-            for (Mended part : mended) {
+            for (Repaired part : repaired) {
                 int from = Math.max(offset, part.offset());
                 int to = Math.min(offset + end, part.offset() + part.content().bytes.length);
                 if (from < to) {

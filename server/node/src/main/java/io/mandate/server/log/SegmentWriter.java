@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.zip.Checksum;
 
 /**
- * Appends records to the newest segment. Zeros are written ahead of them, so that most forces do not change the file's
+ * Appends records to the newest segment. Zeros are written ahead of them, so that most fsyncs do not change the file's
  * size and need not write metadata. Used by one thread at a time.
  *
  * <p>Zeroing the whole file would delay the first start. {@code fallocate}, which Java lacks, would move the cost into
@@ -16,7 +16,7 @@ final class SegmentWriter {
     /** The write buffer: most batches take one call. */
     private static final int BUFFER_BYTES = 128 << 10;
 
-    /** How far ahead zeros are written; the cost is spread over a thousand small forces. */
+    /** How far ahead zeros are written; the cost is spread over a thousand small fsyncs. */
     private static final int ZEROS_AHEAD_BYTES = 512 << 10;
 
     private static final ByteBuffer ZEROS =
@@ -40,7 +40,7 @@ final class SegmentWriter {
      */
     SegmentWriter(SegmentLogOptions options, Checksum checksum, Segment segment, int position) {
         this.segmentBytes = options.segmentBytes();
-        this.slot = ByteBuffer.allocate(Witness.bytesMax(options.groups(), SegmentLayout.SECTOR_BYTES_MAX));
+        this.slot = ByteBuffer.allocate(TailMarker.bytesMax(options.groups(), SegmentLayout.SECTOR_BYTES_MAX));
         this.format = new LogRecord(checksum);
         this.segment = segment;
         switchTo(segment, position);
@@ -109,12 +109,12 @@ final class SegmentWriter {
         flushed += count;
     }
 
-    /** Appends the slots of a new segment, each with a witness of nothing. */
+    /** Appends the slots of a new segment, each with a tail marker of nothing. */
     void putSlots() throws IOException {
         flush();
         SegmentLayout layout = segment.layout();
         position = layout.recordsOffset();
-        for (int i = 0; i < Witness.SLOTS; i++) {
+        for (int i = 0; i < TailMarker.SLOTS; i++) {
             int offset = fillSlot(0, Map.of());
             segment.file.write(ByteBuffer.allocate(layout.slotBytes()).put(slot).clear(), offset);
         }
@@ -122,10 +122,10 @@ final class SegmentWriter {
     }
 
     /**
-     * Overwrites the older witness with one of the batch that is being written; it is not durable yet. It follows the
-     * records, so the end of the process alone never leaves a witness of a batch that is incomplete.
+     * Overwrites the older tail marker with one of the batch that is being written; it is not durable yet. It follows
+     * the records, so the end of the process alone never leaves a tail marker of a batch that is incomplete.
      */
-    void witness(int end, Map<Integer, LogBatch.Payload> notes) throws IOException {
+    void tailMarker(int end, Map<Integer, LogBatch.Payload> notes) throws IOException {
         flush();
         if (segment.layout().slotBytes() > 0) {
             int offset = fillSlot(end, notes);
@@ -133,13 +133,13 @@ final class SegmentWriter {
         }
     }
 
-    /** Makes the next witness in {@link #slot}; returns its offset. */
+    /** Makes the next tail marker in {@link #slot}; returns its offset. */
     private int fillSlot(int end, Map<Integer, LogBatch.Payload> notes) {
         long serial = segment.nextSerial++;
         int offset = segment.layout().slotOffset(serial);
-        Witness.write(segment, end, position, notes, slot.clear().position(LogRecord.HEADER_BYTES));
+        TailMarker.write(segment, end, position, notes, slot.clear().position(LogRecord.HEADER_BYTES));
         int length = slot.flip().limit() - LogRecord.HEADER_BYTES;
-        int type = RecordType.WITNESS.code;
+        int type = RecordType.TAIL_MARKER.code;
         int checksum = format.checksum(
                 segment.sequence, offset, type, 0, serial, batchStart, slot.array(), LogRecord.HEADER_BYTES, length);
         putHeader(slot, checksum, length, type, 0, serial).rewind();
@@ -155,7 +155,7 @@ final class SegmentWriter {
                 .putInt(batchStart);
     }
 
-    /** Returns when all appended records, and the witness, are on the disk. */
+    /** Returns when all appended records, and the tail marker, are on the disk. */
     void force() throws IOException {
         flush();
         if (position > zeroedEnd) {

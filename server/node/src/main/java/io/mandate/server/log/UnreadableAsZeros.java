@@ -3,7 +3,10 @@ package io.mandate.server.log;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** A file that is only read, and has zeros in place of the sectors for which its disk reports an error. */
+/**
+ * A read-only view of a log file that returns zeros for sectors with I/O errors, so that {@link SalvagedLog} can read
+ * past bad sectors.
+ */
 record UnreadableAsZeros(LogFile file) implements LogFile {
     private static final int SECTOR_BYTES = SegmentLayout.SECTOR_BYTES_MAX;
 

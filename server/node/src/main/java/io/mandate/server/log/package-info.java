@@ -1,5 +1,5 @@
 /**
- * The log of a node: entries of all its Raft groups, appended to segment files and forced together. Entries are opaque
+ * The log of a node: entries of all its Raft groups, appended to segment files and fsynced together. Entries are opaque
  * bytes.
  */
 @NullMarked

@@ -1,39 +1,39 @@
 package io.mandate.server.loop;
 
 /**
- * Measures for how long a thread has been at one task, by looking at it again and again. The time between two looks
- * counts up to a bound only. A pause of the whole process, or a wait for a core, delays the observer too, and so does
- * not pass for a stall. Confined to the observer's thread.
+ * Measures how long another thread has been at one task, by polling it. The time between two polls is capped, so a
+ * pause of the whole process or a shortage of CPU time, which delay the observer too, are not mistaken for a stall.
+ * Confined to the observer's thread.
  */
 public final class StallTimer {
-    /** A short task that shows activity may take so many times as long as it may be blocked. */
+    /** A thread that shows activity counts as stuck only after this multiple of the limit for a blocked one. */
     private static final int ACTIVE_FACTOR = 10;
 
     private final Watched watched;
     private final long stepNanosMax;
     private final ThreadActivity activity = new ThreadActivity();
     private long task = Watched.IDLE;
-    private long lookedNanos;
+    private long polledNanos;
     private long taskNanos;
     private long blockedNanos;
 
-    /** @param stepNanosMax the most that counts of the time between two looks */
+    /** @param stepNanosMax the most that counts of the time between two polls */
     public StallTimer(Watched watched, long stepNanosMax) {
         this.watched = watched;
         this.stepNanosMax = stepNanosMax;
     }
 
-    /** Returns whether the thread is still at the task of the last look. */
-    public boolean look(long nowNanos) {
+    /** Returns whether the thread is still at the task of the last poll. */
+    public boolean poll(long nowNanos) {
         long present = watched.task();
-        long stepNanos = observedNanos(nowNanos - lookedNanos);
+        long stepNanos = observedNanos(nowNanos - polledNanos);
         Thread thread = present == Watched.IDLE ? null : watched.thread();
         boolean worked = thread != null && activity.hasWorked(thread, stepNanos);
         boolean same = present != Watched.IDLE && present == task;
         taskNanos = same ? taskNanos + stepNanos : 0;
         blockedNanos = same && !worked ? blockedNanos + stepNanos : 0;
         task = present;
-        lookedNanos = nowNanos;
+        polledNanos = nowNanos;
         return same;
     }
 
@@ -41,7 +41,7 @@ public final class StallTimer {
         return Math.min(elapsedNanos, stepNanosMax);
     }
 
-    /** Whether the thread had a task at the last look. */
+    /** Whether the thread had a task at the last poll. */
     public boolean isBusy() {
         return task != Watched.IDLE;
     }

@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The stalled threads of a node, for its log, health checks, metrics and clients. Thread-safe, if each stalled thread
- * has one observer. It takes no lock: the log may be on the disk that hangs.
+ * Records which threads of a node are stuck at present, for log messages, health checks, metrics and the refusal of
+ * clients. It takes no lock, because logging may block on the very disk that hangs. Thread-safe, if each watched thread
+ * has only one observer.
  */
 public final class Stalls {
     private static final Logger LOG = LoggerFactory.getLogger(Stalls.class);

@@ -8,7 +8,7 @@ import java.lang.management.ManagementFactory;
  * little CPU time it gets, or else it uses a noticeable share of a core. Not thread-safe.
  */
 final class ThreadActivity {
-    /** Less than one part in so many of a core may be the polling of a blocked call. */
+    /** A thread that uses less than a twentieth of a core may only be polling inside a blocked call. */
     private static final int CORE_PARTS = 20;
 
     private long allocatedBytes;

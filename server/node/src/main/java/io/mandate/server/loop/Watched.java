@@ -2,7 +2,10 @@ package io.mandate.server.loop;
 
 import org.jspecify.annotations.Nullable;
 
-/** A thread, as a {@link StallTimer} on another thread sees it. */
+/**
+ * Exposes the progress of a thread, so that a {@link StallTimer} on another thread can detect that it is stuck in one
+ * task.
+ */
 public interface Watched {
     /** The task of a thread that has nothing to do. */
     long IDLE = -1;

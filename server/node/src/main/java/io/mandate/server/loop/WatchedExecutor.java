@@ -4,7 +4,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Shows what an executor does that runs one task at a time. Thread-safe. */
+/**
+ * Wraps an executor that runs one task at a time, and counts its tasks, so that a {@link StallTimer} can detect that
+ * one is stuck. Thread-safe.
+ */
 public final class WatchedExecutor implements Executor, Watched {
     private final Executor executor;
     private final AtomicLong accepted = new AtomicLong();

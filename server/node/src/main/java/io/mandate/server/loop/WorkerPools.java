@@ -5,9 +5,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Threads for work that would delay a loop. */
+/** Creates the thread pools for slow or blocking work, which must not run on an event loop. */
 public final class WorkerPools {
-    /** For work that clients can cause before they are known: the other half stays with the node. */
+    /**
+     * The size of pools for work that unauthenticated clients can cause. It leaves half of the cores to the rest of the
+     * node.
+     */
     public static final int HALF_OF_PROCESSORS =
             Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 

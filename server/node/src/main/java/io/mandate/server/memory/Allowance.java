@@ -2,7 +2,10 @@ package io.mandate.server.memory;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts the bytes in use of one {@link Share}. Thread-safe. */
+/**
+ * Tracks how many bytes of one {@link Share} of the node's memory budget are in use. Callers reserve bytes before they
+ * use them, and release them afterwards. Thread-safe.
+ */
 public final class Allowance {
 
     private final Share share;

@@ -1,8 +1,8 @@
 package io.mandate.server.memory;
 
 /**
- * The bounds of the answers of one group on this node, in bytes. The first two count keys, values and a constant for
- * each key-value.
+ * The size limits for one group's responses on this node, in bytes, derived from the {@link MemoryBudget}. The first
+ * two count keys, values and a constant for each key-value.
  *
  * @param readBytesMax the events of one revision for a watcher, if they are built whole
  * @param writeBytesMax the answer to a write, which may have to travel from the leader in one message
@@ -17,7 +17,7 @@ public record AnswerLimits(long readBytesMax, int writeBytesMax, int keptBytesMa
 
     private static final int KEPT_BYTES_MAX = 64 << 20;
 
-    /** Kept answers take this part of the share of the data. */
+    /** Responses that are stored for retries may take a sixteenth of the memory for data. */
     private static final int KEPT_PARTS = 16;
 
     private static final int WHOLE_BYTES_MAX = 16 << 20;

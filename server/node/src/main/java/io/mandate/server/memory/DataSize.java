@@ -1,7 +1,8 @@
 package io.mandate.server.memory;
 
 /**
- * The size of a store's data, and the quota and the heap with which a node serves them and can go on writing.
+ * The measured size of a store's data. It computes the space quota and the heap that a node needs to hold the data with
+ * room for further writes.
  *
  * @param bytes what the space quota counts
  * @param memoryBytes what {@link Share#DATA} counts, which includes leases and users
@@ -16,10 +17,10 @@ public record DataSize(long bytes, long memoryBytes, long largestBytes) {
     /** A write is admitted only if the heap has room for so many copies of it. */
     public static final int COPIES = 16;
 
-    /** The data can grow by one of so many parts. */
+    /** The recommended quota and heap let the data grow by a quarter. */
     private static final int GROWTH_PARTS = 4;
 
-    /** Less would hold small data, but few calls and watchers. */
+    /** The smallest recommended heap. A smaller one would hold a small store, but few calls and watchers. */
     private static final int HEAP_MEGABYTES_MIN = 128;
 
     /** The larger of each figure. */
@@ -30,7 +31,10 @@ public record DataSize(long bytes, long memoryBytes, long largestBytes) {
                 Math.max(largestBytes, other.largestBytes));
     }
 
-    /** Groups have equal parts of the quota and the heap, so a store needs those of its largest group for each. */
+    /**
+     * Scales the size of the largest group to the whole store, because quota and heap are divided equally among the
+     * groups.
+     */
     public DataSize times(int groups) {
         return new DataSize(bytes * groups, memoryBytes * groups, largestBytes);
     }

@@ -19,7 +19,10 @@ public final class HeapReturn {
     /** A smaller gain is not worth a cycle. */
     private static final long FREED_BYTES_MIN = 8 << 20;
 
-    /** A cycle costs as much as the data that remain, so it must free one part in so many. */
+    /**
+     * The data must have shrunk by a quarter before a collection is worth its cost, which depends on the data that
+     * remain.
+     */
     private static final int FREED_PARTS = 4;
 
     /** G1 needs one collection to find the garbage, and one to prepare its removal. */
@@ -52,11 +55,11 @@ public final class HeapReturn {
     /** Looks at the size of the data every second, if the launcher has asked for it. */
     public static void start(LongSupplier dataBytes, ScheduledExecutorService scheduler) {
         if (Boolean.getBoolean(PROPERTY)) {
-            scheduler.scheduleWithFixedDelay(new HeapReturn(dataBytes, new G1())::look, 1, 1, TimeUnit.SECONDS);
+            scheduler.scheduleWithFixedDelay(new HeapReturn(dataBytes, new G1())::poll, 1, 1, TimeUnit.SECONDS);
         }
     }
 
-    void look() {
+    void poll() {
         long bytes = dataBytes.getAsLong();
         boolean stillShrinks = lastBytes - bytes >= FREED_BYTES_MIN;
         lastBytes = bytes;

@@ -5,7 +5,10 @@ import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.KeyValue;
 import java.util.function.Consumer;
 
-/** Adds up the versions of one group's keys, and keeps none, so it measures data that do not fit. Not thread-safe. */
+/**
+ * Computes the {@link DataSize} of one group from a stream of its key versions. It keeps none of them, so it can
+ * measure data that would not fit into the heap. Not thread-safe.
+ */
 public final class KeyCount implements Consumer<KeyValue> {
     private long bytes;
     private long keyPaddingBytes;

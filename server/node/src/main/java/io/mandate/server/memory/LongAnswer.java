@@ -10,9 +10,10 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Long messages on their way to one client. A service sends this object in the place of a response, and the transport
- * encodes it in pieces, as fast as the client reads. It refers to the messages only until it has ended, so a client
- * that does not read cannot keep their data in memory. Thread-safe, but only one thread at a time may encode.
+ * A response that is too large to build in memory, and consists of one or more {@link LongMessage}s. A service sends
+ * this object in place of a protobuf response, and the transport encodes it in pieces, as fast as the client reads.
+ * Once it is sent or aborted it drops its messages, so a client that does not read cannot keep their data in memory.
+ * Thread-safe, but only one thread at a time may encode.
  */
 public final class LongAnswer {
 

@@ -13,7 +13,7 @@ package io.mandate.server.memory;
  */
 public record MemoryBudget(long heapBytes, long directBytes) {
 
-    /** So many answers are built at a time. */
+    /** The number of largest responses that must fit into memory at once. */
     public static final int ANSWERS_AT_ONCE = 2;
 
     private static final int COLLECT_PERCENT = 92;

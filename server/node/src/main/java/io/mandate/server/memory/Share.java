@@ -30,7 +30,7 @@ public enum Share {
     /** Messages that other members have not read yet. */
     PEERS("messages to other members", false, 8);
 
-    /** Shares are counted in so many parts of the heap, or of the direct memory. */
+    /** Shares are given in 64ths of the heap, or of the direct memory. */
     static final int PARTS = 64;
 
     final String consumers;

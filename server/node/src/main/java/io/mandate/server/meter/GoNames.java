@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The names that etcd's metrics and errors have for gRPC's status codes. */
+/** Spells gRPC status codes as Go does, because etcd's metrics and errors use those names. */
 public final class GoNames {
     private GoNames() {}
 

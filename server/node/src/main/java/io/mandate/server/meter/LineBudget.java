@@ -2,7 +2,10 @@ package io.mandate.server.meter;
 
 import java.util.OptionalLong;
 
-/** Limits the rate of log lines that other nodes can cause, which must not fill a disk. Thread-safe. */
+/**
+ * A rate limiter for log lines that other nodes can trigger, so that a misbehaving node cannot fill the disk.
+ * Thread-safe.
+ */
 public final class LineBudget {
     /** Enough to diagnose invalid messages from every member. */
     static final int LINES_MAX = 10;

@@ -2,7 +2,10 @@ package io.mandate.server.meter;
 
 import org.jspecify.annotations.Nullable;
 
-/** Causes, and texts of clients and other nodes, for log lines: they cannot forge a field or fill a disk. */
+/**
+ * Quotes and truncates untrusted text, such as an error message or a client's input, for a {@code key=value} log line,
+ * so that the text can neither forge a field nor fill the disk.
+ */
 public final class Quoted {
     private static final int CHARS_MAX = 1000;
 

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node refuses to its clients for its own protection. Each is counted; of each kind, one a minute is logged.
- * Thread-safe.
+ * Counts the requests and connections that a node refuses for its own protection, by kind. At most one refusal of each
+ * kind is logged a minute. Thread-safe.
  */
 public final class Refusals {
     private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);

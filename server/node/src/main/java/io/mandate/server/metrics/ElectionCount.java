@@ -14,17 +14,21 @@ import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 
 /**
- * The number of elections, by their {@linkplain CandidateKey candidates' keys}. Writes count nothing. A scrape may run
- * on the node's loop, so it gets the last count, and starts the next one on another thread. Thread-safe.
+ * Counts the elections in the store for a metric, by scanning for {@linkplain CandidateKey candidates' keys}, so that
+ * writes need no bookkeeping. A scrape may run on the node's loop, so it returns the previous count, and starts the
+ * next scan on another thread. Thread-safe.
  */
 final class ElectionCount implements DoubleSupplier {
-    /** Of the leases and the keys on them in one group. With more the number is unknown: a count needs memory. */
+    /**
+     * The most leases and leased keys that are scanned in one group, to bound the scan's memory. With more, the metric
+     * is NaN.
+     */
     private static final int VISITS_MAX = 250_000;
 
-    /** A pause is so many times as long as the count before it, which bounds the share of a processor. */
+    /** The interval between scans is this multiple of the last scan's duration, which bounds their CPU time. */
     private static final int PAUSE_FACTOR = 100;
 
-    /** A count may have been slow only because the machine stood still. */
+    /** Caps the interval, because a scan may have been slow only because the process was paused. */
     private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
     private final Supplier<List<Keyspace>> groups;

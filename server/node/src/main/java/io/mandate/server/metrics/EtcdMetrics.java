@@ -93,13 +93,13 @@ public final class EtcdMetrics {
                 "etcd_disk_wal_fsync_duration_seconds",
                 "Durations of fsync of the log, which all groups share.",
                 Labels.NONE,
-                host.logForces());
+                host.logFsyncs());
         // The log is the only store that a write waits for, so a slow disk must raise the alert on etcd's backend too.
         metrics.histogram(
                 "etcd_disk_backend_commit_duration_seconds",
                 "Durations of fsync of the log, which takes the place of the backend.",
                 Labels.NONE,
-                host.logForces());
+                host.logFsyncs());
     }
 
     private void addGroup(RaftReplica replica, MembershipService members, Quota quota, Labels labels) {

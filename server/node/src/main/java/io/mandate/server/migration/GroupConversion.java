@@ -3,8 +3,8 @@ package io.mandate.server.migration;
 import com.google.protobuf.ByteString;
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.MalformedDataException;
-import io.mandate.raft.Ballot;
 import io.mandate.raft.Entry;
+import io.mandate.raft.HardState;
 import io.mandate.raft.Position;
 import io.mandate.raft.Snapshot;
 import io.mandate.raft.TermStart;
@@ -94,7 +94,7 @@ final class GroupConversion {
                 batchBytes = 0;
             }
         }
-        log.write(batch.note(group, EntryCodec.writeBallot(termAndVote(last))));
+        log.write(batch.note(group, EntryCodec.writeHardState(termAndVote(last))));
     }
 
     private Path own(String name) {
@@ -180,10 +180,10 @@ final class GroupConversion {
     }
 
     /** A node stored a term before it took any entry of that term. */
-    private Ballot termAndVote(Position last) throws IOException {
+    private HardState termAndVote(Position last) throws IOException {
         Path file = own("vote").resolve("raft_meta");
         if (last.index() == 0 && !Files.exists(file)) {
-            return Ballot.FIRST;
+            return HardState.FIRST;
         }
         JraftMessage stored = JraftMessage.ofFile(file, "jraft.StablePBMeta");
         long term = stored.number(VOTE_TERM);
@@ -192,12 +192,12 @@ final class GroupConversion {
         }
         String vote = stored.bytes(VOTE_ADDRESS).toStringUtf8();
         if (vote.equals(NO_VOTE)) {
-            return new Ballot(term, Ballot.NOBODY);
+            return new HardState(term, HardState.NOBODY);
         }
         for (Map.Entry<Long, InetSocketAddress> member : target.peers().entrySet()) {
             if (vote.equals(
                     member.getValue().getHostString() + ":" + member.getValue().getPort())) {
-                return new Ballot(term, member.getKey());
+                return new HardState(term, member.getKey());
             }
         }
         throw new DamageException(file, "it has a vote for no member");

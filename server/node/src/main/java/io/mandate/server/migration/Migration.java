@@ -220,9 +220,9 @@ public final class Migration {
             for (int group = 0; group < groups; group++) {
                 new GroupConversion(directory, oldLog, group, staged).writeTo(log);
             }
-            PrivateFiles.forceNameOf(stage.resolve(SNAPSHOTS).resolve("0"));
+            PrivateFiles.fsyncNameOf(stage.resolve(SNAPSHOTS).resolve("0"));
             identity.initialize();
-            PrivateFiles.forceNameOf(stage);
+            PrivateFiles.fsyncNameOf(stage);
         }
     }
 
@@ -262,7 +262,7 @@ public final class Migration {
         if (Files.exists(stage.resolve(name))) {
             Files.move(stage.resolve(name), directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
         }
-        PrivateFiles.forceNameOf(directory.resolve(name));
+        PrivateFiles.fsyncNameOf(directory.resolve(name));
     }
 
     private void finish() {
@@ -279,6 +279,6 @@ public final class Migration {
                 }
             }
         }
-        PrivateFiles.forceNameOf(root);
+        PrivateFiles.fsyncNameOf(root);
     }
 }

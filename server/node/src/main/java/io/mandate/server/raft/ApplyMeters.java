@@ -8,7 +8,7 @@ import io.mandate.keyspace.api.Event;
 import io.mandate.keyspace.api.KeyValue;
 import io.mandate.keyspace.api.LeaseCheckpoint;
 import io.mandate.keyspace.api.Outcome;
-import io.mandate.keyspace.api.Recovery;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.server.meter.Histogram;
 import io.mandate.server.meter.OperationCount;
@@ -220,12 +220,12 @@ public final class ApplyMeters {
         }
 
         @Override
-        public String beginRecovery(Recovery recovery) {
+        public String beginRestore(RestorePlan restorePlan) {
             return "Recovery";
         }
 
         @Override
-        public String finishRecovery(Command.FinishRecovery finish) {
+        public String finishRestore(Command.FinishRestore finish) {
             return "Recovery";
         }
     }

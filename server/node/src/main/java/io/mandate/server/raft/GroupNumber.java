@@ -2,7 +2,7 @@ package io.mandate.server.raft;
 
 import java.util.regex.Pattern;
 
-/** The number by which clients name a group. */
+/** Parses and validates the number by which a client selects a Raft group. */
 public final class GroupNumber {
     private static final Pattern FORM = Pattern.compile("0|[1-9][0-9]?");
 

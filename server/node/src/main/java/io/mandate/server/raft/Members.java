@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The members of the cluster, as they were decided: group 0 replicates them with its configuration, and the other
- * groups take them over. Who votes in a group at this moment is the group's {@link Configuration}, which follows these
- * members step by step: see {@code ReconfigurationSteps}.
+ * The cluster's target membership. Changes are committed in group 0, as part of its configuration, and the other groups
+ * copy the result. Who votes in a group at this moment is the group's {@link Configuration}, which moves towards this
+ * target one step at a time: see {@code ReconfigurationSteps}.
  *
  * @param version grows by one with each decision; 0 before a node knows any
  * @param list the members, in the order of their unsigned ids
@@ -96,7 +96,7 @@ public record Members(long version, List<ClusterMember> list, List<Long> removed
         return url.substring(url.indexOf(':') + 1).replace(".:", ":");
     }
 
-    /** By id. */
+    /** The members' peer URLs, by member id. */
     public Map<Long, String> peerUrls() {
         return list.stream().collect(Collectors.toUnmodifiableMap(ClusterMember::id, ClusterMember::peerUrl));
     }

@@ -2,7 +2,10 @@ package io.mandate.server.raft;
 
 import java.util.concurrent.Future;
 
-/** The thread on which everything happens to a node's groups, and its clock. Thread-safe. */
+/**
+ * The event loop that runs all Raft groups of a node, and its clock. Comments call it "the node's loop". It is an
+ * interface so that simulations can run a node in virtual time. Thread-safe.
+ */
 public interface NodeLoop {
     /** The time of a monotonic clock. */
     long nanoTime();

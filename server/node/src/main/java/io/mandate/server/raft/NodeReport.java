@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * What a node says of itself, for people.
+ * The status that a node reports about itself and its groups, for display to operators.
  *
  * @param freeBytes of the disk of its data directory
  * @param groups indexed by their numbers
@@ -26,7 +26,7 @@ public record NodeReport(long logBytes, long freeBytes, List<Group> groups) {
         CompletableFuture<NodeReport> reportOf(long member);
     }
 
-    /** Reads the disk. */
+    /** Creates this node's report. It reads the disk, and so may block. */
     public static NodeReport of(Path logDirectory, List<? extends Replica> replicas) {
         File directory = logDirectory.toFile();
         return new NodeReport(

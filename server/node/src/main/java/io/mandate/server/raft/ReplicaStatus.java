@@ -1,6 +1,6 @@
 package io.mandate.server.raft;
 
-import io.mandate.raft.Ballot;
+import io.mandate.raft.HardState;
 
 /**
  * The status of a replica. The values are of one moment and may be outdated when they are read.
@@ -20,7 +20,7 @@ public record ReplicaStatus(
         int pendingProposals) {
 
     /** The id of the leader while none is known. It is 0, as etcd's API reports it; no member has that id. */
-    public static final long NO_LEADER = Ballot.NOBODY;
+    public static final long NO_LEADER = HardState.NOBODY;
 
     public boolean isLeader() {
         return leaderId == memberId;

@@ -5,7 +5,8 @@
  *
  * <p>Each package uses only those that follow it here: {@code host}, {@code placement}, {@code membership},
  * {@code group}, {@code leader}, {@code identity}, {@code snapshot}, {@code codec}, {@code proposal}, {@code loop},
- * this one, and {@code transport}. To follow a write, begin with {@code RaftGroup} and the turn of {@code RaftDriver}.
+ * this one, and {@code transport}. To follow a write, begin with {@code RaftGroup} and the iteration of
+ * {@code RaftDriver}.
  */
 @NullMarked
 package io.mandate.server.raft;

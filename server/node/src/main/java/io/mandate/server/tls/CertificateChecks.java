@@ -38,7 +38,7 @@ final class CertificateChecks extends X509ExtendedTrustManager {
         return lists;
     }
 
-    /** A client need not present an intermediate authority that is among the trusted ones, which may be revoked too. */
+    /** A client need not present an intermediate CA that is among the trusted ones, which may be revoked too. */
     private List<X509Certificate> withTrustedIssuers(X509Certificate[] chain) {
         List<X509Certificate> all = new ArrayList<>(List.of(chain));
         for (int i = 0; i < all.size(); i++) {

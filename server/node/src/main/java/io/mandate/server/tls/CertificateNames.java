@@ -12,7 +12,7 @@ import javax.naming.ldap.LdapName;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
-/** Whom a certificate names. Thread-safe. */
+/** Reads the names in an X.509 certificate, and matches them against hosts. Thread-safe. */
 public final class CertificateNames {
     // The kinds of alternative names, RFC 5280 §4.2.1.6.
     private static final int DNS_NAME = 2;

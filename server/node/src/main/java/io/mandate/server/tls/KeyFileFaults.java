@@ -10,13 +10,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is wrong with files of certificates and keys, in the words with which a node would refuse the first of them.
- * Each message names its file. A file that is null has no fault. Thread-safe.
+ * Validates certificate and key files, and lists all their problems, whereas a starting node stops at the first. The
+ * messages are the same, and each names its file. A file that is null is skipped. Thread-safe.
  */
 public final class KeyFileFaults {
     private KeyFileFaults() {}
 
-    /** Of a certificate and its key: each alone, and if both are sound, together. */
+    /** Checks a certificate and its key separately and, if both are valid, that they match. */
     public static Stream<String> ofPair(@Nullable Path certificate, @Nullable Path key) {
         List<String> alone = Stream.concat(
                         of(certificate, file -> PemFiles.read(file, Pem::certificates)),
@@ -25,14 +25,14 @@ public final class KeyFileFaults {
         return alone.isEmpty() && key != null ? of(certificate, file -> PemFiles.keys(file, key)) : alone.stream();
     }
 
-    /** Of the trusted authorities and their lists of revoked certificates. */
+    /** Checks the files of the trusted CAs and of their revocation lists. */
     public static Stream<String> ofTrust(@Nullable Path authorities, @Nullable Path revoked) {
         return Stream.concat(
                 of(authorities, file -> PemFiles.read(file, Pem::trust)),
                 of(revoked, file -> PemFiles.readPemOrDer(file, CertificateChecks::lists)));
     }
 
-    /** Of a file with any content. */
+    /** Checks only that a file can be read. */
     public static Stream<String> ofReading(Path secret) {
         return of(secret, file -> PemFiles.readBytes(file, content -> content));
     }

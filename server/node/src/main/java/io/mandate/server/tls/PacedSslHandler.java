@@ -21,13 +21,13 @@ import javax.net.ssl.SSLEngine;
 final class PacedSslHandler extends SslHandler {
     /**
      * A few milliseconds until the JVM has compiled the cipher, and less than one afterwards. Less would starve large
-     * answers on a loop that has an fsync in each turn.
+     * answers on a loop that has an fsync in each iteration.
      */
-    static final int TURN_BYTES_MAX = 256 << 10;
+    static final int ITERATION_BYTES_MAX = 256 << 10;
 
     private final CoalescingBufferQueue waiting;
 
-    /** Counted since the last pause, over any number of turns, so that a small answer needs no timer. */
+    /** Counted since the last pause, over any number of iterations, so that a small answer needs no timer. */
     private int passedBytes;
 
     PacedSslHandler(Channel channel, SSLEngine engine, Executor handshakes) {
@@ -41,9 +41,9 @@ final class PacedSslHandler extends SslHandler {
             super.write(context, message, promise);
         } else if (!waiting.isEmpty()) {
             waiting.add(bytes, promise);
-        } else if (bytes.readableBytes() > TURN_BYTES_MAX - passedBytes) {
+        } else if (bytes.readableBytes() > ITERATION_BYTES_MAX - passedBytes) {
             waiting.add(bytes, promise);
-            resumeInNextTurn(context);
+            resumeInNextIteration(context);
         } else {
             passedBytes += bytes.readableBytes();
             super.write(context, bytes, promise);
@@ -51,7 +51,7 @@ final class PacedSslHandler extends SslHandler {
     }
 
     /** A timer runs after the loop has read its sockets. A plain task would run before that. */
-    private void resumeInNextTurn(ChannelHandlerContext context) {
+    private void resumeInNextIteration(ChannelHandlerContext context) {
         context.executor().schedule(() -> resume(context), 0, TimeUnit.NANOSECONDS);
     }
 
@@ -60,9 +60,9 @@ final class PacedSslHandler extends SslHandler {
             return;
         }
         try {
-            pass(context, TURN_BYTES_MAX);
+            pass(context, ITERATION_BYTES_MAX);
             if (!waiting.isEmpty()) {
-                resumeInNextTurn(context);
+                resumeInNextIteration(context);
             }
             flush(context);
         } catch (Exception | OutOfMemoryError failed) {

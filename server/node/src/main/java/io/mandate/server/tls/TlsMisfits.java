@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds, without a connection, why a port would not open or the other side would refuse it. Writes nothing. */
+/**
+ * Checks TLS settings offline for mistakes that would keep a port from opening, or make the other side refuse the
+ * handshake. It opens no connection and writes no file.
+ */
 public final class TlsMisfits {
     /** TLS 1.3 has no kind of key exchange, and the JDK passes this. */
     private static final String ANY_EXCHANGE = "UNKNOWN";
@@ -35,7 +38,7 @@ public final class TlsMisfits {
         }
     }
 
-    /** That the certificate has expired, or is not valid yet. */
+    /** Reports a certificate that has expired or is not valid yet. */
     public static List<String> ofValidity(TlsOptions options) {
         Path file = options.certificate();
         if (file == null) {

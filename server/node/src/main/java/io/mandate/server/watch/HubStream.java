@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The watchers of one stream. The collections are confined to the hub's thread; the count is updated by the creating
- * threads.
+ * The state that the {@link WatchHub} keeps for one watch stream, above all its watchers. The collections are confined
+ * to the hub's thread; the count is updated by the threads that create watchers.
  */
 final class HubStream implements WatchStream {
     private static final Logger LOG = LoggerFactory.getLogger(HubStream.class);

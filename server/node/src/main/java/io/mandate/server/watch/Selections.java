@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Selects from a list of events by the options of a watch. Watchers with the same options share one list. */
+/**
+ * Filters a list of events by the options of a watch. The results are cached, so watchers with the same options share
+ * one list.
+ */
 final class Selections {
     private static final int OPTIONS_COUNT = 8;
 

@@ -11,9 +11,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * The watchers that read history. Streams are served round robin, and so are the watchers within a stream: each time
- * one page of bounded size, and a bounded number of pages before the synced watchers are served again. So a slow
- * client, or one that is far behind, delays no other (etcd #15402, #16839, #17529). Confined to the hub's thread.
+ * The watchers that are behind, and catch up by reading the history. Streams are served round robin, and so are the
+ * watchers within a stream: each time one page of bounded size, and a bounded number of pages before the synced
+ * watchers are served again. So a slow client, or one that is far behind, delays no other (etcd #15402, #16839,
+ * #17529). Confined to the thread of the {@link WatchHub}.
  */
 final class UnsyncedWatchers {
     /** Events that one run reads: some milliseconds, by which a synced watcher may be delayed. */

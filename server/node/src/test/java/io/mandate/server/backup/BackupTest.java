@@ -9,8 +9,8 @@ import io.mandate.keyspace.api.AuthChange;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.KeyspaceLimits;
-import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.server.FreePorts;
 import io.mandate.server.LoggedLines;
@@ -96,16 +96,16 @@ class BackupTest {
         ReplicaOptions member = member("data");
         byte[] whole = Files.readAllBytes(backup.file());
         Files.write(backup.file(), Arrays.copyOf(whole, 100));
-        assertThatThrownBy(() -> Restore.fromBackup(backup, Recovery.SAFE, member, read -> {}))
+        assertThatThrownBy(() -> Restore.fromBackup(backup, RestorePlan.SAFE, member, read -> {}))
                 .isInstanceOf(IOException.class);
         assertThatThrownBy(() -> new RaftHost(member)).hasMessageContaining("was interrupted");
         assertThatThrownBy(() -> Restore.forceNewCluster(member)).hasMessageContaining("nothing to force");
 
         Files.write(backup.file(), whole);
-        long cluster = Restore.fromBackup(backup, Recovery.SAFE, member, read -> {});
-        assertThatThrownBy(() -> Restore.fromBackup(backup, Recovery.SAFE, member, read -> {}))
+        long cluster = Restore.fromBackup(backup, RestorePlan.SAFE, member, read -> {});
+        assertThatThrownBy(() -> Restore.fromBackup(backup, RestorePlan.SAFE, member, read -> {}))
                 .hasMessageContaining("is not empty");
-        assertThat(Restore.fromBackup(backup, new Recovery(0, false, false), member("other"), read -> {}))
+        assertThat(Restore.fromBackup(backup, new RestorePlan(0, false, false), member("other"), read -> {}))
                 .isNotIn(cluster, 7L);
         try (RaftHost host = new RaftHost(member)) {
             host.start();

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.KeyspaceLimits;
-import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.server.FreePorts;
 import io.mandate.server.LoggedLines;
@@ -56,8 +56,8 @@ class RestoreTest {
     /** As 0.0.2 leaves it after a restore with {@code --bump-revision}. */
     private static Keyspace at(long revision) {
         Keyspace keyspace = new Keyspace(KeyspaceLimits.DEFAULT);
-        keyspace.apply(1, 1, Request.of(new Recovery(revision - 1, false, false)));
-        keyspace.apply(1, 1, Request.of(new Command.FinishRecovery(0)));
+        keyspace.apply(1, 1, Request.of(new RestorePlan(revision - 1, false, false)));
+        keyspace.apply(1, 1, Request.of(new Command.FinishRestore(0)));
         return keyspace;
     }
 
@@ -68,25 +68,26 @@ class RestoreTest {
         return BackupFile.open(directory.resolve(name));
     }
 
-    private long restore(BackupFile backup, Recovery recovery, Instant now) throws IOException {
-        return Restore.fromBackup(backup, recovery, member("data"), read -> {}, now);
+    private long restore(BackupFile backup, RestorePlan restorePlan, Instant now) throws IOException {
+        return Restore.fromBackup(backup, restorePlan, member("data"), read -> {}, now);
     }
 
     @Test
     void aClockThatIsBehindTheBackupOrYearsAheadIsRefusedUnlessTheOperatorNamesTheToken() throws IOException {
         BackupFile backup = save("backup", at(5));
         Instant behind = backup.taken().minusSeconds(60);
-        assertThatThrownBy(() -> restore(backup, Recovery.SAFE, behind))
+        assertThatThrownBy(() -> restore(backup, RestorePlan.SAFE, behind))
                 .hasMessageContainingAll("before the data were written", "Set the clock", "--above-token");
-        assertThatThrownBy(() -> restore(backup, Recovery.SAFE, backup.taken().plus(Duration.ofDays(6 * 365))))
+        assertThatThrownBy(
+                        () -> restore(backup, RestorePlan.SAFE, backup.taken().plus(Duration.ofDays(6 * 365))))
                 .hasMessageContaining("days after the data were written");
-        assertThat(restore(backup, Recovery.SAFE.above(9), behind)).isNotZero();
+        assertThat(restore(backup, RestorePlan.SAFE.above(9), behind)).isNotZero();
     }
 
     @Test
     void aBackupThatIsAheadOfTheClockIsRefused() throws IOException {
         BackupFile backup = save("backup", at(RevisionClock.WIDE - 1));
-        assertThatThrownBy(() -> restore(backup, Recovery.SAFE, backup.taken()))
+        assertThatThrownBy(() -> restore(backup, RestorePlan.SAFE, backup.taken()))
                 .hasMessageContaining("the data have revision " + (RevisionClock.WIDE - 1));
     }
 
@@ -96,11 +97,11 @@ class RestoreTest {
         Files.writeString(directory.resolve("notes"), "no backup");
         BackupFile saved = save("backup", at(5));
         BackupFile earlier = new BackupFile(saved.file(), 7, saved.taken().minusSeconds(3_600), 2, saved.digest());
-        for (Recovery tooLow : List.of(Recovery.SAFE, Recovery.SAFE.above(9))) {
+        for (RestorePlan tooLow : List.of(RestorePlan.SAFE, RestorePlan.SAFE.above(9))) {
             assertThatThrownBy(() -> restore(earlier, tooLow, saved.taken()))
                     .hasMessageContainingAll("group 1", "later has revision " + SIXTEEN_DIGITS, "--above-token");
         }
-        assertThat(restore(earlier, Recovery.SAFE.above(SIXTEEN_DIGITS), saved.taken()))
+        assertThat(restore(earlier, RestorePlan.SAFE.above(SIXTEEN_DIGITS), saved.taken()))
                 .isNotZero();
     }
 
@@ -109,16 +110,16 @@ class RestoreTest {
         BackupFile backup = save("backup", at(5));
         ReplicaOptions one = member("one");
         Instant now = backup.taken();
-        assertThat(Restore.fromBackup(backup, Recovery.SAFE, one, read -> {}, now))
+        assertThat(Restore.fromBackup(backup, RestorePlan.SAFE, one, read -> {}, now))
                 .isNotEqualTo(
-                        Restore.fromBackup(backup, Recovery.SAFE, member("other"), read -> {}, now.plusMillis(1)));
+                        Restore.fromBackup(backup, RestorePlan.SAFE, member("other"), read -> {}, now.plusMillis(1)));
     }
 
     @Test
     void aForcedClusterRefusesAWrongClockAndKeepsItsData() throws IOException {
         BackupFile backup = save("backup", at(5));
         ReplicaOptions member = member("data");
-        long cluster = Restore.fromBackup(backup, Recovery.SAFE, member, read -> {});
+        long cluster = Restore.fromBackup(backup, RestorePlan.SAFE, member, read -> {});
         assertThatThrownBy(() -> Restore.forceNewCluster(member, backup.taken().minusSeconds(3_600)))
                 .hasMessageContaining("before the data were written");
         try (RaftHost host = new RaftHost(member)) {
@@ -134,13 +135,13 @@ class RestoreTest {
         }
         BackupFile backup = save("backup", leases);
         ReplicaOptions member = member("data");
-        Restore.fromBackup(backup, Recovery.SAFE, member, read -> {});
+        Restore.fromBackup(backup, RestorePlan.SAFE, member, read -> {});
         AtomicReference<Instant> now = new AtomicReference<>(backup.taken().minusSeconds(1));
         Queue<Map.Entry<Long, Runnable>> timers = new ArrayDeque<>();
         try (RaftHost host = new RaftHost(member);
-                LoggedLines logged = LoggedLines.of(RecoveryFinisher.class)) {
+                LoggedLines logged = LoggedLines.of(RestoreFinisher.class)) {
             host.start();
-            RecoveryFinisher finisher = new RecoveryFinisher(
+            RestoreFinisher finisher = new RestoreFinisher(
                     host.replicas(), now::get, millis -> task -> timers.add(Map.entry(millis, task)));
             CompletableFuture<Void> finished = finisher.finish(0);
             assertThat(logged.all()).singleElement().asString().contains("ERROR recovery-waits", "Set the clock");

@@ -12,7 +12,7 @@ import io.mandate.etcdapi.RangeRequest;
 import io.mandate.etcdapi.ResponseHeader;
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.KeyspaceLimits;
-import io.mandate.keyspace.api.Recovery;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.server.FreePorts;
 import io.mandate.server.InitialCluster;
 import io.mandate.server.LoggedLines;
@@ -69,7 +69,7 @@ class RestoredTwiceTest {
     private Node restoreAndStart(String life, int member) throws IOException {
         Restore.fromBackup(
                 BackupFile.open(directory.resolve("backup")),
-                Recovery.SAFE,
+                RestorePlan.SAFE,
                 new InitialCluster("n" + member, members(), "token").stopped(directory.resolve(life + member), 1),
                 read -> {});
         return start(life, member);

@@ -1,8 +1,10 @@
 package io.mandate.server.etcd;
 
 import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.api.Alarm;
 import io.mandate.keyspace.api.AnswerRules;
 import io.mandate.keyspace.api.Applied;
+import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Request;
@@ -28,14 +30,14 @@ import org.jspecify.annotations.Nullable;
  * A cluster of one member without a log: proposals are applied at once, to a real keyspace. Tests can make it fail,
  * delay read barriers, and lose its leader.
  */
-final class MemoryReplica implements Replica {
+public final class MemoryReplica implements Replica {
     static final long CLUSTER_ID = 0xc1;
     static final long MEMBER_ID = 0xe1;
     static final long TERM = 3;
 
     final AtomicInteger barriers = new AtomicInteger();
     final List<Request> proposed = new CopyOnWriteArrayList<>();
-    volatile MemoryBudget memory = MemoryBudget.ofHeap(8L << 30);
+    public volatile MemoryBudget memory = MemoryBudget.ofHeap(8L << 30);
 
     private final Keyspace keyspace = new Keyspace(KeyspaceLimits.DEFAULT);
     private final List<StateMachineListener> listeners = new CopyOnWriteArrayList<>();
@@ -44,10 +46,11 @@ final class MemoryReplica implements Replica {
     private volatile CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
     private volatile CompletableFuture<Void> proposals = CompletableFuture.completedFuture(null);
     private volatile boolean leaderKnown = true;
+    private volatile boolean statusBroken;
     volatile boolean caughtUp = true;
     volatile boolean hasFailed;
     volatile boolean reachesMajority;
-    volatile @Nullable Stall stall;
+    public volatile @Nullable Stall stall;
 
     /** Whether the caller of the latest proposal that can be abandoned has left. */
     volatile BooleanSupplier abandoned = () -> false;
@@ -64,18 +67,27 @@ final class MemoryReplica implements Replica {
         barrierFailure = kind;
     }
 
-    void leaderKnown(boolean known) {
+    public void leaderKnown(boolean known) {
         leaderKnown = known;
     }
 
     /** From now on read barriers complete when {@code open} does. */
-    void holdBarriers(CompletableFuture<Void> open) {
+    public void holdBarriers(CompletableFuture<Void> open) {
         barrier = open;
     }
 
     /** From now on proposals are applied when {@code open} completes. */
     void holdProposals(CompletableFuture<Void> open) {
         proposals = open;
+    }
+
+    /** From now on {@link #status} throws. */
+    public void breakStatus() {
+        statusBroken = true;
+    }
+
+    public void raise(Alarm.Kind kind) {
+        apply(Request.of(new Command.SetAlarm(new Alarm(MEMBER_ID, kind), true)));
     }
 
     synchronized Outcome apply(Request request) {
@@ -179,6 +191,9 @@ final class MemoryReplica implements Replica {
 
     @Override
     public ReplicaStatus status() {
+        if (statusBroken) {
+            throw new IllegalStateException("planted by the test");
+        }
         return new ReplicaStatus(CLUSTER_ID, MEMBER_ID, leaderKnown ? MEMBER_ID : 0, TERM, 11, 10, 0);
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.KeyspaceLimits;
-import io.mandate.keyspace.api.Recovery;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshotReader;
 import io.mandate.server.lease.FakeReplica.HeldProposal;
@@ -186,7 +186,7 @@ class LeaseCheckpointsTest {
         assertThat(loaded.leaseClockNanos()).isEqualTo(5_000 * MILLI);
         assertThat(loaded.lease(1).orElseThrow().endNanos()).isEqualTo(60_000 * MILLI);
 
-        group.replica.apply(Recovery.SAFE);
+        group.replica.apply(RestorePlan.SAFE);
         assertThat(keyspace.lease(1).orElseThrow().hasEnd()).isFalse();
     }
 

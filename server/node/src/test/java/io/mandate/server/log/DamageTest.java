@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DamageTest {
     private static final int SEGMENT_BYTES = 4096;
 
-    /** Each entry ends with a sector, so no witness has a copy of it. */
+    /** Each entry ends with a sector, so no tail marker has a copy of it. */
     private static final SegmentLayout LAYOUT = SegmentLayout.of(2, SEGMENT_BYTES);
 
     @TempDir
@@ -201,7 +201,7 @@ class DamageTest {
     }
 
     @Test
-    void aDamagedWitnessIsWrittenAnewAndTwoAreRefused() throws IOException {
+    void aDamagedTailMarkerIsWrittenAnewAndTwoAreRefused() throws IOException {
         writeAndCrash(3);
         for (int slot : new int[] {0, 1, 0}) {
             flip(file(1), slot(slot));
@@ -211,7 +211,7 @@ class DamageTest {
         }
         flip(file(1), slot(0));
         flip(file(1), slot(1));
-        assertRefused(file(1), slot(0), "a witness");
+        assertRefused(file(1), slot(0), "a tail marker");
     }
 
     @Test
@@ -374,10 +374,10 @@ class DamageTest {
                 // as expected
             }
         }
-        assertThat(undetected).allMatch(at -> isPadding(at) || isInOneOfTwoWitnesses(at));
+        assertThat(undetected).allMatch(at -> isPadding(at) || isInOneOfTwoTailMarkers(at));
     }
 
-    private static boolean isInOneOfTwoWitnesses(int at) {
+    private static boolean isInOneOfTwoTailMarkers(int at) {
         return at >= slot(0) && at < offset(0);
     }
 

@@ -48,7 +48,9 @@ class DestroyedSectorTest {
                 .map(at -> at / sectorBytes * sectorBytes)
                 .distinct()
                 .toArray();
-        assertThat(written).as("the sectors of the witness and of the entry").hasSizeGreaterThan(1);
+        assertThat(written)
+                .as("the sectors of the tail marker and of the entry")
+                .hasSizeGreaterThan(1);
         for (int sector : written) {
             for (byte[] others : List.of(before, after)) {
                 byte[] left = others.clone();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The file system of a log is shut down as by a power failure: data that were not forced are lost. Needs
+ * The file system of a log is shut down as by a power failure: data that were not fsynced are lost. Needs
  * {@code xfs_io}. It is skipped where it may not mount a loop device.
  */
 @Tag("long")

@@ -50,7 +50,7 @@ final class LogSimulation {
     boolean refused;
 
     /** Whether the damaged log has lost a part of its last batch. */
-    boolean doubted;
+    boolean possiblyTruncated;
 
     /** The number of power failures during a batch. */
     int cuts;
@@ -142,8 +142,8 @@ final class LogSimulation {
             }
             disk.run(Long.MAX_VALUE);
             SegmentLog log = open();
-            doubted = ofLastBatch.keySet().stream().anyMatch(group -> note(log, group) == noteIfLost);
-            if (doubted) {
+            possiblyTruncated = ofLastBatch.keySet().stream().anyMatch(group -> note(log, group) == noteIfLost);
+            if (possiblyTruncated) {
                 possible.putAll(ofLastBatch);
                 possible.keySet().forEach(group -> requireNoteIfLost(log, group));
             }

@@ -52,7 +52,7 @@ class LogSimulationTest {
         long cuts = 0;
         long deletions = 0;
         long refused = 0;
-        long doubted = 0;
+        long possiblyTruncated = 0;
         for (long seed = from; seed < to; seed++) {
             LogSimulation simulation = new LogSimulation(seed, EnumSet.noneOf(SimulatedDisk.PlantedFault.class));
             try {
@@ -63,13 +63,14 @@ class LogSimulationTest {
             cuts += simulation.cuts;
             deletions += simulation.deletions;
             refused += simulation.refused ? 1 : 0;
-            doubted += simulation.doubted ? 1 : 0;
+            possiblyTruncated += simulation.possiblyTruncated ? 1 : 0;
         }
         if (all) {
             System.out.println("power cuts within a call: " + cuts + ", calls that deleted files: " + deletions);
-            System.out.println("damaged logs that were refused: " + refused + ", that were in doubt: " + doubted);
+            System.out.println(
+                    "damaged logs that were refused: " + refused + ", that were in doubt: " + possiblyTruncated);
             assertThat(refused).as("refused logs").isGreaterThan((to - from) / 10);
-            assertThat(doubted).as("logs in doubt").isGreaterThan((to - from) / 10);
+            assertThat(possiblyTruncated).as("logs in doubt").isGreaterThan((to - from) / 10);
             assertThat(cuts).as("power cuts").isGreaterThan(to - from);
             assertThat(deletions).as("deletions").isGreaterThan((to - from) / 10);
         }

@@ -17,7 +17,7 @@ class SalvagedLogTest {
     @TempDir
     Path directory;
 
-    /** Each entry is longer than a sector, so that no witness has a copy of its text. */
+    /** Each entry is longer than a sector, so that no tail marker has a copy of its text. */
     private static LogBatch append(long index, String... texts) {
         return new LogBatch()
                 .append(
@@ -82,7 +82,7 @@ class SalvagedLogTest {
     void aSectorThatTheDiskCannotReadCostsOnlyItsRecords() throws IOException {
         Path file = write(append(1, "one", "two" + " ".repeat(8_000) + "bad", "three"));
         int bad = offsetOf("bad", file);
-        LogDisk disk = new DirectoryDisk(directory, SegmentLog.forceDurations());
+        LogDisk disk = new DirectoryDisk(directory, SegmentLog.fsyncDurations());
         try (SalvagedLog log = SalvagedLog.read(new FailingDisk(disk, bad), disk.names())) {
             assertThat(entries(log)).containsExactly("one", "-", "three");
         }

@@ -228,10 +228,10 @@ class SegmentLogTest {
     }
 
     @Test
-    void aBatchForManyGroupsIsForcedOnceAndInvisibleBefore() throws Exception {
-        BlockingDisk disk = new BlockingDisk(DirectoryDisk.at(directory, SegmentLog.forceDurations()));
+    void aBatchForManyGroupsIsFsyncedOnceAndInvisibleBefore() throws Exception {
+        BlockingDisk disk = new BlockingDisk(DirectoryDisk.at(directory, SegmentLog.fsyncDurations()));
         try (SegmentLog log = new SegmentLog(disk, SMALL)) {
-            int forces = disk.forces.get();
+            int fsyncs = disk.fsyncs.get();
             CountDownLatch released = new CountDownLatch(1);
             disk.release = released;
             LogBatch batch = new LogBatch();
@@ -248,7 +248,7 @@ class SegmentLogTest {
                     .hasMessageContaining("two threads");
             released.countDown();
             writer.join();
-            assertThat(disk.forces.get() - forces).isEqualTo(1);
+            assertThat(disk.fsyncs.get() - fsyncs).isEqualTo(1);
             assertThat(IntStream.range(0, 4).mapToLong(log::lastIndex)).containsOnly(2L);
         }
     }
@@ -284,8 +284,8 @@ class SegmentLogTest {
     }
 
     @Test
-    void everyWriteAfterAFailedForceIsRefused() throws Exception {
-        BlockingDisk disk = new BlockingDisk(DirectoryDisk.at(directory, SegmentLog.forceDurations()));
+    void everyWriteAfterAFailedFsyncIsRefused() throws Exception {
+        BlockingDisk disk = new BlockingDisk(DirectoryDisk.at(directory, SegmentLog.fsyncDurations()));
         try (SegmentLog log = new SegmentLog(disk, SMALL)) {
             append(log, 0, 1);
             disk.failure = new IOException("No space left on device");
@@ -293,10 +293,10 @@ class SegmentLogTest {
                     .isInstanceOf(FailedLogException.class)
                     .hasMessageContaining("No space left on device");
             disk.failure = null;
-            int forces = disk.forces.get();
+            int fsyncs = disk.fsyncs.get();
             assertThatThrownBy(() -> append(log, 1, 1)).isInstanceOf(FailedLogException.class);
             assertThatThrownBy(() -> log.write(new LogBatch().reset(0, 5))).isInstanceOf(FailedLogException.class);
-            assertThat(disk.forces).hasValue(forces);
+            assertThat(disk.fsyncs).hasValue(fsyncs);
             assertThat(log.lastIndex(0)).isEqualTo(1);
         }
     }
@@ -323,13 +323,13 @@ class SegmentLogTest {
                 .isGreaterThan(8 << 20);
     }
 
-    /** A disk whose forces a test can block or fail. */
+    /** A disk whose fsyncs a test can block or fail. */
     private static final class BlockingDisk implements LogDisk {
         private final LogDisk disk;
         final CountDownLatch busy = new CountDownLatch(1);
         volatile @Nullable CountDownLatch release;
         volatile @Nullable IOException failure;
-        final AtomicInteger forces = new AtomicInteger();
+        final AtomicInteger fsyncs = new AtomicInteger();
 
         BlockingDisk(LogDisk disk) {
             this.disk = disk;
@@ -397,7 +397,7 @@ class SegmentLogTest {
                 if (failed != null) {
                     throw failed;
                 }
-                forces.incrementAndGet();
+                fsyncs.incrementAndGet();
                 file.force();
             }
 

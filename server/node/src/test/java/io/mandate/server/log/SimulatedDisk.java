@@ -17,7 +17,7 @@ import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk whose power can fail at any operation. Each unforced change is then kept, lost or torn at random: each sector
+ * A disk whose power can fail at any operation. Each unsynced change is then kept, lost or torn at random: each sector
  * of a write, each change of a size, each name in the directory independently, in any order. A sector that is being
  * written may also be destroyed as a whole, with what was durable in it.
  */
@@ -31,7 +31,7 @@ final class SimulatedDisk implements LogDisk {
         CHECKSUM_IGNORED,
         TRUNCATION_NOT_FORCED,
         RECOVERED_TAIL_NOT_FORCED,
-        WITNESS_NOT_WRITTEN
+        TAIL_MARKER_NOT_WRITTEN
     }
 
     static final class PowerCut extends IOException {
@@ -44,7 +44,7 @@ final class SimulatedDisk implements LogDisk {
     private final TreeMap<String, Content> durableNames = new TreeMap<>();
     private long operationsLeft;
     private boolean wroteSinceOpen;
-    int forces;
+    int fsyncs;
 
     SimulatedDisk(SplittableRandom random, EnumSet<PlantedFault> faults) {
         this.random = random;
@@ -94,8 +94,8 @@ final class SimulatedDisk implements LogDisk {
      * Damages what is durable, as a disk does by itself: the end of the newest file reads as zeros or is cut off, or a
      * bit flips near that end, in the head, or anywhere in any file.
      *
-     * <p>Zeros that reach into the slots of the first segment take both witnesses. The loss of the last batch together
-     * with only its own witness is what a power failure leaves too, and no log can notice it.
+     * <p>Zeros that reach into the slots of the first segment take both tail markers. The loss of the last batch
+     * together with only its own tail marker is what a power failure leaves too, and no log can notice it.
      */
     void damage(SegmentLayout layout) {
         List<Content> files = List.copyOf(names.values());
@@ -197,13 +197,13 @@ final class SimulatedDisk implements LogDisk {
         public void write(ByteBuffer from, long position) throws IOException {
             byte[] written = new byte[from.remaining()];
             int type = written.length >= LogRecord.HEADER_BYTES ? from.getInt(from.position() + 8) : 0;
-            boolean witness = type == RecordType.WITNESS.code;
-            if (type != 0 && !witness) {
+            boolean tailMarker = type == RecordType.TAIL_MARKER.code;
+            if (type != 0 && !tailMarker) {
                 onlyTruncation = written.length == LogRecord.bytes(0) && type == RecordType.TRUNCATE_SUFFIX.code;
                 wroteSinceOpen = true;
             }
             from.get(written);
-            if (witness && position < bytes.length && faults.contains(PlantedFault.WITNESS_NOT_WRITTEN)) {
+            if (tailMarker && position < bytes.length && faults.contains(PlantedFault.TAIL_MARKER_NOT_WRITTEN)) {
                 return;
             }
             for (int at = 0, end; at < written.length; at = end) {
@@ -222,7 +222,7 @@ final class SimulatedDisk implements LogDisk {
 
         @Override
         public void force() throws IOException {
-            forces++;
+            fsyncs++;
             operation();
             boolean skipped = faults.contains(PlantedFault.FORCE_SKIPPED)
                     || (faults.contains(PlantedFault.TRUNCATION_NOT_FORCED) && onlyTruncation)
@@ -248,7 +248,7 @@ final class SimulatedDisk implements LogDisk {
         /**
          * Applies a power failure.
          *
-         * @param lossMode 0: all unforced changes are lost; 1: none is; otherwise each at random; 3: some are torn;
+         * @param lossMode 0: all unsynced changes are lost; 1: none is; otherwise each at random; 3: some are torn;
          *     from 4 on: some of their sectors are destroyed
          */
         void powerFailed(int lossMode) {

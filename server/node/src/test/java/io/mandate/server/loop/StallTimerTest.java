@@ -12,36 +12,36 @@ class StallTimerTest {
     private final AtomicLong task = new AtomicLong();
     private long now;
 
-    private void look(StallTimer timer, int times, long apartNanos) {
+    private void poll(StallTimer timer, int times, long apartNanos) {
         for (int i = 0; i < times; i++) {
             now += apartNanos;
-            timer.look(now);
+            timer.poll(now);
         }
     }
 
     @Test
     void aThreadIsStuckFromTheLimitUntilItsTaskEnds() {
         StallTimer timer = new StallTimer(task::get, STEP);
-        look(timer, 4, STEP);
+        poll(timer, 4, STEP);
         assertThat(timer.isStuck(LIMIT)).isFalse();
-        look(timer, 1, STEP);
+        poll(timer, 1, STEP);
         assertThat(timer.isStuck(LIMIT)).isTrue();
         task.incrementAndGet();
-        look(timer, 1, STEP);
+        poll(timer, 1, STEP);
         assertThat(timer.isStuck(LIMIT)).isFalse();
     }
 
     @Test
     void aPauseOfTheWholeProcessIsNoStall() {
         StallTimer timer = new StallTimer(task::get, STEP);
-        look(timer, 3, 1_000 * LIMIT);
+        poll(timer, 3, 1_000 * LIMIT);
         assertThat(timer.isStuck(LIMIT)).isFalse();
     }
 
     @Test
     void anIdleThreadIsNeverStuck() {
         StallTimer timer = new StallTimer(() -> Watched.IDLE, STEP);
-        look(timer, 100, STEP);
+        poll(timer, 100, STEP);
         assertThat(timer.isStuck(LIMIT)).isFalse();
     }
 
@@ -60,9 +60,9 @@ class StallTimerTest {
                     }
                 },
                 STEP);
-        look(timer, 40, STEP);
+        poll(timer, 40, STEP);
         assertThat(timer.isStuck(LIMIT)).isFalse();
-        look(timer, 1, STEP);
+        poll(timer, 1, STEP);
         assertThat(timer.blockedNanos()).isLessThan(LIMIT);
         assertThat(timer.isStuck(LIMIT)).isTrue();
     }

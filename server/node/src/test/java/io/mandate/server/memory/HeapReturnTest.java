@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class HeapReturnTest {
-    /** While it is hastened, it collects twice between two looks, and frees up to 100 MB of garbage. */
+    /** While it is hastened, it collects twice between two polls, and frees up to 100 MB of garbage. */
     private static final class FakeCollector implements HeapReturn.Collector {
         boolean hastened;
         long collections;
@@ -36,7 +36,7 @@ class HeapReturnTest {
         }
     }
 
-    /** For each look at data of so many megabytes, "+" if the collector is hastened after it. */
+    /** For each poll at data of so many megabytes, "+" if the collector is hastened after it. */
     private static String hastened(long... megabytes) {
         AtomicLong bytes = new AtomicLong();
         FakeCollector collector = new FakeCollector();
@@ -45,7 +45,7 @@ class HeapReturnTest {
         for (long size : megabytes) {
             bytes.set(size << 20);
             collector.run(bytes.get());
-            heap.look();
+            heap.poll();
             states.append(collector.hastened ? '+' : '.');
         }
         return states.toString();

@@ -27,11 +27,11 @@ class TextMetricsTest {
 
     @Test
     void bucketsAreCumulativeAndHaveEtcdsBounds() {
-        Histogram forces = Histogram.exponential(0.001, 2, 14);
-        metrics.histogram("fsync", "Forces.", Labels.NONE, forces);
-        forces.observeNanos(1_000_000);
-        forces.observeNanos(1_000_001);
-        forces.observe(100);
+        Histogram fsyncs = Histogram.exponential(0.001, 2, 14);
+        metrics.histogram("fsync", "Forces.", Labels.NONE, fsyncs);
+        fsyncs.observeNanos(1_000_000);
+        fsyncs.observeNanos(1_000_001);
+        fsyncs.observe(100);
         assertThat(metrics.text())
                 .contains(
                         "fsync_bucket{le=\"0.001\"} 1\n",

@@ -25,7 +25,7 @@ import io.mandate.etcdapi.RangeResponse;
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.HashKv;
 import io.mandate.keyspace.api.Lease;
-import io.mandate.keyspace.api.Recovery;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.server.FreePorts;
 import io.mandate.server.InitialCluster;
 import io.mandate.server.Node;
@@ -218,7 +218,7 @@ class MigratedNodeTest {
     void aRestoredBackupHasAllKeysAndItsTokensGoOnAboveTheOldOnes() throws Exception {
         Restore.fromBackup(
                 BackupFile.open(directory.resolve("backup")),
-                new Recovery(Recovery.BY_CLOCK, false, true),
+                new RestorePlan(RestorePlan.BY_CLOCK, false, true),
                 new InitialCluster("n1", Map.of("n1", Fixtures.peerUrl(1)), Fixtures.TOKEN)
                         .stopped(directory.resolve("restored"), 1),
                 read -> {});

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
-import io.mandate.raft.Ballot;
+import io.mandate.raft.HardState;
 import io.mandate.server.InitialCluster;
 import io.mandate.server.files.DurableProperties;
 import io.mandate.server.log.SegmentLog;
@@ -156,7 +156,7 @@ class MigrationTest {
                 for (int group = 0; group < 3; group++) {
                     long vote =
                             Fixtures.member(directory, votes[number - 1][group]).memberId();
-                    assertThat(EntryCodec.readBallot(log.note(group))).isEqualTo(new Ballot(terms[group], vote));
+                    assertThat(EntryCodec.readHardState(log.note(group))).isEqualTo(new HardState(terms[group], vote));
                     assertThat(log.lastIndex(group)).isEqualTo(lastIndexes[group]);
                 }
             }

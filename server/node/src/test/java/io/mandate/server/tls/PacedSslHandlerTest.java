@@ -1,6 +1,6 @@
 package io.mandate.server.tls;
 
-import static io.mandate.server.tls.PacedSslHandler.TURN_BYTES_MAX;
+import static io.mandate.server.tls.PacedSslHandler.ITERATION_BYTES_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.bootstrap.Bootstrap;
@@ -65,40 +65,40 @@ class PacedSslHandlerTest {
                     }
                 })
                 .bind(LocalAddress.ANY);
-        turnUntil(bound::isDone);
+        iterateUntil(bound::isDone);
         new Bootstrap()
                 .group(loop)
                 .channel(LocalChannel.class)
                 .handler(new Client())
                 .connect(bound.channel().localAddress());
-        turnUntil(accepted::isDone);
+        iterateUntil(accepted::isDone);
         connection = accepted.join();
         // The client may read its session ticket on another thread, and decrypts nothing until then.
         connection.writeAndFlush(Unpooled.copiedBuffer(answer, 0, 1));
-        turnUntil(() -> received.size() == 1);
+        iterateUntil(() -> received.size() == 1);
         received.reset();
     }
 
     @AfterEach
     void close() {
         loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
-        turnUntil(loop::isTerminated);
+        iterateUntil(loop::isTerminated);
         port.close();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1_000, 100_000, ANSWER_BYTES})
-    void aTurnEncryptsOnlyAPieceOfALargeAnswer(int writeBytes) {
+    void anIterationEncryptsOnlyAPieceOfALargeAnswer(int writeBytes) {
         for (int offset = 0; offset < ANSWER_BYTES; offset += writeBytes) {
             connection.write(Unpooled.copiedBuffer(answer, offset, writeBytes));
         }
         ChannelFuture end = connection.writeAndFlush(Unpooled.EMPTY_BUFFER);
 
-        // The writes above were the first turn.
-        for (int turns = 2; received.size() < ANSWER_BYTES && turns < 100; turns++) {
+        // The writes above were the first iteration.
+        for (int iterations = 2; received.size() < ANSWER_BYTES && iterations < 100; iterations++) {
             assertThat(end.isDone()).isFalse();
-            turn();
-            assertThat(received.size()).isLessThanOrEqualTo(turns * TURN_BYTES_MAX);
+            iterate();
+            assertThat(received.size()).isLessThanOrEqualTo(iterations * ITERATION_BYTES_MAX);
         }
 
         assertThat(received.toByteArray()).isEqualTo(answer);
@@ -106,7 +106,7 @@ class PacedSslHandlerTest {
     }
 
     @Test
-    void aSmallAnswerWaitsForNoTurn() {
+    void aSmallAnswerWaitsForNoIteration() {
         ChannelFuture written = connection.writeAndFlush(Unpooled.copiedBuffer(answer, 0, 100));
 
         assertThat(written.isSuccess()).isTrue();
@@ -117,7 +117,7 @@ class PacedSslHandlerTest {
         ChannelFuture written = connection.writeAndFlush(Unpooled.copiedBuffer(answer));
         assertThat(connection.isWritable()).isFalse();
 
-        turnUntil(written::isDone);
+        iterateUntil(written::isDone);
         assertThat(connection.isWritable()).isTrue();
     }
 
@@ -125,7 +125,7 @@ class PacedSslHandlerTest {
     void anOrderlyCloseSendsWhatWaits() {
         ChannelFuture written = connection.writeAndFlush(Unpooled.copiedBuffer(answer));
         connection.close();
-        turnUntil(written::isDone);
+        iterateUntil(written::isDone);
 
         assertThat(written.isSuccess()).isTrue();
     }
@@ -135,22 +135,22 @@ class PacedSslHandlerTest {
         ByteBuf bytes = Unpooled.copiedBuffer(answer);
         ChannelFuture written = connection.writeAndFlush(bytes);
         connection.pipeline().firstContext().close();
-        turnUntil(written::isDone);
+        iterateUntil(written::isDone);
 
         assertThat(written.isSuccess()).isFalse();
         assertThat(bytes.refCnt()).isZero();
     }
 
     /** With a limit for its tasks, as a node's loop has, it runs only the timers that were due at the beginning. */
-    private void turn() {
+    private void iterate() {
         loop.run(TimeUnit.MILLISECONDS.toNanos(10), TIMEOUT_NANOS);
     }
 
-    private void turnUntil(BooleanSupplier condition) {
+    private void iterateUntil(BooleanSupplier condition) {
         long startNanos = System.nanoTime();
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime() - startNanos).isLessThan(TIMEOUT_NANOS);
-            turn();
+            iterate();
         }
     }
 

@@ -9,7 +9,7 @@ import io.mandate.formats.node.ClusterFixture;
 import io.mandate.formats.node.EtcdClient;
 import io.mandate.formats.node.FixtureNodes;
 import io.mandate.formats.node.NodeContent;
-import io.mandate.keyspace.api.Recovery;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.server.backup.BackupFile;
 import io.mandate.server.backup.Restore;
 import java.io.IOException;
@@ -118,7 +118,7 @@ class DataDirectoryTest {
         Instant later = backup.taken().plus(Duration.ofHours(1));
 
         assertThatCode(() ->
-                        Restore.fromBackup(backup, Recovery.SAFE, FixtureNodes.alone(directory), bytes -> {}, later))
+                        Restore.fromBackup(backup, RestorePlan.SAFE, FixtureNodes.alone(directory), bytes -> {}, later))
                 .doesNotThrowAnyException();
     }
 

@@ -15,7 +15,7 @@ enum Parser {
             PeerForms::all,
             "FrameDecoder FrameChecksums PeerHello MessageCodec EntryCodec RequestBatch MemberRequest MemberResponse"
                     + " Members NodeReport LeaseTimesCodec"),
-    LOG(LogForms::all, "Recovery SegmentReader LogRecord Witness GroupIndex"),
+    LOG(LogForms::all, "LogReplay SegmentReader LogRecord TailMarker GroupIndex"),
     SNAPSHOTS(SnapshotForms::all, "KeyspaceSnapshotReader StateBuilder SnapshotReader BackupFile"),
     BBOLT(
             EtcdSnapshotForms::all,

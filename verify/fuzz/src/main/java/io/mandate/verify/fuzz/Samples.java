@@ -13,8 +13,8 @@ import io.mandate.keyspace.api.LeaseCheckpoint;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Permission;
-import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.keyspace.codec.RequestCodec;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
@@ -71,7 +71,7 @@ final class Samples {
                 new Command.AuthFence(1),
                 new Command.Login("root", 5, Bytes.utf8("token"), 1_000),
                 new Command.RaiseRevision(100, 1_000_000),
-                Recovery.SAFE.above(200),
+                RestorePlan.SAFE.above(200),
                 new Command.SetAlarm(new Alarm(1, Alarm.Kind.DIVERGED), true));
     }
 

@@ -18,7 +18,7 @@ class FindingsTest {
             FRAMES    | a node's report           | 3   |                  | a report that is cut off
             FRAMES    | an entry                  | 11  | 0000000000000000 | a voter with the id 0
             LOG       | a log                     | 5   | 00000002         | a head without its sizes
-            LOG       | a log                     | 69  | 00000009         | a witness that ends within a note
+            LOG       | a log                     | 69  | 00000009         | a tail marker that ends within a note
             LOG       | a log                     | 477 | 0000010000000000 | more entries than an array holds
             SNAPSHOTS | the records of a keyspace | 8   | 08               | compacted above its revision
             SNAPSHOTS | a backup                  | 28  | 00000000         | no groups

@@ -16,7 +16,7 @@ final class BoltBuckets {
     /** The root page and a counter. A small bucket has the root 0, and its only page follows in the same value. */
     private static final int BUCKET_HEADER_BYTES = 16;
 
-    /** With two children for each branch, that is more than a file can hold. */
+    /** No valid tree is this deep: even with only two children for each branch, it would not fit into a file. */
     private static final int DEPTH_MAX = 64;
 
     private final BoltPages pages;

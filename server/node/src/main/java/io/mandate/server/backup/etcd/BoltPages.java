@@ -8,7 +8,10 @@ import java.nio.channels.FileChannel;
 import java.util.BitSet;
 import java.util.function.LongConsumer;
 
-/** The pages of a bbolt file. Each is given out once, so a tree with a loop ends with an error. Not thread-safe. */
+/**
+ * Reads the pages of a bbolt file. Each page may be read only once, so a corrupt tree with a cycle causes an error
+ * instead of an endless loop. Not thread-safe.
+ */
 final class BoltPages {
     private static final int HEADER_PAGES = 2;
 
@@ -25,7 +28,7 @@ final class BoltPages {
     BoltPages(FileChannel file, LongConsumer progress) throws IOException {
         this.file = file;
         this.progress = progress;
-        // bbolt goes back to the other header if one is damaged, which would lose a transaction in silence.
+        // bbolt falls back to the other header if one is damaged, which would lose a transaction in silence.
         BoltHeader first = BoltHeader.of(read(0, BoltHeader.BYTES));
         BoltHeader second = BoltHeader.of(read(first.pageBytes(), BoltHeader.BYTES));
         this.header = second.transaction() > first.transaction() ? second : first;

@@ -15,7 +15,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The buckets {@code auth}, {@code authRoles} and {@code authUsers}. */
+/**
+ * Reads the users, the roles and the authentication status of an etcd snapshot, from its buckets {@code auth},
+ * {@code authRoles} and {@code authUsers}.
+ */
 final class EtcdAuth {
     private static final Bytes ON = Bytes.copyOf((byte) 1);
 

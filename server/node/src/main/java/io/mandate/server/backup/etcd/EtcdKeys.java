@@ -7,8 +7,9 @@ import io.mandate.keyspace.api.MalformedDataException;
 import java.nio.ByteBuffer;
 
 /**
- * The entries of the bucket {@code key}, which are the changes of keys. Each is filed under its revision, an underscore
- * and its place within the revision, both as 8 bytes with the highest first. A {@code t} after them marks a deletion.
+ * Reads the history of keys from the bucket {@code key} of an etcd snapshot. The bbolt key of a change consists of its
+ * revision, an underscore and its sub-revision, both numbers as 8 big-endian bytes. A trailing {@code t} marks a
+ * deletion.
  */
 final class EtcdKeys {
     private static final int REVISION_BYTES = 2 * Long.BYTES + 1;

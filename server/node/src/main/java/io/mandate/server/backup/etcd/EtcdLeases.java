@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 
-/** The entries of the bucket {@code lease}, each filed under its id. Their message is no part of etcd's API. */
+/**
+ * Reads the leases from the bucket {@code lease} of an etcd snapshot, where they are stored by id. Their protobuf
+ * message is internal to etcd, and not part of its API.
+ */
 final class EtcdLeases {
     private static final int ID = 1 << 3;
     private static final int TTL = 2 << 3;

@@ -6,7 +6,10 @@ import io.mandate.keyspace.api.MalformedDataException;
 import java.io.IOException;
 import java.util.regex.Pattern;
 
-/** The buckets {@code meta} and {@code alarm}: what etcd notes about its data. */
+/**
+ * Reads the compacted revision from the bucket {@code meta} of an etcd snapshot. It refuses a snapshot with an unknown
+ * storage version, or with a CORRUPT alarm in the bucket {@code alarm}.
+ */
 final class EtcdMeta {
     /** etcd records the version of its schema from 3.6 on. */
     private static final Pattern KNOWN_STORAGE = Pattern.compile("3\\.[5-7]\\.\\d+");

@@ -101,7 +101,7 @@ public final class EtcdSnapshot {
                         ? file + " is a snapshot of etcd with content that this release does not know: "
                                 + cause.getMessage() + ". Use a newer release, or 'mandate copy' from a running etcd"
                         : file + " is a snapshot of etcd that cannot be used: " + cause.getMessage()
-                                + ". Save another one, after mending the cause if it is in etcd's data",
+                                + ". Save another one, after fixing the cause if it is in etcd's data",
                 cause);
     }
 }

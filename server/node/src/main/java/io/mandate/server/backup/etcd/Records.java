@@ -8,7 +8,10 @@ import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.MalformedDataException;
 import java.util.Set;
 
-/** Decodes the Protocol Buffers in etcd's buckets, and refuses fields that would be lost. */
+/**
+ * Decodes the protobuf messages in an etcd snapshot. It refuses a message with unknown fields, because the import would
+ * silently drop them.
+ */
 final class Records {
     private Records() {}
 

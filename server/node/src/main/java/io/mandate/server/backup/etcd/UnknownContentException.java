@@ -1,6 +1,9 @@
 package io.mandate.server.backup.etcd;
 
-/** A snapshot has something that may be intact, and that a keyspace would lose. The message names it. */
+/**
+ * Thrown if an etcd snapshot contains data that this release does not understand, and that an import would drop. The
+ * snapshot is not necessarily damaged. The message names the data.
+ */
 final class UnknownContentException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What the audit log says of a request: its structure, and only those fields that are listed here. So never a value or
- * a password.
+ * Describes a request for the audit log. Only the fields on this class's allow-list are included, so values and
+ * passwords never reach the log.
  */
 final class AuditSubject {
     private static final Set<String> FIELDS = Set.of(
@@ -33,7 +33,7 @@ final class AuditSubject {
             "alarm",
             "revision");
 
-    /** Of a request without an effect, which anybody can send. */
+    /** The most values that are logged for a request that had no effect, because anybody can send such requests. */
     private static final int BRIEF_VALUES_MAX = 8;
 
     private static final int TEXT_BYTES_MAX = 256;

@@ -17,8 +17,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Knows, for all groups of a node, who a client is and what that user may do, by the local copy of group 0.
- * Thread-safe.
+ * Authenticates clients and looks up their permissions, for all groups of a node. It reads users and roles from the
+ * local replica of group 0, which stores them. Thread-safe.
  */
 public final class AccessControl implements StateMachineListener {
     private record Cache(AuthState auth, Map<String, Grants> byUser) {}

@@ -14,16 +14,20 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The memory of a node's answers, from before they are built until their calls end, which is when their clients have
- * read them. A call for whose answer there is no room waits, and holds only its request meanwhile. Thread-safe.
+ * Limits the heap that a node's responses take together, like a semaphore of bytes. A call reserves memory before it
+ * builds its response, and releases it when the client has read the response. If there is not enough, the call waits
+ * for a limited time, and holds only its request meanwhile. Thread-safe.
  */
 public final class AnswerRoom {
     private static final int WAITING_MAX = 10_000;
 
-    /** Large answers leave this part to the others, so that a few clients that do not read cannot stop all. */
+    /**
+     * Large responses must leave a quarter of the memory free, so that a few clients that do not read cannot block all
+     * others.
+     */
     private static final int RESERVE_PARTS = 4;
 
-    /** An answer is large if it is above this part of the room. */
+    /** A response is large if it needs more than a sixteenth of the memory. */
     private static final int LARGE_PARTS = 16;
 
     private static final class Waiter {
@@ -109,7 +113,7 @@ public final class AnswerRoom {
     }
 
     /**
-     * Turns a reservation into the memory of an answer that exists, until its call ends.
+     * Adjusts a reservation to the actual size of the response, and releases it when the call ends.
      *
      * @param reservedBytes 0 if nothing was reserved
      * @param answerBytes 0 if there is no answer

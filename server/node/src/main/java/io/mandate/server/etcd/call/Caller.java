@@ -15,13 +15,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client of one call to one group: services do through it whatever needs a permission. Futures fail with etcd's
- * refusal. Thread-safe.
+ * The client behind one gRPC call to one group. Services use it to authorize each read and write; a denied one fails
+ * its future with etcd's error. Thread-safe.
  *
- * <p>Permissions are checked against the local copy of group 0, which may be behind. So a refusal is given only after a
- * read barrier. And a request is accepted only by a version of the users that is not older than its group's
- * {@linkplain io.mandate.keyspace.Keyspace#authFence fence}, which every change raises in all groups before it is
- * acknowledged: a write carries its version through the log, and a read compares it afterwards (A1,
+ * <p>Permissions are checked against the local replica of group 0, which may be stale. Two rules make that safe. A
+ * request is denied only after a read barrier has brought the replica up to date. And it is accepted only if the
+ * version of the users that allowed it is at least the group's {@linkplain io.mandate.keyspace.Keyspace#authFence auth
+ * fence}, a minimum that each change of users raises in all groups before it is acknowledged. A write carries its
+ * version through the log, and a read compares it afterwards (invariant A1 in ARCHITECTURE.md; see
  * docs/internals/keyspace.md).
  */
 public final class Caller {

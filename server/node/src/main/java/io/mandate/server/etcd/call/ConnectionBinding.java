@@ -3,7 +3,8 @@ package io.mandate.server.etcd.call;
 import java.util.function.BooleanSupplier;
 
 /**
- * A client's wish that its lease ends with the connection of its renewals.
+ * A client's request to bind its lease to the connection that renews it. If the client's side closes that connection,
+ * as when its process dies, the lease expires after a short grace period instead of its full TTL.
  *
  * @param graceMillis how long the lease outlives the connection
  * @param number larger for each stream of the lease

@@ -9,7 +9,8 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client has presented with a call; nothing of it is checked here but the certificate's chain.
+ * The auth token and the certificate name that a client has presented with a call. TLS has verified the certificate
+ * chain; the token and the user are not checked yet.
  *
  * @param token null if there is none
  * @param commonName that of the client's certificate; empty if there is none
@@ -23,7 +24,7 @@ public record Credentials(
     private static final String BEARER = "Bearer ";
     private static final String COMMON_NAME = "mandate.commonName";
 
-    /** Those of a call. */
+    /** Reads the credentials from a call's metadata and TLS session. */
     public static Credentials of(ServerCall<?, ?> call, Metadata metadata) {
         String token = metadata.get(metadata.containsKey(TOKEN) ? TOKEN : AUTHORIZATION);
         SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the calls that require a leader ({@code hasleader}) while an election is under way. The clients of a leader
- * that has died reconnect in just that moment, and etcd's client ends its watches for good at "no leader".
+ * Delays calls that require a leader (metadata {@code hasleader}) while a Raft election is in progress, instead of
+ * failing them at once. The clients of a dead leader reconnect at exactly that moment, and etcd's client ends its
+ * watches permanently on "no leader".
  *
  * <p>A held call goes on to {@link RequestMetadata} when there is a leader, or when there is no more hope for one: this
  * node reaches no majority, or three checks in a row have found no leader. It is then refused there, as in etcd.

@@ -70,7 +70,10 @@ public final class EtcdErrors {
 
     private EtcdErrors() {}
 
-    /** Not "no leader", at which etcd's client ends its watches instead of resuming them on another member. */
+    /**
+     * The status for a stalled member. It avoids "no leader", at which etcd's client ends its watches instead of
+     * resuming them on another member.
+     */
     public static Status of(Stall stall) {
         return Status.UNAVAILABLE.withDescription("mandate: " + stall.description() + ": use another member");
     }

@@ -15,20 +15,22 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * Reads the answers of one group that are too large to be built whole. Thread-safe.
+ * Executes the reads whose responses are too large to build as one protobuf message, and returns each as a
+ * {@link LongAnswer} that is encoded while it is sent. There is one for each group. Thread-safe.
  *
- * <p>Such an answer is a list of references into the keyspace, so it stays that of one revision however slowly it is
- * sent. Its pin keeps the values counted as data of the store when they are deleted and compacted meanwhile. If the
- * store needs that memory, the pin is revoked, and the answer is aborted.
+ * <p>Such a response is a list of references into the keyspace, so it shows one revision however slowly it is sent. It
+ * pins that revision, so values that are deleted and compacted meanwhile still count towards the store's memory. If the
+ * store needs that memory, the pin is revoked and the response is aborted.
  *
- * @param room counts the references
+ * @param room where the memory for the references is reserved
  */
 public record LongAnswers(Replica replica, AnswerRoom room, Executor largeReads) {
-    /** A reference in a list that has room to grow, or the id of a lease. */
+    /** The heap for one entry of a response: a reference in a list with spare capacity, or a lease id. */
     private static final int REFERENCE_BYTES = 8;
 
     /**
-     * Reads when there is room for the answer, which ends with its call at the latest.
+     * Runs a read, and reserves memory for its response. If it must wait for the memory, it reads again afterwards. The
+     * memory is released when the call ends, at the latest.
      *
      * @param oldestRevision the oldest that {@code source} reads at; {@link Long#MAX_VALUE} for the latest
      * @param source runs off the node's loop, perhaps twice, and throws the refusal
@@ -102,7 +104,10 @@ public record LongAnswers(Replica replica, AnswerRoom room, Executor largeReads)
         }
     }
 
-    /** Sends an answer in the place of a response. Every transport of a node knows this class. */
+    /**
+     * Sends a {@link LongAnswer} in place of a protobuf response. The cast is safe because the gRPC port, the JSON
+     * gateway and the in-process server all check for this type.
+     */
     @SuppressWarnings("unchecked")
     public static void send(LongAnswer answer, StreamObserver<?> responses) {
         ((StreamObserver<Object>) responses).onNext(answer);

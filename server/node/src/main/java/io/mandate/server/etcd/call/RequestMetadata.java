@@ -119,7 +119,7 @@ public final class RequestMetadata implements ServerInterceptor {
         if (stall != null && stall.refusesClients() && !isForOperators(call)) {
             return refuse(call, EtcdErrors.of(stall));
         }
-        if (replica.keyspace().isRecovering()) {
+        if (replica.keyspace().isRestoring()) {
             return refuse(call, EtcdErrors.NO_LEADER); // the first leader finishes the recovery
         }
         Context context = withCredentials(call, metadata);

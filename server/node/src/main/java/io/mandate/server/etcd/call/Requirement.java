@@ -16,8 +16,8 @@ import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
- * What a request needs of its user while authentication is enabled. Root meets every requirement, and a client that is
- * no user meets none. The rules are etcd's.
+ * The permissions that a request needs while authentication is enabled. Root meets every requirement, and an
+ * unauthenticated client meets none. The rules are etcd's.
  */
 public record Requirement(Kind kind, BiPredicate<Grants, Keyspace> rule) {
     public static final Requirement ANY_USER = new Requirement(Kind.KEYS, (grants, keyspace) -> true);
@@ -37,7 +37,9 @@ public record Requirement(Kind kind, BiPredicate<Grants, Keyspace> rule) {
         ADMINISTRATION
     }
 
-    /** For what users may know about themselves. */
+    /**
+     * A requirement that root meets, and also a user for whom {@code own} holds. It lets users read their own settings.
+     */
     public static Requirement rootOr(Predicate<Grants> own) {
         return new Requirement(Kind.ADMINISTRATION, (grants, keyspace) -> own.test(grants));
     }
@@ -53,7 +55,10 @@ public record Requirement(Kind kind, BiPredicate<Grants, Keyspace> rule) {
                         .allMatch(key -> grants.mayRead(KeyRange.single(Bytes.owning(key.toByteArray())))));
     }
 
-    /** By the keys that this node knows of: a renewal must not wait, and one too many destroys nothing. */
+    /**
+     * Renewing needs write permission for all keys of the lease. The possibly stale local replica is enough: a renewal
+     * must not wait, and a wrongly allowed one destroys nothing.
+     */
     public static Requirement renewLease(long leaseId) {
         return new Requirement(Kind.KEYS, (grants, keyspace) -> allKeysOf(leaseId, keyspace, grants::mayWrite));
     }

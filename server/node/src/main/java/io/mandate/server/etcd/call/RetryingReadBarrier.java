@@ -7,9 +7,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A read barrier for queued calls, which have no timeout of their own and must not fail because the store had no leader
- * at the moment they became first: the barrier is retried until it passes, the caller is done, or this node stops.
- * Thread-safe.
+ * A linearizable read barrier that is retried until it passes, the call ends, or this node stops. Lock and Campaign
+ * calls use it: they wait without a timeout, and must not fail just because the store has no leader at the moment when
+ * they reach the front of the queue. Thread-safe.
  */
 public final class RetryingReadBarrier {
     private static final long RETRY_MILLIS = 100;

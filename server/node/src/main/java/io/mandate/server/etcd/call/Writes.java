@@ -9,11 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * The way of every client's write to one group: authorise it, check the space quota, propose it. Futures fail with
- * etcd's refusal. Thread-safe.
+ * Submits clients' writes to one group: authorizes each, checks the space quota, and proposes it to Raft. A refused
+ * write fails its future with etcd's error. Thread-safe.
  *
  * <p>The request carries the version of the users that authorised it. The keyspace refuses it if the users have changed
- * by the time it is applied, and it is then authorised again (invariant A1).
+ * by the time it is applied, and it is then authorised again (invariant A1 in ARCHITECTURE.md).
  */
 public final class Writes {
     /** Each further attempt needs another change of users within a round trip. */

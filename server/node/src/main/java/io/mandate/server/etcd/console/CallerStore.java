@@ -28,8 +28,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * As much of a store as the actions of jobs need: keys without leases. Each request is checked as if the caller had
- * sent it to the KV service, and fails with the same status. Thread-safe.
+ * Adapts the local replica to the election library's {@link LeaseStore}, so that the web console can run, pause and
+ * resume jobs with the library's code. Only reads and compare-and-set are supported. Each request is authorized as if
+ * the console's user had sent it to the KV service, and fails with the same status. Thread-safe.
  */
 record CallerStore(Replica replica, Writes writes, Caller caller) implements LeaseStore {
     @Override
@@ -55,7 +56,7 @@ record CallerStore(Replica replica, Writes writes, Caller caller) implements Lea
                         .thenApply(caughtUp -> entries(KeySection.first(replica.keyspace(), keys, limit))));
     }
 
-    /** Longer values are of other programs. */
+    /** Converts the keys to entries. Values that are too long to be the library's are skipped. */
     private static List<Entry> entries(Outcome.Ranged found) {
         return found.keyValues().stream()
                 .filter(key -> key.value().size() <= VALUE_BYTES_MAX)

@@ -8,7 +8,10 @@ import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.server.etcd.call.Caller;
 import io.mandate.server.etcd.call.Requirement;
 
-/** What a user's roles allow. Without users, the console offers no change. */
+/**
+ * Tells the web console which keys its user may see and which jobs the user may control, according to the user's roles.
+ * Without an authenticated user, the console is read-only.
+ */
 record CallerViewer(Caller caller) implements Viewer {
     @Override
     public boolean mayReadPrefix(String prefix) {

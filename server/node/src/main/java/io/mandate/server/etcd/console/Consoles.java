@@ -36,12 +36,13 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 
 /**
- * What the open consoles of a node share: one thread, so that they never delay requests, and their limit. Thread-safe.
+ * Provides the gRPC service behind a node's web console. It limits the number of open consoles, and builds all their
+ * views on one thread of its own, so that they never delay client requests. Thread-safe.
  */
 public final class Consoles implements AutoCloseable {
     private static final int OPEN_MAX = 32;
 
-    /** Of those, so that other users cannot shut root out. */
+    /** This many of the places are reserved for root, so that other users cannot lock it out. */
     private static final int KEPT_FOR_ROOT = 4;
 
     private final ScheduledExecutorService thread =

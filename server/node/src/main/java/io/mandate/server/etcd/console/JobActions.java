@@ -12,7 +12,10 @@ import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Runs, pauses and resumes a job as the caller. */
+/**
+ * Handles the web console's requests to run, pause or resume a scheduled job, with the permissions of the console's
+ * user.
+ */
 final class JobActions {
     private JobActions() {}
 

@@ -18,7 +18,7 @@ import io.mandate.server.etcd.call.Requirement;
 import io.mandate.server.raft.Replica;
 import java.util.concurrent.CompletableFuture;
 
-/** The keys with a prefix, and their changes since the last view. */
+/** The web console's view of keys: lists those with a prefix, and their changes since the previous view. */
 final class KeySection implements Section {
     /** Changes of all keys that one view looks at. */
     private static final int EXAMINED_MAX = 100_000;

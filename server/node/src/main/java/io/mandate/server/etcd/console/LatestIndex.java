@@ -15,9 +15,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The index of a group for all its consoles, made again when the keyspace has changed. Only for their thread. */
+/**
+ * Caches the {@link ElectionIndex} of one group, from which the web console shows elections. All open consoles share
+ * it, and it is rebuilt when the revision has changed. Confined to the consoles' thread.
+ */
 final class LatestIndex implements KeySource {
-    /** With its name as text, and its places in the maps. */
+    /** The estimated heap for one indexed key, including its name as a string and its map entries. */
     private static final int INDEXED_KEY_BYTES = 640;
 
     private record SharedKey(KeyValue stored) implements StoredKey {

@@ -19,7 +19,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The leases, with the time that the group's leader still gives them. */
+/** The web console's view of leases, each with its remaining TTL as the group's leader reports it. */
 record LeaseSection(Replica replica, LeaseKeeper keeper) implements Section {
     private static final long ANSWER_MILLIS_MAX = 1_000;
 

@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The members, each as it reports itself. For root only. */
+/**
+ * The web console's view of the cluster's members, each with the status that it reports itself. Only root may see it.
+ */
 record NodeSection(List<Replica> groups, MembershipService members, NodeReport.Source reports) implements Section {
     /** What every view says of this node. */
     View heading(Replica group) {

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** One part of the console. Runs on the consoles' thread. */
+/** Builds the data for one section of the web console, such as keys, leases or nodes. Runs on the consoles' thread. */
 interface Section {
     /**
-     * What the caller may see of the local copy. Reads it before it returns; only what other nodes must say comes
-     * later.
+     * Builds the view that the caller may see. The local replica is read before this method returns; the future waits
+     * only for data from other nodes.
      */
     CompletableFuture<View.Builder> view(ViewRequest request, Caller caller);
 

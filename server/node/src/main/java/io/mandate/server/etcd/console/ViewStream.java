@@ -10,7 +10,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Sends the views of one console, each after the one before has been read. The user is checked for each. */
+/**
+ * Streams updated views to one open web console. The next view is sent only when the browser has read the previous one,
+ * and the user's permissions are checked again for each.
+ */
 final class ViewStream {
     private static final long PAUSE_NANOS_MIN = 500_000_000;
 

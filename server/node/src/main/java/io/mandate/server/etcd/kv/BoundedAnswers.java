@@ -16,14 +16,19 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongFunction;
 
 /**
- * Executes the reads and writes of the KV service so that their answers fit into the {@link AnswerRoom}. Thread-safe.
+ * Executes the reads and writes of the KV service so that their responses stay within the node's memory for responses,
+ * the {@link AnswerRoom}. Thread-safe.
  *
- * <p>A write cannot be refused after it is applied, and nobody knows the size of its answer before. So it is proposed
- * with a bound that nearly all answers meet and that needs no reservation. If that refuses it, which has no effect,
- * room for a larger answer is reserved, and it is proposed again.
+ * <p>The size of a write's response is unknown until the write is applied, when it is too late to reserve memory. So a
+ * write is proposed with a small size limit, which nearly all responses meet and which needs no reservation. If its
+ * response would be larger, the keyspace refuses the write without any effect. This class then reserves more memory,
+ * and proposes the write again with a higher limit.
  */
 final class BoundedAnswers {
-    /** The first bound is this part of the room, so that all writes that can wait on a group fit together. */
+    /**
+     * A write's first size limit is the memory for responses divided by this, so that the responses to all pending
+     * writes of a group fit together.
+     */
     private static final int FIRST_BOUND_PARTS = 8_192;
 
     private static final int FIRST_BOUND_BYTES_MAX = 64 << 10;

@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Reads a range or a read-only transaction whose answer is too large to be built whole. Thread-safe. */
+/**
+ * Executes a range or a read-only transaction whose response is too large to build as one protobuf message. The
+ * response is encoded while it is sent, see {@link LongAnswers}. Thread-safe.
+ */
 record LongRanges(LongAnswers answers, Headers headers, OperationCount reads) {
 
     /** Reads the local keyspace, so a linearizable read must have passed its barrier. */

@@ -5,7 +5,11 @@ import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.RevisionClock;
 import java.math.BigInteger;
 
-/** Translates {@code mandate-revision-above}, by which fencing tokens get above those of a store that is left. */
+/**
+ * Validates the call metadata {@code mandate-revision-above}, and converts it to the command that raises the store's
+ * revision. An application that moves here from another store uses it to keep new fencing tokens above those of the old
+ * store.
+ */
 final class RevisionRaise {
     private RevisionRaise() {}
 

@@ -7,7 +7,11 @@ import io.mandate.server.lease.LeaseTime;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The permitted renewals of a stream whose one lease is bound to its connection. Thread-safe. */
+/**
+ * Renews the lease of a keep-alive stream that has a {@link ConnectionBinding}; such a stream may renew only one lease.
+ * When the client closes the connection, this class reports that to the {@link LeaseKeeper}, which expires the lease
+ * after the grace period. Thread-safe.
+ */
 final class BoundRenewals {
     private final LeaseKeeper keeper;
     private final ConnectionBinding binding;
@@ -31,7 +35,10 @@ final class BoundRenewals {
         return last;
     }
 
-    /** The report follows the last renewal, which would undo it. If it is lost, the lease lasts for its TTL. */
+    /**
+     * Reports a connection that the client has closed. The report waits for the last renewal, which would otherwise
+     * undo it. If the report is lost, the lease lasts for its TTL.
+     */
     synchronized void cancelled() {
         long leaseId = boundLeaseId;
         if (last != null && binding.closedByClient().getAsBoolean()) {

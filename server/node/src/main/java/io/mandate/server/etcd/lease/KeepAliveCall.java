@@ -21,7 +21,10 @@ public final class KeepAliveCall implements StreamObserver<LeaseKeepAliveRequest
     /** Renewals in flight on one stream; enough for a process that shares one stream among many thousand leases. */
     private static final int IN_FLIGHT_MAX = 1_024;
 
-    /** So many a stream may always have. It gets more when it uses them all, and the node has the memory. */
+    /**
+     * The renewals that a stream may always have in flight. Its window grows if it uses them all and the node has the
+     * memory.
+     */
     private static final int FREE_IN_FLIGHT = 8;
 
     private static final int RENEWAL_BYTES = 256;

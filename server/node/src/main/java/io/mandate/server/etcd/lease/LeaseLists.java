@@ -27,9 +27,9 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /**
- * Builds the answers that list leases or the keys of one, when there is room for them. The etcd API has no pages for
- * these lists. The methods walk the lists, and must not run on the node's loop. Their result is the response, or a
- * {@link LongAnswer}.
+ * Builds the responses that list all leases, or all keys of one lease, once memory is available for them. The etcd API
+ * cannot page these lists, so they can be very large, and the methods must not run on the node's loop. Their result is
+ * the response message, or a {@link LongAnswer}.
  */
 record LeaseLists(Replica replica, AnswerRoom room, LongAnswers longAnswers) {
     /** An entry of a list as an object and on the wire, beside the bytes of a key. */

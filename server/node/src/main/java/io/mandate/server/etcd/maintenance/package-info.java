@@ -1,4 +1,4 @@
-/** The services for operators: Maintenance and Cluster, and Auth, which reports that authentication is disabled. */
+/** The services for operators: Maintenance and Cluster. */
 @NullMarked
 package io.mandate.server.etcd.maintenance;
 

@@ -26,8 +26,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the election and the lock service do for one caller. Their errors are all UNKNOWN with a text, as etcd's are.
- * Thread-safe.
+ * The keyspace operations that the Election and Lock services share, executed with the permissions of one caller:
+ * granting a lease, and writing, reading and deleting keys in the queue of waiters. As in etcd, all errors have the
+ * status UNKNOWN. Thread-safe.
  */
 final class Recipes {
     /** The TTL of a lease that is granted for a caller without one: etcd's. */
@@ -71,7 +72,10 @@ final class Recipes {
         return expect(writes.submitDetached(caller, Request.of(command)), expected);
     }
 
-    /** Takes the key of a caller that has gone out of the queue, also if its token has ended meanwhile. */
+    /**
+     * Deletes the key of a caller that has stopped waiting. It skips authorization, because the caller's token may have
+     * expired.
+     */
     void leaveQueue(Bytes key, long createRevision) {
         replica.propose(Request.of(deleteIfCreatedAt(key, createRevision)));
     }

@@ -5,7 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Bounds the number of calls of one kind that wait in a queue, for an unlimited time. Each uses a watcher. Thread-safe.
+ * Limits how many calls of one kind, such as Lock or Campaign, may wait at once. Such a call can wait for ever, and
+ * holds a watcher meanwhile. Thread-safe.
  */
 final class WaitingCalls {
     /** A quarter of the watchers that a node may have. */

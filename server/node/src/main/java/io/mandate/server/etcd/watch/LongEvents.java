@@ -10,7 +10,10 @@ import io.mandate.server.memory.LongMessage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Translates the events of a revision that is too large to be built whole. */
+/**
+ * Translates the watch events of a very large revision into messages that are encoded while they are sent, so that the
+ * whole response is never in memory.
+ */
 final class LongEvents {
     private LongEvents() {}
 

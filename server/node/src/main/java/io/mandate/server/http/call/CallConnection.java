@@ -5,7 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.concurrent.RejectedExecutionException;
 
-/** How a call reaches the connection that carries it. */
+/** Gives a call access to its Netty channel, to run a task on the channel's event loop or to close the connection. */
 public final class CallConnection {
     /** The connection among the attributes of a call over gRPC. */
     public static final Attributes.Key<Channel> ATTRIBUTE = Attributes.Key.create("mandate-connection");

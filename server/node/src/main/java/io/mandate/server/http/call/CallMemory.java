@@ -10,27 +10,34 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one call holds of the {@link PortMemory}: its own objects, its request, and what its client has not read. Runs
- * on the connection's loop, except for {@link #answered} and what concerns answers.
+ * Accounts for the memory of one call: its own objects, its request, and the response bytes that its client has not
+ * read yet. It reserves them in the {@link PortMemory}, and releases them when the call ends. Runs on the connection's
+ * loop, except for {@link #answered} and the methods that count responses.
  */
 public final class CallMemory {
 
     /** The objects of a call, with a small request and a small answer. */
     static final int CALL_BYTES = 3 << 10;
 
-    /** Most requests are no larger. They never wait, and are not counted by themselves. */
+    /** Requests up to this size, which are most, are covered by {@link #CALL_BYTES} and never wait for memory. */
     public static final int SMALL_REQUEST_BYTES = 256;
 
     static final int SMALL_ANSWER_BYTES = 1 << 10;
 
-    /** These wait for other clients. They must not use up the memory of the calls that would end their wait. */
+    /**
+     * These calls wait for other clients, so they are charged as streams. Otherwise they could use up the memory of the
+     * calls that would end their wait.
+     */
     private static final Set<String> WAITING_METHODS = Set.of("v3lockpb.Lock/Lock", "v3electionpb.Election/Campaign");
 
     /** The methods with large answers that change nothing. */
     private static final Set<String> READING_METHODS =
             Set.of("etcdserverpb.KV/Range", "etcdserverpb.Lease/LeaseTimeToLive", "etcdserverpb.Lease/LeaseLeases");
 
-    /** Its answers are tiny, and a lease would end if they waited for the clients of other streams. */
+    /**
+     * Keep-alive streams are never paused for lack of memory: their responses are tiny, and a delay could expire a
+     * lease.
+     */
     private static final String RENEWALS = "etcdserverpb.Lease/LeaseKeepAlive";
 
     private final PortMemory port;
@@ -101,7 +108,7 @@ public final class CallMemory {
         }
     }
 
-    /** The request that was admitted takes so much more of the heap. */
+    /** Charges further heap to the request that was admitted. */
     public void grow(long heapBytes) {
         RequestQueue.Ticket entered = ticket;
         if (entered != null) {
@@ -121,7 +128,7 @@ public final class CallMemory {
         }
     }
 
-    /** Most calls need none. */
+    /** The call's account of unsent bytes. It is created on demand, because most calls need none. */
     private synchronized UnsentAnswers.Account account() {
         if (account == null) {
             account = port.unsent().new Account(connection, resume);
@@ -166,7 +173,7 @@ public final class CallMemory {
         account().add(bytes, false);
     }
 
-    /** As {@link #holdMessage}, for a piece of an answer that keeps the room of answers until it is sent. */
+    /** As {@link #holdMessage}, for a piece of a long response, which also holds heap until it is completely sent. */
     public void holdPiece(long bytes) {
         account().add(bytes, true);
     }

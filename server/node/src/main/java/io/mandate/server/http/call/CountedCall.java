@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A call over gRPC whose answers are counted until its client has read them. As thread-safe as any call. */
+/**
+ * Wraps a gRPC call, and charges its responses to the call's {@link CallMemory} until the client has read them. The
+ * threading rules are those of any gRPC server call.
+ */
 final class CountedCall extends SimpleForwardingServerCall<Object, Object> {
 
     private final CallMemory memory;

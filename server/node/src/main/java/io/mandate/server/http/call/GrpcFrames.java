@@ -15,8 +15,9 @@ import java.lang.reflect.Constructor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the messages of a call in pieces, which it hands to the stream as grpc-java's framer would. Order, flow
- * control and cancellation stay gRPC's. {@link GrpcInternals} has checked what it uses. Not thread-safe.
+ * Writes a large gRPC message to the transport stream in pieces. It bypasses grpc-java's framer, which would buffer the
+ * whole message. Ordering, flow control and cancellation remain gRPC's. {@link GrpcInternals} has checked that the
+ * internal API it needs exists. Not thread-safe.
  */
 final class GrpcFrames {
     private static final int BUFFER_BYTES = 8 << 10;

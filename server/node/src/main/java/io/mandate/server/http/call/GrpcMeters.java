@@ -169,7 +169,7 @@ public final class GrpcMeters extends ServerStreamTracer.Factory {
         private final LongAdder sent;
         private final LongAdder succeeded = new LongAdder();
 
-        /** By the value of the code. */
+        /** The numbers of failed calls, indexed by gRPC status code. */
         private final AtomicLongArray failed = new AtomicLongArray(CODES.length);
 
         /** Null if calls are not timed. */

@@ -6,7 +6,10 @@ import io.mandate.server.memory.Share;
 import io.mandate.server.meter.Refusals;
 import java.util.function.BooleanSupplier;
 
-/** The shares of the memory budget that the calls of a port count, in both protocols. Thread-safe. */
+/**
+ * The memory limits that all calls on the client port share, over gRPC and the JSON gateway: for unary calls, streams,
+ * requests in progress, and unsent responses. Each call draws on them through its {@link CallMemory}. Thread-safe.
+ */
 public record PortMemory(
         MemoryBudget budget,
         Allowance calls,

@@ -25,9 +25,11 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the requests of one method, which come before anybody is known. An empty field has two bytes on the wire and
- * takes fifty times as many in memory, so fields are counted first. And a request is served when it has come, as in
- * etcd: gRPC would keep it until its client ends the stream. Thread-safe.
+ * Parses the requests of one gRPC method within memory limits, and passes them to the service. Thread-safe.
+ *
+ * <p>Parsing precedes authentication, so the input is untrusted. An empty field takes two bytes on the wire and about a
+ * hundred in memory, so the fields of a large request are counted before it is parsed. As in etcd, a unary request is
+ * served as soon as it arrives; grpc-java would hold it until the client half-closes the stream.
  */
 public final class RequestParser implements MethodDescriptor.Marshaller<Object>, ServerCallHandler<Object, Object> {
     /** 131,072 fields by default: a transaction of some 10,000 compare-and-swaps. */
@@ -93,8 +95,8 @@ public final class RequestParser implements MethodDescriptor.Marshaller<Object>,
     }
 
     /**
-     * The request; or the status of its refusal, because gRPC would log an exception with its stack trace each time; or
-     * the buffers of a request that must be admitted first.
+     * Returns the parsed request, an {@code Unparsed} one if it must first be admitted, or the {@link Status} of its
+     * refusal. It does not throw, because gRPC would log a stack trace each time.
      */
     @Override
     public Object parse(InputStream stream) {
@@ -306,7 +308,10 @@ public final class RequestParser implements MethodDescriptor.Marshaller<Object>,
         }
     }
 
-    /** Whether the streams could fill half of the share of unsent answers with what is not counted. */
+    /**
+     * Whether so many streams are open that gRPC's own send buffers, which are not accounted, could take half of the
+     * memory for unsent responses.
+     */
     private boolean hasManyStreams() {
         long streams = port.streams().usedBytes() / CallMemory.CALL_BYTES;
         return streams * THRESHOLD_BYTES > port.unsent().bytesMax() / 2;

@@ -8,8 +8,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Lets requests onto the heap as fast as others are answered. Until its turn a request stays in the buffers in which it
- * has arrived, outside the heap. First come, first served, so small requests do not starve a large one. Thread-safe.
+ * Limits the heap that requests in progress take. A request that does not fit waits unparsed in its network buffers,
+ * outside the heap, until others have been answered. The queue is first in, first out, so small requests do not starve
+ * a large one. Thread-safe.
  */
 final class RequestQueue {
 

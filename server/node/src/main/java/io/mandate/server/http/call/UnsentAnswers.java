@@ -168,7 +168,7 @@ final class UnsentAnswers {
             }
         }
 
-        /** So many of the bytes that were counted, or all of them, have left the node: the client reads. */
+        /** Releases up to {@code bytesMax} of the counted bytes, because they have been sent to the client. */
         void sent(long bytesMax) {
             if (bytes == 0) {
                 return;

@@ -281,7 +281,9 @@ public final class GatewayCall extends ServerCall<Message, Object> {
             stream(piece);
         }
 
-        /** In the middle of a text, only the end of the connection can tell the client. */
+        /**
+         * Fails the call. If part of the JSON has been sent, closing the connection is the only way to tell the client.
+         */
         @Override
         public void fail(Status status) {
             if (hasBegun) {

@@ -19,7 +19,7 @@ import java.util.Objects;
  * strings. Thread-safe.
  */
 public final class GatewayJson {
-    /** In the body of one stream. */
+    /** The most request messages in the body of one streaming call. */
     private static final int MESSAGES_MAX = 10_000;
 
     private static final JsonFormat.Printer PRINTER =

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The values of fields that are no messages, by protobuf's mapping to JSON. Thread-safe. */
+/** Parses the values of scalar fields, such as numbers and bytes, by protobuf's JSON mapping. Thread-safe. */
 final class JsonScalars {
     /** BigDecimal would compute all digits of a longer number before it could be refused, for minutes. */
     private static final Pattern NUMBER = Pattern.compile("[-+]?\\d{0,39}(\\.\\d{0,39})?([eE][-+]?\\d{1,2})?");
@@ -57,7 +57,7 @@ final class JsonScalars {
                 };
     }
 
-    /** What a field takes, to follow "must be". */
+    /** Describes the valid values of a field, to complete an error message after "must be". */
     static String expected(FieldDescriptor field) {
         return switch (field.getJavaType()) {
             case BYTE_STRING -> "a string in base64";

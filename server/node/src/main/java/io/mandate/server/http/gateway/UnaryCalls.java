@@ -3,14 +3,15 @@ package io.mandate.server.http.gateway;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The gateway's calls that wait for their single response. gRPC does not know of them, and its shutdown closes their
- * connections at once: the client of a write would not learn whether it was applied. Thread-safe.
+ * Tracks the JSON gateway's unary calls in progress, so that a node that stops can wait for them. gRPC's graceful
+ * shutdown does not know of them and would close their connections at once, so the client of a write would not learn
+ * whether it was applied. Thread-safe.
  */
 public final class UnaryCalls {
     private int running;
     private boolean stopping;
 
-    /** False if no call may begin any more. */
+    /** Registers a call; returns false if the node is stopping. */
     public synchronized boolean enter() {
         if (!stopping) {
             running++;

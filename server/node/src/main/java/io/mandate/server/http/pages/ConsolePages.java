@@ -5,7 +5,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Serves the files of the console, without a user: the page logs in as every client does. */
+/**
+ * Serves the static files of the web console. They need no authentication, because the page logs in through the API
+ * like any other client.
+ */
 final class ConsolePages {
     private ConsolePages() {}
 

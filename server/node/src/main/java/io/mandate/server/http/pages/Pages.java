@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** All pages of a node. */
+/** The HTTP GET endpoints of a node by their paths, such as health checks, metrics and the version. */
 public final class Pages {
     private Pages() {}
 

@@ -12,7 +12,10 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 
-/** Names the limit in Netty's refusals of a body that is too large, which have no text. */
+/**
+ * Adds a text that names the size limit to the response with which Netty refuses an oversized HTTP body. Netty's own
+ * response is empty.
+ */
 final class BodyLimitText extends ChannelOutboundHandlerAdapter {
     private final int bodyBytesMax;
 

@@ -7,8 +7,11 @@ import io.netty.channel.ChannelPromise;
 import java.net.SocketException;
 
 /**
- * Notes which side has ended a connection. It is next to the socket. Netty closes a socket at the end of its input
- * without asking the pipeline, so a request to close an open one is this node's own.
+ * Records whether the client or this node ended a connection. A lease that is bound to the connection may expire early
+ * only if the client did.
+ *
+ * <p>The handler is first in the pipeline. When the client disconnects, Netty closes the socket without going through
+ * the pipeline, so a close request for a socket that is still open must come from this node.
  */
 final class ConnectionEnd extends ChannelDuplexHandler {
     private final Channel connection;
@@ -32,7 +35,7 @@ final class ConnectionEnd extends ChannelDuplexHandler {
                 && !connection.eventLoop().isShuttingDown();
     }
 
-    /** The text is the JDK's own, in every locale. */
+    /** Recognizes a reset by the exception's message, which the JDK does not localize. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (cause instanceof SocketException && "Connection reset".equals(cause.getMessage())) {

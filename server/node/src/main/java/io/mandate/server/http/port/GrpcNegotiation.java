@@ -6,8 +6,8 @@ import io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.ProtocolNegotiationEvent;
 
 /**
- * Tries the internal API of grpc-java on which {@link ProtocolSniffer} stands. A port without that API would have no
- * TLS, no HTTP/1.1 and no limits, so the node does not start.
+ * Checks at the start that grpc-java has the internal API that {@link ProtocolSniffer} needs. Without it the port would
+ * have no TLS, no HTTP/1.1 and no limits, so the node refuses to start.
  */
 public final class GrpcNegotiation {
     private GrpcNegotiation() {}

@@ -6,9 +6,10 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.UnpooledHeapByteBuf;
 
 /**
- * Makes the headers of HTTP/2 on the heap, which is cheaper than a pool, since {@link SmallWrites} copies them at once.
- * Messages may wait for a slow client and are counted as direct memory, so they stay in the pool. gRPC asks for their
- * buffers with a maximum capacity, which tells them from headers. Thread-safe.
+ * A buffer allocator that puts HTTP/2 headers on the heap and message payloads in the pool of direct memory.
+ * {@link SmallWrites} copies headers at once, so pooling them would only cost time. Payloads may wait for a slow
+ * client, and are accounted as direct memory. They are told apart by the maximum capacity, which gRPC passes only for
+ * payloads. Thread-safe.
  */
 final class HeaderBuffers extends AbstractByteBufAllocator {
     /** A frame's header, or the compressed headers of an answer. A buffer grows if it must. */

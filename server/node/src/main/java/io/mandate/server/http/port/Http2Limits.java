@@ -14,8 +14,9 @@ import io.netty.util.collection.IntObjectMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends the deadline of a handshake with the first settings, counts unfinished messages, and closes a connection that
- * opens and cancels streams faster than any client needs to (CVE-2023-44487, "rapid reset").
+ * Enforces limits on one HTTP/2 connection by observing its frames. It cancels the handshake timeout at the first
+ * SETTINGS frame, charges partly received gRPC messages to {@link UnfinishedRequests}, and closes a connection that
+ * cancels streams too fast (CVE-2023-44487, "rapid reset").
  */
 final class Http2Limits extends Http2FrameListenerDecorator {
     private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(30);

@@ -91,7 +91,7 @@ record PortLimits(
                 pingIntervalMin);
     }
 
-    /** Of all connections together: 64 of the largest requests, if the budget holds them. */
+    /** The limit for partly received requests on all connections together: 64 of the largest, if the budget allows. */
     long unfinishedBytesMax(MemoryBudget budget) {
         return Math.min(64L * bodyBytesMax, budget.bytes(Share.UNFINISHED));
     }

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Joins the small buffers of one flush. HTTP/2 writes six for each answer, and the socket's queue spends more time on a
- * buffer than a copy of it takes. Confined to the connection's loop.
+ * Merges the small buffers of one flush into a larger one. HTTP/2 writes six buffers for each response, and copying
+ * them is cheaper than queueing each on the socket. Confined to the connection's loop.
  */
 final class SmallWrites extends ChannelOutboundHandlerAdapter {
     static final int SMALL_BYTES_MAX = 1 << 10;

@@ -9,7 +9,10 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 
-/** The file of a Unix socket, which outlives its listener and then keeps the next one from listening. */
+/**
+ * Cleans up the file of a Unix domain socket. The file remains after its listener has ended, and would keep the next
+ * listener from binding.
+ */
 final class SocketFile {
     private static final int TYPE_MASK = 0xF000;
     private static final int SOCKET = 0xC000;

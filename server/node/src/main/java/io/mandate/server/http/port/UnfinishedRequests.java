@@ -9,7 +9,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * control does not: a message may be larger than a window. Thread-safe.
  */
 final class UnfinishedRequests {
-    /** A connection may always have so much, so that renewals and elections go on during an attack. */
+    /**
+     * The bytes of partly received requests that a connection may always hold, so that renewals and elections go on
+     * during an attack.
+     */
     private static final int CONNECTION_BYTES_FREE = 8 << 10;
 
     private final long bytesMax;

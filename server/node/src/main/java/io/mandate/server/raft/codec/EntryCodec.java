@@ -1,8 +1,8 @@
 package io.mandate.server.raft.codec;
 
-import io.mandate.raft.Ballot;
 import io.mandate.raft.Configuration;
 import io.mandate.raft.Entry;
+import io.mandate.raft.HardState;
 import io.mandate.raft.Position;
 import io.mandate.raft.TermStart;
 import io.mandate.server.raft.Members;
@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * An entry as it is in the log and in messages:
+ * Encodes and decodes Raft log entries, in the same format on disk and in messages:
  *
  * <pre>
  *   Raft term (8) | kind (1) | content
@@ -28,8 +28,8 @@ public final class EntryCodec {
     private static final byte CONFIGURATION = 3;
 
     private static final int POSITION_BYTES = 2 * Long.BYTES;
-    private static final int DOUBT_OFFSET = 2 * Long.BYTES;
-    private static final int ACKNOWLEDGED_OFFSET = DOUBT_OFFSET + POSITION_BYTES;
+    private static final int POSSIBLY_LOST_OFFSET = 2 * Long.BYTES;
+    private static final int ACKNOWLEDGED_OFFSET = POSSIBLY_LOST_OFFSET + POSITION_BYTES;
     private static final int COMMITTED_OFFSET = ACKNOWLEDGED_OFFSET + POSITION_BYTES;
 
     private EntryCodec() {}
@@ -121,9 +121,9 @@ public final class EntryCodec {
         return members;
     }
 
-    /** A group's note in the log that has only a ballot. */
-    public static byte[] writeBallot(Ballot ballot) {
-        return writeNote(ballot, Position.ZERO, 0);
+    /** A group's note in the log that has only a hard state. */
+    public static byte[] writeHardState(HardState hardState) {
+        return writeNote(hardState, Position.ZERO, 0);
     }
 
     /**
@@ -131,27 +131,27 @@ public final class EntryCodec {
      * and format 3 has no committed index.
      *
      * <pre>
-     *   Raft term (8) | vote (8) | position of the doubt | position that all members have acknowledged |
+     *   Raft term (8) | vote (8) | last possibly lost position | position that all members have acknowledged |
      *   committed index (8)
      * </pre>
      */
-    public static byte[] writeNote(Ballot ballot, Position acknowledgedByAll, long committedIndex) {
+    public static byte[] writeNote(HardState hardState, Position acknowledgedByAll, long committedIndex) {
         return ByteBuffer.allocate(COMMITTED_OFFSET + Long.BYTES)
-                .putLong(ballot.term())
-                .putLong(ballot.vote())
-                .putLong(ballot.doubt().index())
-                .putLong(ballot.doubt().term())
+                .putLong(hardState.term())
+                .putLong(hardState.vote())
+                .putLong(hardState.possiblyLost().index())
+                .putLong(hardState.possiblyLost().term())
                 .putLong(acknowledgedByAll.index())
                 .putLong(acknowledgedByAll.term())
                 .putLong(committedIndex)
                 .array();
     }
 
-    public static Ballot readBallot(byte[] note) {
+    public static HardState readHardState(byte[] note) {
         ByteBuffer bytes = ByteBuffer.wrap(note);
         return note.length == 0
-                ? Ballot.FIRST
-                : new Ballot(bytes.getLong(), bytes.getLong(), readPosition(note, DOUBT_OFFSET));
+                ? HardState.FIRST
+                : new HardState(bytes.getLong(), bytes.getLong(), readPosition(note, POSSIBLY_LOST_OFFSET));
     }
 
     public static Position readAcknowledgedByAll(byte[] note) {

@@ -6,13 +6,13 @@ import io.mandate.raft.Message.Abstention;
 import io.mandate.raft.Message.AppendRejection;
 import io.mandate.raft.Message.AppendRequest;
 import io.mandate.raft.Message.AppendResponse;
-import io.mandate.raft.Message.CandidacyRequest;
 import io.mandate.raft.Message.ReadRequest;
 import io.mandate.raft.Message.ReadResponse;
 import io.mandate.raft.Message.RecoveryRequest;
 import io.mandate.raft.Message.RecoveryResponse;
-import io.mandate.raft.Message.Reminder;
+import io.mandate.raft.Message.RollbackCheck;
 import io.mandate.raft.Message.SnapshotReceived;
+import io.mandate.raft.Message.TimeoutNow;
 import io.mandate.raft.Message.VoteRequest;
 import io.mandate.raft.Message.VoteResponse;
 import io.mandate.raft.Position;
@@ -39,9 +39,9 @@ public final class MessageCodec {
     private static final int APPEND_REJECTION = 5;
     private static final int READ_REQUEST = 6;
     private static final int READ_RESPONSE = 7;
-    private static final int CANDIDACY_REQUEST = 8;
+    private static final int TIMEOUT_NOW = 8;
     private static final int ABSTENTION = 9;
-    private static final int REMINDER = 10;
+    private static final int ROLLBACK_CHECK = 10;
     private static final int RECOVERY_REQUEST = 11;
     private static final int RECOVERY_RESPONSE = 12;
 
@@ -53,7 +53,7 @@ public final class MessageCodec {
 
     /** Whether only a peer that speaks {@link PeerVersions#V3} can read a message. */
     public static boolean needsVersion3(Message message) {
-        return message instanceof Reminder
+        return message instanceof RollbackCheck
                 || message instanceof Abstention
                 || message instanceof RecoveryRequest
                 || message instanceof RecoveryResponse;
@@ -133,8 +133,8 @@ public final class MessageCodec {
         }
 
         @Override
-        public void onCandidacyRequest(CandidacyRequest request) {
-            begin(CANDIDACY_REQUEST, request);
+        public void onTimeoutNow(TimeoutNow request) {
+            begin(TIMEOUT_NOW, request);
         }
 
         @Override
@@ -143,9 +143,11 @@ public final class MessageCodec {
         }
 
         @Override
-        public void onReminder(Reminder reminder) {
-            begin(REMINDER, reminder).writeLong(reminder.member()).writeLong(reminder.seenTerm());
-            write(reminder.acknowledged());
+        public void onRollbackCheck(RollbackCheck rollbackCheck) {
+            begin(ROLLBACK_CHECK, rollbackCheck)
+                    .writeLong(rollbackCheck.member())
+                    .writeLong(rollbackCheck.seenTerm());
+            write(rollbackCheck.acknowledged());
         }
 
         @Override
@@ -182,9 +184,10 @@ public final class MessageCodec {
                     new AppendRejection(from, to, term, in.readLong(), readPosition(in), in.readLong());
                 case READ_REQUEST -> new ReadRequest(from, to, term, in.readLong());
                 case READ_RESPONSE -> new ReadResponse(from, to, term, in.readLong(), in.readLong());
-                case CANDIDACY_REQUEST -> new CandidacyRequest(from, to, term);
+                case TIMEOUT_NOW -> new TimeoutNow(from, to, term);
                 case ABSTENTION -> new Abstention(from, to, term, in.readBoolean());
-                case REMINDER -> new Reminder(from, to, term, in.readLong(), in.readLong(), readPosition(in));
+                case ROLLBACK_CHECK ->
+                    new RollbackCheck(from, to, term, in.readLong(), in.readLong(), readPosition(in));
                 case RECOVERY_REQUEST -> new RecoveryRequest(in.readLong(), readAppendResponse(from, to, term, in));
                 case RECOVERY_RESPONSE -> new RecoveryResponse(from, to, term, in.readLong(), readPosition(in));
                 default -> throw new TransportException("a message of type " + type);

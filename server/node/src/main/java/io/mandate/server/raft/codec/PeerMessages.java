@@ -5,8 +5,8 @@ import io.mandate.server.raft.NodeReport;
 import io.mandate.server.raft.Replica;
 
 /**
- * The codes of calls between nodes, in addition to those of {@link Replica.LeaderCall}, and to 0 and 31, which the
- * transport answers itself. Part of the peer wire.
+ * The type codes of request-response calls between nodes, which are part of the peer protocol. They must not collide
+ * with the codes of {@link Replica.LeaderCall}, or with 0 and 31, which the transport handles itself.
  */
 public final class PeerMessages {
     /** Requests of another node's clients, for the leader. */

@@ -30,14 +30,14 @@ import org.slf4j.LoggerFactory;
 final class Applier {
     private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
 
-    /** The commands applied in one turn: a few milliseconds, so that heartbeats are answered in between. */
-    private static final int COMMANDS_PER_TURN = 4_096;
+    /** The commands applied in one iteration: a few milliseconds, so that heartbeats are answered in between. */
+    private static final int COMMANDS_PER_ITERATION = 4_096;
 
-    /** The same for their bytes. What a turn has applied stays in memory until its end, whatever is trimmed. */
-    private static final int BYTES_PER_TURN = 1 << 20;
+    /** The same for their bytes. What an iteration has applied stays in memory until its end, whatever is trimmed. */
+    private static final int BYTES_PER_ITERATION = 1 << 20;
 
-    /** The steps of trimming in a turn in which entries wait for it. */
-    private static final int TRIMS_PER_TURN = 8;
+    /** The steps of trimming in an iteration in which entries wait for it. */
+    private static final int TRIMS_PER_ITERATION = 8;
 
     private record Completion(List<Proposal> proposals, List<Outcome> outcomes) {}
 
@@ -132,7 +132,7 @@ final class Applier {
         committedIndex = index;
     }
 
-    /** Applies what is committed and on this node's disk, or as much of it as fits into a turn. */
+    /** Applies what is committed and on this node's disk, or as much of it as fits into an iteration. */
     void apply(RaftCore core) {
         long last = Math.min(committedIndex, core.durableIndex());
         heldUp = false;
@@ -157,7 +157,7 @@ final class Applier {
                     applyRaftsOwn(position, entry, core);
                 }
                 applied(position);
-                isOver = commands >= COMMANDS_PER_TURN || bytes >= BYTES_PER_TURN || machine.mustTrimFirst();
+                isOver = commands >= COMMANDS_PER_ITERATION || bytes >= BYTES_PER_ITERATION || machine.mustTrimFirst();
                 if (isOver) {
                     break;
                 }
@@ -195,12 +195,12 @@ final class Applier {
     /** Trims if the next entry waits for that; returns whether it can be applied. */
     private boolean makeRoom() {
         for (int trims = 0; machine.mustTrimFirst(); trims++) {
-            if (trims == TRIMS_PER_TURN) {
+            if (trims == TRIMS_PER_ITERATION) {
                 context.loop().wake();
                 return false;
             }
             if (!machine.trim()) {
-                // If a snapshot or a long read pins the history, the timer's next turn tries again.
+                // If a snapshot or a long read pins the history, the timer's next iteration tries again.
                 heldUp = machine.mustTrimFirst();
                 return !heldUp;
             }
@@ -211,7 +211,7 @@ final class Applier {
 
     /** Revokes the pins that have kept others waiting for too long. */
     void revokePins(long nowNanos) {
-        pins.look(machine.keyspace(), heldUp, nowNanos);
+        pins.poll(machine.keyspace(), heldUp, nowNanos);
     }
 
     /**

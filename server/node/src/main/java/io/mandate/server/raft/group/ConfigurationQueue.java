@@ -12,8 +12,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of a group's configuration that wait on its leader: each is decided on the committed configuration, and
- * proposed until the core takes it. Runs on the node's loop.
+ * Queues changes of a group's Raft configuration on its leader, because Raft allows only one at a time. Each change is
+ * computed from the committed configuration, and proposed repeatedly until the Raft core accepts it. Runs on the node's
+ * loop.
  */
 public final class ConfigurationQueue {
     private static final class Change {
@@ -36,7 +37,7 @@ public final class ConfigurationQueue {
     private final Deque<Change> waiting = new ArrayDeque<>();
     private final Runnable wake;
 
-    /** @param wake makes the loop take a turn */
+    /** @param wake makes the loop run an iteration */
     ConfigurationQueue(Runnable wake) {
         this.wake = wake;
     }
@@ -54,7 +55,7 @@ public final class ConfigurationQueue {
         return added.done;
     }
 
-    /** Continues. Must be called in each turn. */
+    /** Proposes or completes the queued changes as far as possible. Must be called in each iteration of the loop. */
     void advance(RaftCore core, boolean leads, long nowNanos) {
         while (!waiting.isEmpty()) {
             Change next = waiting.element();

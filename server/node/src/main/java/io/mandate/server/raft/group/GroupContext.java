@@ -9,7 +9,8 @@ import io.mandate.server.raft.transport.PeerVersions;
 import java.util.concurrent.Executor;
 
 /**
- * What every part of a group is given: the group's number, and what all groups of the node share. Thread-safe.
+ * The dependencies that every component of a Raft group gets: the group's number, and the services that all groups of
+ * the node share. Thread-safe.
  *
  * @param versions those of the peer protocol that this node speaks
  * @param background reads and writes snapshots and old entries, one task at a time

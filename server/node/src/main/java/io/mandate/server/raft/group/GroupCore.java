@@ -1,7 +1,7 @@
 package io.mandate.server.raft.group;
 
-import io.mandate.raft.Ballot;
 import io.mandate.raft.Configuration;
+import io.mandate.raft.HardState;
 import io.mandate.raft.Message;
 import io.mandate.raft.Position;
 import io.mandate.raft.RaftCore;
@@ -22,13 +22,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link RaftCore} of a group, which exists from the group's start on, and what it knows of the group's members. It
- * logs when a member may have lost what it acknowledged. Runs on the node's loop.
+ * Holds a group's {@link RaftCore}, which is created only when the group starts. It controls whether this member may
+ * campaign, tells which members are in sync, and logs when a member may have lost acknowledged entries. Runs on the
+ * node's loop.
  */
 public final class GroupCore {
     private static final Logger LOG = LoggerFactory.getLogger(GroupCore.class);
 
-    /** The lag with which a member is in sync: some milliseconds of replication. */
+    /** A member that lags by at most this many entries counts as in sync. That is a few milliseconds of replication. */
     private static final long LAG_ENTRIES_MAX = 64;
 
     private final int group;
@@ -41,12 +42,12 @@ public final class GroupCore {
     /** The nonce of the latest recovery of each other member that was logged. */
     private final Map<Long, Long> recoveries = new HashMap<>();
 
-    /** Whether the latest ballot says that this member may have lost something. */
-    private boolean inDoubt;
+    /** Whether the latest hard state says that this member may have lost something. */
+    private boolean possiblyTruncated;
 
     private Set<Long> givenUp = Set.of();
     private boolean withdrawn;
-    private volatile boolean awaitsFounders;
+    private volatile boolean awaitsInitialMembers;
 
     GroupCore(GroupContext context) {
         this.group = context.group();
@@ -55,24 +56,24 @@ public final class GroupCore {
     }
 
     void start(RaftCore restored) {
-        Ballot ballot = restored.ballot();
-        inDoubt = ballot.hasDoubt();
-        if (inDoubt) {
+        HardState hardState = restored.hardState();
+        possiblyTruncated = hardState.isPossiblyTruncated();
+        if (possiblyTruncated) {
             LOG.warn(
                     "log-in-doubt group={} last={} may-have-had={} effect=\"until it has caught up, this member helps"
                             + " to elect a leader with less only if all members agree\"",
                     group,
                     restored.last(),
-                    ballot.isRecovering() ? "anything" : ballot.doubt());
+                    hardState.isRecovering() ? "anything" : hardState.possiblyLost());
         }
         restored.giveUp(givenUp);
         core = restored;
     }
 
-    /** Whether a reminder proves that this node's disk has gone back in time; logs it if so. */
-    public boolean isRefutedBy(Message.Reminder reminder) {
+    /** Whether a rollback check proves that this node's disk has been rolled back; logs it if so. */
+    public boolean isRefutedBy(Message.RollbackCheck rollbackCheck) {
         RaftCore raft = get();
-        boolean refuted = raft.isRefutedBy(reminder);
+        boolean refuted = raft.isRefutedBy(rollbackCheck);
         if (refuted) {
             LOG.warn(
                     "disk-went-back group={} term={} last={} had-term={} had-entry={} proof-from={} effect=\"the data"
@@ -81,14 +82,14 @@ public final class GroupCore {
                     group,
                     raft.term(),
                     raft.last(),
-                    reminder.seenTerm(),
-                    reminder.acknowledged(),
-                    Long.toHexString(reminder.from()));
+                    rollbackCheck.seenTerm(),
+                    rollbackCheck.acknowledged(),
+                    Long.toHexString(rollbackCheck.from()));
         }
         return refuted;
     }
 
-    /** This node's disk has gone back in time. */
+    /** This node's disk has been rolled back. */
     public void beginRecovery(long nowNanos) {
         get().advanceTo(nowNanos);
         get().beginRecovery();
@@ -99,7 +100,7 @@ public final class GroupCore {
         givenUp = Set.copyOf(members);
     }
 
-    /** Another member says that its disk has gone back in time. */
+    /** Another member says that its disk has been rolled back. */
     void recoveryRequested(Message.RecoveryRequest request) {
         recoveries.keySet().retainAll(configuration().members());
         Long logged = recoveries.put(request.from(), request.nonce());
@@ -113,12 +114,12 @@ public final class GroupCore {
         }
     }
 
-    /** This member has a new ballot. */
-    void changed(Ballot ballot) {
-        if (inDoubt && !ballot.hasDoubt()) {
+    /** This member has a new hard state. */
+    void changed(HardState hardState) {
+        if (possiblyTruncated && !hardState.isPossiblyTruncated()) {
             LOG.info("log-complete-again group={} last={}", group, get().last());
         }
-        inDoubt = ballot.hasDoubt();
+        possiblyTruncated = hardState.isPossiblyTruncated();
     }
 
     RaftCore get() {
@@ -134,7 +135,7 @@ public final class GroupCore {
         return get().configuration();
     }
 
-    /** Whether the latest configuration is in force for good. */
+    /** Whether the latest configuration is committed. */
     public boolean isConfigurationCommitted() {
         return get().isConfigurationCommitted();
     }
@@ -160,14 +161,14 @@ public final class GroupCore {
         withdrawn = false;
     }
 
-    /** Whether this member does not campaign while its log is empty. It still votes. */
-    public void awaitFounders(boolean awaits) {
-        awaitsFounders = awaits;
+    /** Sets whether this member refrains from campaigning while its log is empty. It still votes. */
+    public void awaitInitialMembers(boolean awaits) {
+        awaitsInitialMembers = awaits;
     }
 
-    /** Any thread may ask. */
-    boolean awaitsFounders() {
-        return awaitsFounders;
+    /** Whether this member still waits for the initial members before it campaigns. Thread-safe. */
+    boolean awaitsInitialMembers() {
+        return awaitsInitialMembers;
     }
 
     /** Whether this member has never had an entry or a snapshot. */
@@ -175,12 +176,12 @@ public final class GroupCore {
         return get().last().index() == 0;
     }
 
-    /** A member that loads a snapshot does not campaign, because it could serve nobody. Is called in each turn. */
+    /** A member that loads a snapshot does not campaign, because it could serve nobody. Is called in each iteration. */
     void refrainWhileLoading(boolean loading) {
-        if (awaitsFounders && !isLogEmpty()) {
-            awaitsFounders = false;
+        if (awaitsInitialMembers && !isLogEmpty()) {
+            awaitsInitialMembers = false;
         }
-        get().refrainFromCampaigns(withdrawn || loading || awaitsFounders);
+        get().refrainFromCampaigns(withdrawn || loading || awaitsInitialMembers);
     }
 
     /** An entry that all members are known to have acknowledged, or {@link Position#ZERO}. */
@@ -201,7 +202,7 @@ public final class GroupCore {
                 awaited.put(Long.toHexString(member), urls.getOrDefault(member, "its peer URL"));
             }
         }
-        return new Electorate(configuration.voters().size(), connected, awaited, inDoubt);
+        return new Electorate(configuration.voters().size(), connected, awaited, possiblyTruncated);
     }
 
     /** Whether a member has all of the log but the latest entries, as far as this leader knows. */

@@ -1,7 +1,7 @@
 package io.mandate.server.raft.group;
 
-import io.mandate.raft.Ballot;
 import io.mandate.raft.Entry;
+import io.mandate.raft.HardState;
 import io.mandate.raft.Position;
 import io.mandate.raft.RaftCore;
 import io.mandate.raft.Ready;
@@ -46,8 +46,8 @@ final class GroupLog {
     /** The last entry that was added to a batch, whether that is on the disk yet or not. */
     private long writtenIndex;
 
-    /** The last ballot that was added to a batch, or else the one on the disk. */
-    private Ballot ballot = Ballot.FIRST;
+    /** The last hard state that was added to a batch, or else the one on the disk. */
+    private HardState hardState = HardState.FIRST;
 
     /** The latest entry of which the note says that all members have acknowledged it. */
     private Position acknowledgedByAll = Position.ZERO;
@@ -79,7 +79,7 @@ final class GroupLog {
         }
         writtenIndex = opened.lastIndex(group);
         byte[] note = opened.note(group);
-        ballot = EntryCodec.readBallot(note);
+        hardState = EntryCodec.readHardState(note);
         acknowledgedByAll = EntryCodec.readAcknowledgedByAll(note);
         committedIndex = EntryCodec.readCommittedIndex(note);
         notedNanos = context.loop().nanoTime();
@@ -98,8 +98,8 @@ final class GroupLog {
     }
 
     /** The latest term and vote, with what the disk may have lost. */
-    Ballot ballot() {
-        return ballot;
+    HardState hardState() {
+        return hardState;
     }
 
     Position acknowledgedByAll() {
@@ -118,7 +118,7 @@ final class GroupLog {
             writtenIndex = written.index();
             batch.reset(group, writtenIndex + 1);
         });
-        if (ready.ballot().isPresent() || !ready.entries().isEmpty()) {
+        if (ready.hardState().isPresent() || !ready.entries().isEmpty()) {
             note(batch, ready, core);
         }
         snapshots.shorten(batch);
@@ -144,17 +144,17 @@ final class GroupLog {
         Position acknowledged = core.acknowledgedByAll();
         boolean advanced = acknowledged.index() > acknowledgedByAll.index();
         long nowNanos = context.loop().nanoTime();
-        if (advanced || ready.ballot().isPresent() || nowNanos - notedNanos >= COMMIT_NOTE_NANOS) {
+        if (advanced || ready.hardState().isPresent() || nowNanos - notedNanos >= COMMIT_NOTE_NANOS) {
             notedNanos = nowNanos;
-            ballot = ready.ballot().orElse(ballot);
+            hardState = ready.hardState().orElse(hardState);
             acknowledgedByAll = advanced ? acknowledged : acknowledgedByAll;
             committedIndex = core.keptIndex();
-            batch.note(group, EntryCodec.writeNote(ballot, acknowledgedByAll, committedIndex));
+            batch.note(group, EntryCodec.writeNote(hardState, acknowledgedByAll, committedIndex));
         }
     }
 
     private void noteWhatMayBeLost(LogBatch batch) {
-        batch.noteIfLost(group, EntryCodec.writeNote(ballot.ifLost(written), acknowledgedByAll, committedIndex));
+        batch.noteIfLost(group, EntryCodec.writeNote(hardState.ifLost(written), acknowledgedByAll, committedIndex));
     }
 
     /** Reads entries in the background, for a member that is far behind. */

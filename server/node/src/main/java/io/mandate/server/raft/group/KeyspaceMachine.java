@@ -115,7 +115,7 @@ final class KeyspaceMachine {
                 listeners.forEach(
                         listener -> listener.compared(step, () -> capture().heldBy(Pin.Holder.HASH)));
             }
-            if (request.command() instanceof Command.FinishRecovery
+            if (request.command() instanceof Command.FinishRestore
                     || request.command() instanceof Command.RaiseRevision) {
                 install(keyspace); // the revision has leapt without events
             }

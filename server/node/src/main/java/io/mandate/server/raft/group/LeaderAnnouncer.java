@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes known who leads a group: to all threads in {@link KnownLeader}, to the operator in the log, and to the
- * listeners of the keyspace if it is this node. Runs on the node's loop.
+ * Announces a change of a group's leader. It updates {@link KnownLeader} for other threads, logs the change, and tells
+ * the state machine's listeners when this node gains or loses leadership. Runs on the node's loop.
  */
 final class LeaderAnnouncer {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderAnnouncer.class);

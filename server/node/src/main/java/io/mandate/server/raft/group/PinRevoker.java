@@ -12,9 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Revokes the pins of a group that keep others waiting. A pin is <em>in the way</em> if it keeps compacted history, or
- * a keyspace that a leader's snapshot replaces. It is <em>awaited</em> if entries, or that snapshot, wait for the
- * memory. Runs on the node's loop.
+ * Aborts long reads that hold memory which the group needs. A long read, such as a backup, has a {@link Pin} that keeps
+ * old revisions from being freed; revoking the pin fails the read. Runs on the node's loop.
+ *
+ * <p>A pin is <em>in the way</em> if it keeps compacted history, or a keyspace that a leader's snapshot replaces. It is
+ * <em>awaited</em> if committed entries, or that snapshot, cannot be applied until the memory is free.
  *
  * <table>
  *   <caption>When a pin that is in the way is revoked</caption>
@@ -33,9 +35,9 @@ import org.slf4j.LoggerFactory;
 final class PinRevoker {
     private static final Logger LOG = LoggerFactory.getLogger(PinRevoker.class);
 
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** The most that counts of the time between two looks: a pause of the process stops the holders too. */
+    /** Caps the time that is counted between two polls, because a pause of the process also stops the readers. */
     private static final long STEP_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     /** Well below the timeout of a request, so that the writes which wait still succeed. */
@@ -58,19 +60,19 @@ final class PinRevoker {
     private final int group;
     private final IdentityHashMap<Pin, Times> times = new IdentityHashMap<>();
 
-    /** The pins of keyspaces that were given up. */
+    /** The pins on keyspaces that a leader's snapshot replaces. */
     private final List<Pin> ofReleased = new ArrayList<>();
 
-    private long lookedNanos;
+    private long polledNanos;
     private long snapshotIdleNanosMax = SNAPSHOT_IDLE_NANOS;
     private boolean snapshotRevoked;
 
     PinRevoker(int group, long nowNanos) {
         this.group = group;
-        this.lookedNanos = nowNanos;
+        this.polledNanos = nowNanos;
     }
 
-    /** A leader's snapshot is loaded when this keyspace has no pins any more. */
+    /** Tracks the pins of a replaced keyspace. The leader's snapshot can be loaded only when they are gone. */
     void released(Keyspace old) {
         ofReleased.addAll(old.pins());
     }
@@ -81,23 +83,23 @@ final class PinRevoker {
         snapshotRevoked = false;
     }
 
-    /** Is called in each turn, with whether committed entries wait until history is trimmed. */
-    void look(Keyspace keyspace, boolean entriesWait, long nowNanos) {
-        if (nowNanos - lookedNanos < LOOK_NANOS) {
+    /** Is called in each iteration, with whether committed entries wait until history is trimmed. */
+    void poll(Keyspace keyspace, boolean entriesWait, long nowNanos) {
+        if (nowNanos - polledNanos < POLL_NANOS) {
             return;
         }
-        long stepNanos = Math.min(nowNanos - lookedNanos, STEP_NANOS_MAX);
-        lookedNanos = nowNanos;
+        long stepNanos = Math.min(nowNanos - polledNanos, STEP_NANOS_MAX);
+        polledNanos = nowNanos;
         for (Pin pin : keyspace.pins()) {
             boolean inTheWay = pin.revision() < keyspace.compactedRevision();
-            look(pin, inTheWay, inTheWay && entriesWait, stepNanos);
+            poll(pin, inTheWay, inTheWay && entriesWait, stepNanos);
         }
         ofReleased.removeIf(pin -> !pin.isHeld());
-        ofReleased.forEach(pin -> look(pin, true, true, stepNanos));
+        ofReleased.forEach(pin -> poll(pin, true, true, stepNanos));
         times.keySet().removeIf(pin -> !pin.isHeld());
     }
 
-    private void look(Pin pin, boolean inTheWay, boolean awaited, long stepNanos) {
+    private void poll(Pin pin, boolean inTheWay, boolean awaited, long stepNanos) {
         Times own = times.get(pin);
         if (own == null) {
             times.put(pin, new Times());
@@ -140,7 +142,7 @@ final class PinRevoker {
 
     private static long awaitedNanosMax(Pin.Holder holder) {
         return switch (holder) {
-            case ANSWER -> LOOK_NANOS; // a client may be slow, and must not delay the writes of others
+            case ANSWER -> POLL_NANOS; // a client may be slow, and must not delay the writes of others
             case READ, HASH, BACKUP -> SHORT_NANOS;
             case SPOOLED_BACKUP, OTHER -> LONG_NANOS;
             case SNAPSHOT -> Long.MAX_VALUE;

@@ -27,8 +27,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the requests that wait in a group's queue to its leader: into the core if this node leads, and in a call to the
- * leader otherwise. On the leader it also answers those calls. Runs on the node's loop.
+ * Proposes a group's queued requests: directly to the Raft core if this node leads, and otherwise by forwarding them to
+ * the leader. On the leader it also handles the forwarded requests. Runs on the node's loop.
  *
  * <p>A follower acknowledges a write only when it has applied it. The leader's response names the last entry that the
  * leader has applied, which also tells the follower what is committed, so the wait costs no message.

@@ -36,12 +36,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * One Raft group on this node: it makes the group's parts, and leads them through each turn of the loop. The driver
- * calls {@link #begin}, and then, as long as {@link #next} has something to do:
+ * One Raft group on this node. It creates the group's components, and calls them in each iteration of the event loop.
+ * The driver calls {@link #begin}, and then, as long as {@link #next} returns work:
  *
  * <ol>
  *   <li>{@link #addTo}, for what must be written;
- *   <li>{@link #persisted}, when that is on the disk, which is after the turn;
+ *   <li>{@link #persisted}, when that is on the disk, which is after the iteration;
  *   <li>{@link #proceed}, for what need not wait for the disk.
  * </ol>
  *
@@ -178,7 +178,7 @@ public final class RaftGroup {
         return new RaftCore(
                 options.within(entryBytes, context.memory().peerBytesMax()),
                 context.self(),
-                log.ballot(),
+                log.hardState(),
                 snapshot,
                 entries,
                 random,
@@ -215,7 +215,7 @@ public final class RaftGroup {
         core.get().died(member);
     }
 
-    /** Takes up what was asked for since the last turn. */
+    /** Takes up what was asked for since the last iteration. */
     public void begin(long nowNanos) {
         RaftCore raft = core.get();
         raft.advanceTo(nowNanos);
@@ -226,7 +226,7 @@ public final class RaftGroup {
         for (LeaderOutcomes answer : queue.answered()) {
             raft.learnCommitted(answer.applied());
         }
-        apply(raft); // what did not fit into the last turn, or has waited for a snapshot
+        apply(raft); // what did not fit into the last iteration, or has waited for a snapshot
         applier.revokePins(nowNanos);
         applier.healFiles(raft);
         leaderCalls.expire(nowNanos);
@@ -241,12 +241,12 @@ public final class RaftGroup {
 
     /** Warns if the group has been without a leader for too long at that time, unless that is on purpose. */
     public void warnIfLeaderless(long nowNanos) {
-        if (!core.awaitsFounders()) {
+        if (!core.awaitsInitialMembers()) {
             noLeaderWarning.tick(nowNanos);
         }
     }
 
-    /** What the core wants to be done now; nothing when the turn is over. */
+    /** What the core wants to be done now; nothing when the iteration is over. */
     public Optional<Ready> next() {
         Optional<Ready> ready = core.get().ready();
         if (ready.isEmpty()) {
@@ -274,8 +274,8 @@ public final class RaftGroup {
     /** Does the rest of what {@code ready} says, which need not wait for the disk. */
     public void proceed(Ready ready) {
         RaftCore raft = core.get();
-        if (ready.ballot().isPresent()) {
-            core.changed(ready.ballot().get());
+        if (ready.hardState().isPresent()) {
+            core.changed(ready.hardState().get());
         }
         applier.committed(ready.committedIndex());
         announcer.follow(raft);
@@ -296,7 +296,7 @@ public final class RaftGroup {
         }
     }
 
-    /** When the group needs its next turn, if nothing happens before. */
+    /** When the group needs its next iteration, if nothing happens before. */
     public long dueNanos() {
         return core.get().dueNanos();
     }

@@ -15,9 +15,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
 /**
- * The linearizable reads of this node's clients, and its own proofs of leadership (Raft thesis §6.4). Those that arrive
- * in one turn of the loop share a ticket. {@link #join} and the counters are thread-safe, everything else runs on the
- * node's loop.
+ * Runs ReadIndex (Raft thesis §6.4) for one group: for clients' linearizable reads, and when this node must confirm
+ * that it still leads. All that arrive in one iteration of the loop share one request to the Raft core, identified by a
+ * ticket number. {@link #join} and the counters are thread-safe; everything else runs on the node's loop.
  */
 final class ReadBarriers {
     /** etcd's interval of repeating a ReadIndex request: a read that takes longer counts as slow. */

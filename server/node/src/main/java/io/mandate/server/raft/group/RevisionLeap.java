@@ -13,9 +13,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.Set;
 
 /**
- * Keeps fencing tokens growing when the operator has given up a member, whose disk may have had later revisions. Until
- * that member has left the group, each leader first lets the revision leap to the revision clock, as a restore does.
- * Runs on the node's loop.
+ * Keeps fencing tokens from repeating after {@code --give-up-members}. The lost member may have handed out revisions
+ * that no other member has. So until it is removed from the group, each new leader first raises the revision to the one
+ * that {@code RevisionClock} derives from the time, as a restore does. Runs on the node's loop.
  */
 final class RevisionLeap {
     private final Set<Long> givenUp;
@@ -32,7 +32,8 @@ final class RevisionLeap {
     }
 
     /**
-     * Appends the leap if this leader owes it, and returns whether other entries may follow.
+     * Proposes the raise of the revision if it is still due in this term. Returns whether other entries may be
+     * proposed.
      *
      * @param appliedTerm that of the last applied entry
      */

@@ -6,8 +6,8 @@ import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.RevisionClock;
-import io.mandate.raft.Ballot;
 import io.mandate.raft.Entry;
+import io.mandate.raft.HardState;
 import io.mandate.raft.Position;
 import io.mandate.server.log.SalvagedLog;
 import io.mandate.server.memory.MemoryBudget;
@@ -21,9 +21,11 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * The longest history of a group that has no gap: its latest readable snapshot, and the entries that follow it. Entries
- * beyond a gap are not applied, because their transactions would be decided on another state than the first time. They
- * only tell of revisions and users.
+ * Rebuilds one group's keyspace from a possibly damaged data directory, for {@code --force-new-cluster}. It starts from
+ * the latest readable snapshot, and applies the log up to the first gap.
+ *
+ * <p>Entries after a gap are not applied, because their transactions would see another state than they did originally.
+ * They are only scanned for raised revisions and changes to authentication, which the new cluster must not forget.
  */
 final class GroupSalvage {
     private final SalvagedLog log;
@@ -67,7 +69,10 @@ final class GroupSalvage {
         return log.entry(group, index).map(bytes -> EntryCodec.read(index, bytes, PeerVersions.SUPPORTED));
     }
 
-    /** All entries count: the node does not know which of the last ones were acknowledged. */
+    /**
+     * Applies all entries up to the first gap, committed or not, because the node cannot know which of the last ones
+     * were acknowledged.
+     */
     private void replay() throws IOException {
         boolean damaged = !log.damage().isEmpty();
         for (Optional<Entry> next = entry(last.index() + 1); next.isPresent(); next = entry(last.index() + 1)) {
@@ -84,12 +89,15 @@ final class GroupSalvage {
         }
     }
 
-    /** No term begins with requests. If one seems to, unreadable records have replaced the entries before it. */
+    /**
+     * Whether an entry can directly follow the last applied one. A term never begins with a batch of requests; if it
+     * seems to, the entries before it were overwritten by records that are now unreadable.
+     */
     private boolean canFollow(Entry entry) {
         return entry.content() instanceof RequestBatch ? entry.term() == last.term() : entry.term() >= last.term();
     }
 
-    /** A log can hold many times the quota, if it was compacted on the way. */
+    /** Frees compacted history during the replay, because the writes in a log can add up to many times the quota. */
     private void trim() {
         for (boolean more = true; more; ) {
             more = keyspace.trim(Integer.MAX_VALUE);
@@ -142,15 +150,18 @@ final class GroupSalvage {
         return authVersion;
     }
 
-    /** The entries that this node has had and cannot use, or may have had, in words; empty if there are none. */
+    /** Describes the entries that are lost or possibly lost, for the operator; empty if there are none. */
     Optional<String> loss() {
-        Ballot ballot = EntryCodec.readBallot(log.note(group));
-        boolean inDoubt = !ballot.isRecovering() && ballot.doubt().index() > Math.max(last.index(), lastKnown);
-        boolean mayLackMore = !log.damage().isEmpty() || logIsOlder || ballot.isRecovering();
+        HardState hardState = EntryCodec.readHardState(log.note(group));
+        boolean possiblyTruncated =
+                !hardState.isRecovering() && hardState.possiblyLost().index() > Math.max(last.index(), lastKnown);
+        boolean mayLackMore = !log.damage().isEmpty() || logIsOlder || hardState.isRecovering();
         String known = "entries " + (last.index() + 1) + " to " + lastKnown;
         String perhaps = "perhaps entries " + (Math.max(last.index(), lastKnown) + 1)
-                + (inDoubt && !mayLackMore ? " to " + ballot.doubt().index() : " and later");
-        if (inDoubt || mayLackMore || Math.max(last.index(), lastKnown) == 0) {
+                + (possiblyTruncated && !mayLackMore
+                        ? " to " + hardState.possiblyLost().index()
+                        : " and later");
+        if (possiblyTruncated || mayLackMore || Math.max(last.index(), lastKnown) == 0) {
             return Optional.of(endsAtAGap() ? known + ", and " + perhaps : perhaps);
         }
         return endsAtAGap() ? Optional.of(known) : Optional.empty();

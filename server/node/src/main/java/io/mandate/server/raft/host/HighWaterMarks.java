@@ -19,10 +19,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file {@code high-water}: a second copy of the two numbers that a forced start must know even if it cannot read
- * the entries that set them. Without the lead of the revision clock tokens would fall, and without the version of the
- * users the store could come back open to all. The file exists only once a store has had a lead or authentication, and
- * is written in the background after each change. Thread-safe.
+ * Maintains the file {@code high-water}, a second copy of two numbers that {@code --force-new-cluster} needs even if
+ * the log and the snapshots are damaged. One is the offset (lead) of the {@code RevisionClock}, without which fencing
+ * tokens could decrease. The other is the version of the users, without which the store could come back with
+ * authentication disabled. The file exists only once one of them is set, and is written in the background after each
+ * change. Thread-safe.
  */
 final class HighWaterMarks {
     private static final Logger LOG = LoggerFactory.getLogger(HighWaterMarks.class);
@@ -106,7 +107,7 @@ final class HighWaterMarks {
         }
     }
 
-    /** Nothing is written after this: the directory may be another disk's by then. */
+    /** Writes the file for the last time. A later write could hit a directory that has been replaced meanwhile. */
     synchronized void close() {
         write();
         closed = true;

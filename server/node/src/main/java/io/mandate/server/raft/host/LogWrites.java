@@ -11,21 +11,25 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes what the steps of a driver's turns need on the disk, in their order, and tells when it is there. Confined to
- * the loop.
+ * Writes the entries and hard states of all groups to the log, one batch with one fsync at a time, and tells the
+ * {@link RaftDriver} when they are durable. What arrives during a write goes into the next batch. Confined to the
+ * node's loop.
  *
- * <p>While fsyncs are quick, the loop's thread makes them itself, after the turn. On a slow disk they are made on a
- * thread of their own, and the loop goes on: it takes requests, and answers reads and heartbeats. It also goes on if a
- * quick disk suddenly hangs. What has to be written meanwhile is written together, next.
+ * <p>While fsyncs are fast, the loop's own thread makes them between two iterations, which saves a context switch;
+ * another thread takes over the loop if one hangs. On a slow disk they run on a separate thread, so that the loop can
+ * go on taking requests and answering reads and heartbeats.
  */
 final class LogWrites implements Watched {
-    /** A longer force is worth a thread, to which handing it over and back can take a millisecond on a busy machine. */
+    /**
+     * Above this average fsync time, writes move to a separate thread. The switch there and back can take a millisecond
+     * on a busy machine.
+     */
     private static final long SLOW_NANOS = 4_000_000;
 
-    /** The weight of the past in the average time of a force, of which each one replaces one part. */
+    /** Each fsync contributes an eighth to the moving average of their durations. */
     private static final int AVERAGE_PARTS = 8;
 
-    /** The steps that wait for a disk that hangs: some megabytes. */
+    /** The most steps that may wait for a hanging disk. They take a few megabytes. */
     private static final int WAITING_MAX = 10_000;
 
     private final LoopTasks loop;
@@ -149,7 +153,7 @@ final class LogWrites implements Watched {
         return underWay == null ? IDLE : writes;
     }
 
-    /** How long a write can be expected to take, by those before. */
+    /** The expected duration of a write: the moving average or the latest duration, whichever is longer. */
     long usualNanos() {
         return Math.max(averageNanos, latestNanos);
     }
@@ -159,7 +163,7 @@ final class LogWrites implements Watched {
         return underWay == null ? 0 : loop.nanoTime() - underWay.begunNanos;
     }
 
-    /** Whether as many steps wait as may. */
+    /** Whether the limit of waiting steps is reached. */
     boolean isFull() {
         return waiting.size() >= WAITING_MAX;
     }

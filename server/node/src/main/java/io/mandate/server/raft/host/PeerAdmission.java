@@ -17,10 +17,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Which nodes may connect: those of this cluster that are members, each with the disk that it had. Thread-safe. */
+/**
+ * Decides whether another node may connect to the peer port. It must be a member of this cluster, and have the same
+ * data directory as before, because a member with an emptied disk could vote twice. Thread-safe.
+ */
 final class PeerAdmission implements PeerRules {
     private final Identity identity;
-    private final RestoredFounders founders;
+    private final RestoredMembers restoredMembers;
     private final ReplicaOptions flags;
 
     /** Null until {@link #consult} is called. */
@@ -29,10 +32,10 @@ final class PeerAdmission implements PeerRules {
     private volatile Set<Long> givenUp = Set.of();
 
     /** @param flags the options as the operator has given them */
-    PeerAdmission(Identity identity, RestoredFounders founders, ReplicaOptions flags) {
+    PeerAdmission(Identity identity, RestoredMembers restoredMembers, ReplicaOptions flags) {
         this.flags = flags;
         this.identity = identity;
-        this.founders = founders;
+        this.restoredMembers = restoredMembers;
     }
 
     /**
@@ -54,9 +57,9 @@ final class PeerAdmission implements PeerRules {
 
     @Override
     public Optional<String> rejectionReason(PeerHello other) {
-        Optional<String> foreign = rejectionAsSecondFounder(other)
+        Optional<String> foreign = rejectionAsSecondInitialMember(other)
                 .or(() -> identity.rejectionReason(other))
-                .or(() -> founders.rejectionOf(other));
+                .or(() -> restoredMembers.rejectionOf(other));
         if (foreign.isPresent()) {
             return foreign;
         }
@@ -80,9 +83,9 @@ final class PeerAdmission implements PeerRules {
                     + Long.toHexString(self) + ", knows: check --initial-cluster and --name on both. A member that was"
                     + " just added is accepted soon");
         }
-        boolean deferred = founders.isUnknown(id);
+        boolean deferred = restoredMembers.isUnknown(id);
         if (deferred) {
-            founders.accepted(other);
+            restoredMembers.accepted(other);
         }
         Optional<String> otherDisk = identity.disks().rejectionOf(other, members.isMember(id) && !deferred);
         if (otherDisk.isEmpty()) {
@@ -117,7 +120,7 @@ final class PeerAdmission implements PeerRules {
      * with this node's flags has the ids that do, so only its URL shows which member it was. Flags with which this disk
      * has never served prove nothing: they may be those of a new cluster at the same addresses.
      */
-    private Optional<String> rejectionAsSecondFounder(PeerHello other) {
+    private Optional<String> rejectionAsSecondInitialMember(PeerHello other) {
         boolean hasIdsOfTheFlags = identity.formerName().isEmpty()
                 && other.clusterId() == flags.clusterId()
                 && flags.others().containsKey(other.memberId());
@@ -128,7 +131,7 @@ final class PeerAdmission implements PeerRules {
 
     @Override
     public boolean isRemoved(long member) {
-        return directory().isRemoved(member) && !founders.isOfAnotherRestore(member);
+        return directory().isRemoved(member) && !restoredMembers.isOfAnotherRestore(member);
     }
 
     /**

@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** Packs the messages of all groups into one frame for each member. Confined to the node's loop. */
 final class PeerFrames {
-    /** A larger frame is sent before the turn ends: the receiver can begin with it. */
+    /** A larger frame is sent before the iteration ends: the receiver can begin with it. */
     private static final int FRAME_BYTES = 1 << 20;
 
     private final PeerNetwork network;

@@ -45,12 +45,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the turns of a node's loop for all its groups: it handles their messages, writes the log and has them apply
- * what is committed. It gets time, network, disk and threads from its {@link RaftHost}, or from a simulation.
+ * Drives all Raft groups of a node on its event loop: delivers their messages, writes the log, and has them apply
+ * committed entries. It gets time, network, disk and threads from its {@link RaftHost}, or from a simulation.
  *
- * <p>A turn follows each round of reading from connections, and handles everything that has arrived, for all groups: it
- * sends a frame to each member, and forces the log once. What arrives meanwhile is the next turn's, so batches are as
- * large as the load makes them.
+ * <p>An iteration follows each round of reading from connections, and handles everything that has arrived, for all
+ * groups: it sends a frame to each member, and fsyncs the log once. What arrives meanwhile is the next iteration's, so
+ * batches are as large as the load makes them.
  *
  * <p>{@link #connected}, {@link #died} and {@link #receive} are called on the loop. The other public methods are
  * thread-safe.
@@ -79,7 +79,7 @@ public final class RaftDriver {
     private final Scrub scrub;
     private final TransportMeters meters;
 
-    /** A leader takes a turn in each heartbeat interval. As in etcd, its heartbeats are late after two. */
+    /** A leader runs an iteration in each heartbeat interval. As in etcd, its heartbeats are late after two. */
     private final long lateNanos;
 
     // Only the loop uses what follows.
@@ -87,14 +87,14 @@ public final class RaftDriver {
     private final PeerFrames frames;
     private final LogWrites writes;
     private final StallDetector detector;
-    private final FounderWait founders;
+    private final InitialClusterWait firstElection;
 
     /** Null before the start and after the end. */
     private @Nullable SegmentLog log;
 
     private @Nullable Future<?> timer;
     private long timerNanos;
-    private long turnNanos;
+    private long iterationNanos;
 
     /** Null until {@link #drain} is called. */
     private @Nullable CompletableFuture<Void> drained;
@@ -134,7 +134,7 @@ public final class RaftDriver {
                 TimeUnit.MILLISECONDS.toNanos(2 * options.settings().electionTimeoutMillis());
         this.writes = new LogWrites(tasks, logWriter, sampleNanosMax, steps -> written(outgoing, steps), this::resume);
         this.detector = new StallDetector(options, network, tasks, groups, writes);
-        this.founders = new FounderWait(options, tasks, groups);
+        this.firstElection = new InitialClusterWait(options, tasks, groups);
     }
 
     /**
@@ -154,7 +154,7 @@ public final class RaftDriver {
             RandomGenerator random,
             MemoryBudget memory) {
         RaftDriver driver = new RaftDriver(options, versions, loop, network, background, logWriter, random, memory);
-        driver.tasks.attach(driver::turn, driver::stopGroups);
+        driver.tasks.attach(driver::iterate, driver::stopGroups);
         driver.groups.forEach(RaftGroup::handleCalls);
         return driver;
     }
@@ -225,21 +225,21 @@ public final class RaftDriver {
         groups.forEach(group -> group.giveUp(members, clock));
     }
 
-    /** As {@link #start(SegmentLog, Configuration, Duration)}, without waiting for founders. */
+    /** As {@link #start(SegmentLog, Configuration, Duration)}, without waiting for initial members. */
     public void start(SegmentLog opened, Configuration initial) {
         start(opened, initial, Duration.ZERO);
     }
 
     /**
-     * Restores all groups from the disk, and begins to take turns. The caller passes on what happens in the network
+     * Restores all groups from the disk, and begins to run iterations. The caller passes on what happens in the network
      * from then on.
      *
      * @param initial the members with which the groups began, or none if this member must be added to them
-     * @param founderWait how long a new cluster waits for those of them that do not run
+     * @param initialClusterWait how long a new cluster waits for those of them that do not run
      * @throws IdentityException if a newer release has written the log
      * @throws DamagedLogException if a snapshot before the log is missing or damaged
      */
-    public void start(SegmentLog opened, Configuration initial, Duration founderWait) {
+    public void start(SegmentLog opened, Configuration initial, Duration initialClusterWait) {
         groups.forEach(group -> group.start(opened, initial, random));
         detector.handleCalls();
         changes.handleCalls();
@@ -247,7 +247,7 @@ public final class RaftDriver {
         scrub.start(opened);
         tasks.execute(() -> {
             if (!initial.voters().isEmpty()) {
-                founders.begin(founderWait);
+                firstElection.begin(initialClusterWait);
             }
             log = opened;
             reconciler.tick();
@@ -255,7 +255,7 @@ public final class RaftDriver {
         loop.schedule(this::keepHouse, HOUSEKEEPING_NANOS);
     }
 
-    /** Runs a task on the loop, and then a turn. After {@link #stop} it has no effect. */
+    /** Runs a task on the loop, and then an iteration. After {@link #stop} it has no effect. */
     public void execute(Runnable task) {
         tasks.execute(task);
     }
@@ -264,7 +264,7 @@ public final class RaftDriver {
 
     /** There is a new connection to a member. */
     public void connected(long member) {
-        founders.connected(member);
+        firstElection.connected(member);
         groups.forEach(group -> group.connected(member, loop.nanoTime()));
     }
 
@@ -282,8 +282,8 @@ public final class RaftDriver {
                 throw new TransportException("a message to a group beyond " + (groups.size() - 1));
             }
             Message message = MessageCodec.read(from, self, frame, versions);
-            if (message instanceof Message.Reminder reminder) {
-                tasks.handle(() -> recoverIfRefuted(groups.get(group), reminder, nowNanos));
+            if (message instanceof Message.RollbackCheck rollbackCheck) {
+                tasks.handle(() -> recoverIfRefuted(groups.get(group), rollbackCheck, nowNanos));
             }
             if (!detector.isCongested() || replicas.get(group).leads()) {
                 tasks.handle(() -> groups.get(group).receive(message, nowNanos));
@@ -292,9 +292,9 @@ public final class RaftDriver {
         tasks.wake();
     }
 
-    /** All groups share the disk, so a proof in one that it has gone back in time holds for all. */
-    private void recoverIfRefuted(RaftGroup reminded, Message.Reminder reminder, long nowNanos) {
-        if (reminded.core().isRefutedBy(reminder)) {
+    /** All groups share the disk, so a proof in one that it has been rolled back holds for all. */
+    private void recoverIfRefuted(RaftGroup onRollbackCheck, Message.RollbackCheck rollbackCheck, long nowNanos) {
+        if (onRollbackCheck.core().isRefutedBy(rollbackCheck)) {
             tasks.repairs().add(Repairs.Kind.OLDER_DISK);
             groups.forEach(group -> group.core().beginRecovery(nowNanos));
         }
@@ -304,27 +304,27 @@ public final class RaftDriver {
         return tasks.repairs();
     }
 
-    // A turn.
+    // An iteration.
 
-    private void turn() {
+    private void iterate() {
         SegmentLog opened = log;
         if (opened != null) {
-            tasks.handle(() -> turn(opened));
+            tasks.handle(() -> iterate(opened));
         }
     }
 
-    private void turn(SegmentLog opened) {
+    private void iterate(SegmentLog opened) {
         long nowNanos = loop.nanoTime();
-        if (nowNanos - turnNanos > lateNanos) {
+        if (nowNanos - iterationNanos > lateNanos) {
             replicas.stream().filter(RaftReplica::leads).forEach(replica -> meters.heartbeatsLate());
         }
-        turnNanos = nowNanos;
+        iterationNanos = nowNanos;
         detector.tick(nowNanos);
         groups.forEach(group -> group.begin(nowNanos));
         takeSteps(opened, nowNanos);
     }
 
-    /** A write has ended: what follows from it need not wait for the next turn. */
+    /** A write has ended: what follows from it need not wait for the next iteration. */
     private void resume() {
         SegmentLog opened = log;
         if (opened != null) {

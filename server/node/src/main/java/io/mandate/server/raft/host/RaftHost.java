@@ -23,11 +23,10 @@ import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.codec.PeerMessages;
 import io.mandate.server.raft.group.RaftGroup;
 import io.mandate.server.raft.group.RaftReplica;
-import io.mandate.server.raft.identity.CopiedDisk;
 import io.mandate.server.raft.identity.DiskRepair;
 import io.mandate.server.raft.identity.Identity;
-import io.mandate.server.raft.identity.InitialClusterCheck;
 import io.mandate.server.raft.identity.JoinHandshake;
+import io.mandate.server.raft.identity.StartChecks;
 import io.mandate.server.raft.identity.UntrustedDisk;
 import io.mandate.server.raft.loop.LoopWatchdog;
 import io.mandate.server.raft.loop.NettyLoop;
@@ -61,11 +60,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the replicas of one node share: the identity of its disk, the connections to the other members, the log, and the
- * loop, on which {@link RaftDriver} does the work. Opens all that, and closes it. Each Raft group of the node is a
- * {@link RaftReplica}; all members have all groups. Thread-safe.
+ * Opens, owns and closes the resources that the Raft groups of one node share: the data directory, the peer
+ * connections, the log, and the event loop on which {@link RaftDriver} runs the groups. The rest of the server uses
+ * each group through its {@link RaftReplica}. Every member has every group. Thread-safe.
  *
- * <p>Closing a file waits for the calls on it. So a node that stops leaves a hanging log to another thread, and its
+ * <p>Closing a file blocks while I/O on it hangs. So a node that stops closes its log on another thread, and its
  * directory stays locked until the last write has returned or the process has ended.
  */
 public final class RaftHost implements AutoCloseable {
@@ -75,7 +74,10 @@ public final class RaftHost implements AutoCloseable {
 
     private static final long HAND_OVER_MILLIS_MAX = 1_500;
 
-    /** For the requests that were held during the hand-over: the next leader needs a few forces of its log. */
+    /**
+     * How long a stop waits for the requests that were held during the transfer of leadership. The next leader needs a
+     * few fsyncs for them.
+     */
     private static final long DRAIN_MILLIS_MAX = 1_000;
 
     /** How long a stop waits for the loop, which may be stuck. */
@@ -95,12 +97,12 @@ public final class RaftHost implements AutoCloseable {
     private final ReplicaOptions flags;
 
     private final Identity identity;
-    private final RestoredFounders founders;
+    private final RestoredMembers restoredMembers;
     private final PeerAdmission admission;
     private final RelievedEventLoop loop;
     private final LoopWatchdog watchdog;
     private final PeerTransport transport;
-    private final Histogram logForces = SegmentLog.forceDurations();
+    private final Histogram logFsyncs = SegmentLog.fsyncDurations();
     private final ThreadPoolExecutor background;
 
     /** Writes the log while its disk is slow. */
@@ -166,8 +168,8 @@ public final class RaftHost implements AutoCloseable {
         this.identity = identity;
         this.options = identity.options();
         this.loop = new RelievedEventLoop();
-        this.founders = new RestoredFounders(identity);
-        this.admission = new PeerAdmission(identity, founders, given);
+        this.restoredMembers = new RestoredMembers(identity);
+        this.admission = new PeerAdmission(identity, restoredMembers, given);
         this.transport = new PeerTransport(
                 identity.hello(versions, given.peerUrl(given.ownAddress())),
                 options.others(),
@@ -321,9 +323,9 @@ public final class RaftHost implements AutoCloseable {
         return options.dataDirectory().resolve("log");
     }
 
-    /** The durations of forces of the log, in seconds. */
-    public Histogram logForces() {
-        return logForces;
+    /** The durations of fsyncs of the log, in seconds. */
+    public Histogram logFsyncs() {
+        return logFsyncs;
     }
 
     public TransportMeters transportMeters() {
@@ -336,17 +338,13 @@ public final class RaftHost implements AutoCloseable {
      * @throws IdentityException if this node is one of them
      */
     public void giveUp(Set<Long> members) {
-        if (members.contains(options.memberId())) {
-            throw new IdentityException("--give-up-members names " + Long.toHexString(options.memberId())
-                    + ", whose data directory is " + options.dataDirectory() + ". Remove the flag from this"
-                    + " node: if the others have given it up, they then say how it joins again");
-        }
+        StartChecks.requireNotGivenUp(options, members);
         givenUp = Set.copyOf(members);
         admission.giveUp(members);
         driver.giveUp(members, InstantSource.system());
     }
 
-    /** As {@link #start(Duration)}, without waiting for founders. */
+    /** As {@link #start(Duration)}, without waiting for initial members. */
     public void start() {
         start(Duration.ZERO);
     }
@@ -354,19 +352,20 @@ public final class RaftHost implements AutoCloseable {
     /**
      * Joins the cluster with all groups, once. If this throws, the host has stopped.
      *
-     * @param founderWait how long a new cluster goes without leaders while one of its founders does not run
+     * @param initialClusterWait how long a new cluster goes without leaders while one of its initial members does not
+     *     run
      * @throws IdentityException if the other members know this one with another disk, or have another number of groups,
      *     or if the data directory belongs to another node or cluster
      * @throws UncheckedIOException if an address or the disk cannot be used
      */
-    public synchronized void start(Duration founderWait) {
+    public synchronized void start(Duration initialClusterWait) {
         if (started || stopped) {
             throw new IllegalStateException(
                     "a host can be started once: open another one on " + options.dataDirectory());
         }
         started = true;
         try {
-            join(founderWait);
+            join(initialClusterWait);
         } catch (RuntimeException | Error failed) {
             stop();
             throw failed;
@@ -374,30 +373,23 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /** Starts on a disk with faults, and with segments of another size. */
-    synchronized void start(UnaryOperator<LogDisk> faults, int bytesOfSegments, Duration founderWait) {
+    synchronized void start(UnaryOperator<LogDisk> faults, int bytesOfSegments, Duration initialClusterWait) {
         aroundDisk = faults;
         segmentBytes = bytesOfSegments;
-        start(founderWait);
+        start(initialClusterWait);
     }
 
-    private void join(Duration founderWait) {
+    private void join(Duration initialClusterWait) {
         try {
             transport.listen(options.listenAddress());
         } catch (IOException failed) {
             throw new UncheckedIOException(failed.getMessage(), failed);
         }
-        boolean isFounder = identity.isFresh() && identity.isBootstrapped();
-        JoinHandshake handshake = new JoinHandshake(transport, options.others().keySet());
+        StartChecks checks = new StartChecks(flags, identity, transport);
         SurvivorWatch survivors = new SurvivorWatch(identity, driver, background);
-        transport.addListener(founders);
+        transport.addListener(restoredMembers);
         transport.addListener(survivors);
-        CopiedDisk copy = new CopiedDisk(options, flags.peerUrl(flags.ownAddress()));
-        transport.addListener(copy);
-        transport.connect();
-        if (isFounder) {
-            handshake.requireAccepted(options);
-        }
-        handshake.requireOneCluster(flags, identity);
+        checks.connectAndRequireAccepted();
         identity.beginInitializing();
         SegmentLog opened = openLog();
         log = opened;
@@ -410,15 +402,20 @@ public final class RaftHost implements AutoCloseable {
         HighWaterMarks stored = new HighWaterMarks(options.dataDirectory());
         marks = stored;
         replicas().forEach(replica -> stored.follow(replica, background));
-        driver.start(opened, initial, founderWait);
+        driver.start(opened, initial, initialClusterWait);
         Members latest = driver.latestMembers();
-        InitialClusterCheck.requireOwnDirectory(flags, identity, latest);
-        handshake.requireNotReplaced(options);
-        copy.found().thenAccept(driver::fail);
+        checks.requireOwnDirectory(latest);
+        checks.refusalAsCopy().thenAccept(driver::fail);
         watchdog.start();
-        founders.start(replicas(), transport);
+        restoredMembers.start(replicas(), transport);
         survivors.start();
         transport.handle(0, PeerMessages.REPORT, request -> ownReport().thenApply(NodeReport::encode));
+        passPeerEventsToDriver();
+        checks.requireOneStore(latest);
+        StartChecks.warnOfGivenUp(givenUp, latest);
+    }
+
+    private void passPeerEventsToDriver() {
         transport.addListener(new PeerListener() {
             @Override
             public void connected(long member) {
@@ -443,20 +440,6 @@ public final class RaftHost implements AutoCloseable {
             transport.receive(driver::receive);
             options.others().keySet().stream().filter(transport::isConnected).forEach(driver::connected);
         });
-        InitialClusterCheck.requireOneStore(flags, identity, latest);
-        givenUp.forEach(member -> warnOfGivenUp(member, latest));
-    }
-
-    private static void warnOfGivenUp(long member, Members latest) {
-        String id = Long.toHexString(member);
-        if (latest.contains(member)) {
-            LOG.warn(
-                    "member-given-up member={} effect=\"it is refused, writes that only it has are lost, and revisions"
-                            + " leap so that no fencing token repeats\"",
-                    id);
-        } else if (!latest.list().isEmpty() && !latest.removed().contains(member)) {
-            LOG.warn("given-up-member-unknown member={} members={} remedy=\"check --give-up-members\"", id, latest);
-        }
     }
 
     /**
@@ -468,7 +451,7 @@ public final class RaftHost implements AutoCloseable {
                 logDirectory(),
                 SegmentLogOptions.forGroups(options.settings().groups(), identity.isFresh())
                         .withSegmentBytes(segmentBytes),
-                logForces,
+                logFsyncs,
                 aroundDisk);
     }
 

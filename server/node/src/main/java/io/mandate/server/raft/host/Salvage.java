@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads what a forced start takes from a locked data directory, however damaged, and logs what is lost. It changes no
- * file. docs/internals/storage.md has the rules.
+ * Reads all usable data from a locked and possibly damaged data directory for {@code --force-new-cluster}, and logs
+ * what is lost. It changes no file. docs/internals/storage.md has the rules.
  */
 final class Salvage {
     private static final Logger LOG = LoggerFactory.getLogger(Salvage.class);

@@ -46,7 +46,10 @@ final class Scrub {
 
     private static final long STEP_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** The pause after a pass is so many times its steps' pauses, so the average rate is a tenth of that limit. */
+    /**
+     * After a pass, the scrub rests for this multiple of the pauses within the pass, so its average rate is a tenth of
+     * its peak rate.
+     */
     private static final int PAUSE_FACTOR = 9;
 
     private static final long PASS_PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);

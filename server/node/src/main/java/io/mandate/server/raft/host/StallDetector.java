@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the threads of a node that make no progress, and makes the node give way to members that do. Confined to the
- * loop, which {@link io.mandate.server.raft.loop.LoopWatchdog} watches in turn.
+ * Detects that a thread of this node is stuck, as on a hanging disk, and then makes the node leave leadership and
+ * clients to healthier members. Confined to the node's loop, which is itself watched by
+ * {@link io.mandate.server.raft.loop.LoopWatchdog}.
  *
  * <p>A thread is <em>overdue</em> when it has been blocked for an election timeout. The node then asks the other voters
  * for their {@link Slowness}. While a majority without it is much quicker, the node is <em>withdrawn</em>: it resigns
@@ -42,12 +43,18 @@ import org.slf4j.LoggerFactory;
 final class StallDetector {
     private static final Logger LOG = LoggerFactory.getLogger(StallDetector.class);
 
-    private static final int LOOKS_PER_TIMEOUT = 8;
+    private static final int POLLS_PER_TIMEOUT = 8;
 
-    /** A delay means something only if it is so many times that of other members, or of the writes before. */
+    /**
+     * A delay counts as a stall only if it is at least this multiple of the other members' delays, or of this node's
+     * usual write time.
+     */
     private static final int CONTRAST = 3;
 
-    /** In election timeouts, if nobody waits for it: the fsync of a large snapshot may take many seconds. */
+    /**
+     * How many election timeouts the background thread may block while nothing waits for it. The fsync of a large
+     * snapshot can take many seconds.
+     */
     private static final int BACKGROUND_TIMEOUTS = 20;
 
     /** What depends on a thread. */
@@ -96,7 +103,7 @@ final class StallDetector {
     private final Map<Long, Long> slowness = new TreeMap<>();
 
     private final Set<Long> asked = new HashSet<>();
-    private long nextLookNanos;
+    private long nextPollNanos;
     private boolean busy;
     private boolean withdrawn;
     private @Nullable ReplicationException refusalOfWrites;
@@ -113,7 +120,7 @@ final class StallDetector {
         this.stalls = loop.stalls();
         this.groups = groups;
         this.writes = writes;
-        this.nextLookNanos = loop.nanoTime();
+        this.nextPollNanos = loop.nanoTime();
         this.log = new Part("log-writer", Duty.LOG, timer(writes));
         parts.add(log);
         for (RaftGroup group : groups) {
@@ -123,7 +130,7 @@ final class StallDetector {
     }
 
     private StallTimer timer(Watched watched) {
-        return new StallTimer(watched, 2 * timeoutNanos / LOOKS_PER_TIMEOUT);
+        return new StallTimer(watched, 2 * timeoutNanos / POLLS_PER_TIMEOUT);
     }
 
     void watch(String thread, Duty duty, Watched watched) {
@@ -151,11 +158,11 @@ final class StallDetector {
         return nanos;
     }
 
-    /** Is called at the beginning of each turn. */
+    /** Is called at the beginning of each iteration. */
     void tick(long nowNanos) {
-        if (nowNanos - nextLookNanos >= 0) {
-            nextLookNanos = nowNanos + timeoutNanos / LOOKS_PER_TIMEOUT;
-            look(nowNanos);
+        if (nowNanos - nextPollNanos >= 0) {
+            nextPollNanos = nowNanos + timeoutNanos / POLLS_PER_TIMEOUT;
+            poll(nowNanos);
         }
         if (refusalOfWrites != null) {
             for (RaftGroup group : groups) {
@@ -167,9 +174,9 @@ final class StallDetector {
         }
     }
 
-    /** When a turn is needed for the next look; an idle node needs none before {@code otherwiseNanos}. */
+    /** When an iteration is needed for the next poll; an idle node needs none before {@code otherwiseNanos}. */
     long dueNanos(long otherwiseNanos) {
-        return busy && nextLookNanos - otherwiseNanos < 0 ? nextLookNanos : otherwiseNanos;
+        return busy && nextPollNanos - otherwiseNanos < 0 ? nextPollNanos : otherwiseNanos;
     }
 
     /** Whether messages of leaders must be dropped, because their answers have waited for the disk for too long. */
@@ -177,10 +184,10 @@ final class StallDetector {
         return log.overdue && writes.isFull();
     }
 
-    private void look(long nowNanos) {
+    private void poll(long nowNanos) {
         busy = false;
         for (Part part : parts) {
-            boolean sameTask = part.timer.look(nowNanos);
+            boolean sameTask = part.timer.poll(nowNanos);
             part.overdue = sameTask && (part.overdue || isOverdue(part));
             busy |= part.timer.isBusy();
         }

@@ -1,7 +1,7 @@
 package io.mandate.server.raft.host;
 
 import io.mandate.keyspace.Keyspace;
-import io.mandate.raft.Ballot;
+import io.mandate.raft.HardState;
 import io.mandate.raft.Position;
 import io.mandate.raft.Snapshot;
 import io.mandate.server.files.PrivateFiles;
@@ -37,7 +37,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The data directory of a node that does not run, locked until this is closed. Used by one thread. */
+/**
+ * Gives a restore or {@code --force-new-cluster} access to the data directory of a node that is not running. The
+ * directory is locked until this object is closed. Used by one thread.
+ */
 public final class StoppedNode implements AutoCloseable {
     /** The file by which {@link #finishRestore} knows that the node's flags still name the lost cluster. */
     public static final String FORCED = Identity.FORCED;
@@ -164,14 +167,14 @@ public final class StoppedNode implements AutoCloseable {
                 Files.move(directory.resolve(name), unfinished.resolve(name), StandardCopyOption.ATOMIC_MOVE);
             }
         }
-        PrivateFiles.forceNameOf(unfinished.resolve("log"));
-        PrivateFiles.forceNameOf(unfinished);
+        PrivateFiles.fsyncNameOf(unfinished.resolve("log"));
+        PrivateFiles.fsyncNameOf(unfinished);
         int number = 1;
         while (Files.exists(directory.resolve(SET_ASIDE + number), LinkOption.NOFOLLOW_LINKS)) {
             number++;
         }
         Files.move(unfinished, directory.resolve(SET_ASIDE + number), StandardCopyOption.ATOMIC_MOVE);
-        PrivateFiles.forceNameOf(unfinished);
+        PrivateFiles.fsyncNameOf(unfinished);
         LOG.warn("files-set-aside directory={}", directory.resolve(SET_ASIDE + number));
     }
 
@@ -220,21 +223,21 @@ public final class StoppedNode implements AutoCloseable {
             LogBatch batch = new LogBatch();
             for (int group = 0; group < options.settings().groups(); group++) {
                 batch.reset(group, RESTORED.index() + 1);
-                batch.note(group, EntryCodec.writeBallot(new Ballot(RESTORED.term(), Ballot.NOBODY)));
+                batch.note(group, EntryCodec.writeHardState(new HardState(RESTORED.term(), HardState.NOBODY)));
             }
             log.write(batch);
         }
-        PrivateFiles.forceNameOf(directory.resolve("snapshots").resolve("0"));
+        PrivateFiles.fsyncNameOf(directory.resolve("snapshots").resolve("0"));
         Identity.open(options, lock).initialize();
         Files.delete(directory.resolve(Identity.RESTORING));
-        PrivateFiles.forceNameOf(directory.resolve(Identity.RESTORING));
+        PrivateFiles.fsyncNameOf(directory.resolve(Identity.RESTORING));
     }
 
     private SegmentLog createLog() {
         return SegmentLog.open(
                 directory.resolve("log"),
                 SegmentLogOptions.forGroups(options.settings().groups(), true),
-                SegmentLog.forceDurations());
+                SegmentLog.fsyncDurations());
     }
 
     @Override

@@ -15,16 +15,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends a node that has begun its cluster a second time. A majority with emptied disks cannot know that until a survivor
- * returns, and refuses this node's connection because it knew the member with another disk. Thread-safe.
+ * Stops this node if it turns out to have bootstrapped a cluster that already existed. That happens when a majority
+ * loses its disks and starts again as new. It shows only when a survivor, a member that kept its data, returns and
+ * refuses this node's connection because it knew the member with another disk. Thread-safe.
  *
  * <p>A stray node, such as one with the disk of an earlier cluster, must not stop a healthy member. So a refusal counts
  * only if all of this holds:
  *
  * <ul>
- *   <li>It answers a connection that this member has made itself, to the address of a founding member.
- *   <li>That founder has never accepted this disk.
- *   <li>That founder is still a member, and has never published itself in this store.
+ *   <li>It answers a connection that this member has made itself, to the address of an initial member.
+ *   <li>That initial member has never accepted this disk.
+ *   <li>That initial member is still a member, and has never published itself in this store.
  * </ul>
  */
 final class SurvivorWatch implements PeerListener {
@@ -41,12 +42,15 @@ final class SurvivorWatch implements PeerListener {
         this.background = background;
     }
 
-    /** The groups are restored, so refusals can be judged, also those that came before. */
+    /** Is called when the groups have been loaded. Refusals are evaluated from now on, including earlier ones. */
     void start() {
         restored.complete(null);
     }
 
-    /** The fsync runs elsewhere: a group that hears of a connection late may disturb an election with its own. */
+    /**
+     * Records that a member has accepted this disk. The fsync runs in the background, because a group that learns of a
+     * connection late may start a needless election.
+     */
     @Override
     public void connected(long member) {
         try {
@@ -67,7 +71,7 @@ final class SurvivorWatch implements PeerListener {
     @Override
     public void refused(long member, String reason) {
         if (reason.startsWith(KnownDisks.hadAnotherDisk(identity.options().memberId()))
-                && isFounderThatNeverAccepted(member)) {
+                && isInitialMemberThatNeverAccepted(member)) {
             restored.thenRun(() -> driver.execute(() -> {
                 if (isAwaitedInVain(member)) {
                     throw RefusedDisk.mark(identity.options(), member);
@@ -80,7 +84,7 @@ final class SurvivorWatch implements PeerListener {
      * A member that has accepted this disk cannot have known another one: a node that says so at its address is a stray
      * one. And a member that joined later is younger than this disk.
      */
-    private boolean isFounderThatNeverAccepted(long member) {
+    private boolean isInitialMemberThatNeverAccepted(long member) {
         return identity.isBootstrapped()
                 && identity.options().others().containsKey(member)
                 && !identity.disks().wasAcceptedBy(member);

@@ -1,6 +1,6 @@
 /**
- * The top of replication: what opens, runs and closes all groups of a node. {@code RaftHost} owns the threads, the disk
- * and the connections, and {@code RaftDriver} takes the turns of the loop.
+ * The top layer of replication, which opens, runs and closes all groups of a node. {@code RaftHost} owns the threads,
+ * the disk and the connections, and {@code RaftDriver} runs the groups on the event loop.
  */
 @NullMarked
 package io.mandate.server.raft.host;

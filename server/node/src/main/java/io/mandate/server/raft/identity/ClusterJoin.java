@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the members of a running cluster, one after the other, for the place of a node with an empty disk: the ids of
- * cluster and member. The node's place is the member that has its peer URL.
+ * Gets the cluster id and a member id for a node with an empty data directory, by asking the members of the running
+ * cluster one after the other. The node takes the place of the member that has its peer URL.
  *
  * <p>If that member runs, the node is refused. If it has never started, the node gets its id. If it had another disk,
  * one decision removes the old id and assigns a new one, after a read in each group has shown a majority without that

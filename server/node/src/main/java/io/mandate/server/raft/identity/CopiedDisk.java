@@ -10,11 +10,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A durable mark on a data directory that has run beside the member from which it was copied. A node with the mark does
- * not tell the members where it is, so it cannot pass for that member at a new address while the member is down. It
- * takes part only if the cluster has its peer URL for the member, and the mark is then deleted.
+ * Handles a node that was started on a copy of a running member's data directory. When a peer refuses the node as a
+ * copy, this listener writes a marker file into the directory and has the node stopped.
+ *
+ * <p>A node with the marker does not announce its address, so it cannot pass for the original member while that is
+ * down. It takes part again only once the cluster lists its peer URL for the member, and the marker is then deleted.
  */
-public final class CopiedDisk implements PeerListener {
+final class CopiedDisk implements PeerListener {
     static final String FILE = "copy-of-member";
 
     private static final Logger LOG = LoggerFactory.getLogger(CopiedDisk.class);
@@ -24,13 +26,13 @@ public final class CopiedDisk implements PeerListener {
     private final CompletableFuture<String> found = new CompletableFuture<>();
 
     /** Creates the listener that marks the directory when a member refuses this node as a copy. */
-    public CopiedDisk(ReplicaOptions node, String peerUrl) {
+    CopiedDisk(ReplicaOptions node, String peerUrl) {
         this.node = node;
         this.peerUrl = peerUrl;
     }
 
-    /** Completes after that, with the reason why the node must end. */
-    public CompletableFuture<String> found() {
+    /** Completes with the reason why the node must stop, once it has been refused as a copy. */
+    CompletableFuture<String> found() {
         return found;
     }
 

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces a damaged data directory like a lost disk: the node {@linkplain ClusterJoin joins} with a new id, so the
- * votes and entries that it may have forgotten count for nobody.
+ * Repairs a node whose data directory is damaged, by treating it like a lost disk: the node {@linkplain ClusterJoin
+ * joins} again under a new member id, so the votes and entries that it may have forgotten no longer count.
  *
  * <ol>
  *   <li>The cluster decides the replacement. That takes a majority without this node, which has every acknowledged
@@ -150,7 +150,7 @@ public final class DiskRepair {
     private void setAside() throws IOException {
         if (!Files.exists(copy)) {
             Files.createDirectory(copy);
-            PrivateFiles.forceNameOf(copy);
+            PrivateFiles.fsyncNameOf(copy);
         }
         for (String name : DATA) {
             Path file = directory.resolve(name);
@@ -161,8 +161,8 @@ public final class DiskRepair {
                 Files.move(file, copy.resolve(name), StandardCopyOption.ATOMIC_MOVE);
             }
         }
-        PrivateFiles.forceNameOf(copy.resolve(IdentityFile.FILE));
-        PrivateFiles.forceNameOf(copy);
+        PrivateFiles.fsyncNameOf(copy.resolve(IdentityFile.FILE));
+        PrivateFiles.fsyncNameOf(copy);
     }
 
     /** Ends the repair, if one is under way. The directory has its new identity, and no entry or vote yet. */
@@ -178,7 +178,7 @@ public final class DiskRepair {
                     StandardCopyOption.ATOMIC_MOVE);
         }
         Files.move(directory.resolve(UNFINISHED), latest, StandardCopyOption.ATOMIC_MOVE);
-        PrivateFiles.forceNameOf(latest);
+        PrivateFiles.fsyncNameOf(latest);
     }
 
     private static int copies(Path directory) {

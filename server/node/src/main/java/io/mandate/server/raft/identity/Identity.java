@@ -32,7 +32,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The owner of this disk, and the disks of the other members when they last connected.
+ * The identity of a data directory: the cluster and member that it belongs to, and its incarnation, a random id of this
+ * disk. It also holds the incarnations that the other members had when they last connected.
  *
  * <p>A member whose disk was emptied has lost its votes and its acknowledged entries. If it voted again, a leader
  * without acknowledged writes could be elected. So each disk has an incarnation, generated when it is initialized;
@@ -335,7 +336,7 @@ public final class Identity implements AutoCloseable {
         if (!initialized && !Files.exists(marker)) {
             try {
                 Files.createFile(marker);
-                PrivateFiles.forceNameOf(marker);
+                PrivateFiles.fsyncNameOf(marker);
             } catch (IOException failed) {
                 throw new UncheckedIOException(unusable(options.dataDirectory(), failed), failed);
             }
@@ -382,7 +383,7 @@ public final class Identity implements AutoCloseable {
     private void deleteMark(String name) throws IOException {
         Path mark = options.dataDirectory().resolve(name);
         if (Files.deleteIfExists(mark)) {
-            PrivateFiles.forceNameOf(mark);
+            PrivateFiles.fsyncNameOf(mark);
         }
     }
 

@@ -11,7 +11,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The lines of the file {@code identity}, which are also read in directories that the node cannot or must not open. */
+/**
+ * The format of the file {@code identity}, which says to which cluster and member a data directory belongs. It is
+ * separate from {@link Identity} because the file is also read in directories that the node cannot or must not open.
+ */
 public final class IdentityFile {
     public static final String FILE = "identity";
     static final String NODE = "node";

@@ -10,11 +10,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares {@code --initial-cluster} with the members that a data directory has. The stored members count, and flags
- * may lag behind a change of members or run ahead of it. So a difference is only logged, unless it is the trace of a
- * node that was restored or first started without the flag, or of a directory that belongs to another node.
+ * Compares {@code --initial-cluster} with the membership stored in the data directory. The stored membership wins, and
+ * the flag may be updated before or after a membership change, so a difference is normally only logged. The start is
+ * refused in two cases: the directory belongs to another node or cluster, or it was created for a much smaller cluster,
+ * so that the node would serve a separate store.
  */
-public final class InitialClusterCheck {
+final class InitialClusterCheck {
     private static final Logger LOG = LoggerFactory.getLogger(InitialClusterCheck.class);
 
     private InitialClusterCheck() {}
@@ -26,7 +27,7 @@ public final class InitialClusterCheck {
      * @param stored the latest members in the node's log and snapshots
      * @throws IdentityException if the node would serve a store of its own, beside the other nodes that its flags name
      */
-    public static void requireOneStore(ReplicaOptions flags, Identity identity, Members stored) {
+    static void requireOneStore(ReplicaOptions flags, Identity identity, Members stored) {
         List<String> named =
                 flags.peers().values().stream().map(flags::peerUrl).sorted().toList();
         if (identity.isFresh()
@@ -55,7 +56,7 @@ public final class InitialClusterCheck {
      *
      * @throws IdentityException if the flags describe another member, or another cluster
      */
-    public static void requireOwnDirectory(ReplicaOptions flags, Identity identity, Members stored) {
+    static void requireOwnDirectory(ReplicaOptions flags, Identity identity, Members stored) {
         String former = identity.formerName().orElse(null);
         if (former == null || stored.list().isEmpty()) {
             return;
@@ -88,7 +89,9 @@ public final class InitialClusterCheck {
                 && !Members.isSameUrl(first.peerUrl(first.ownAddress()), ownUrl);
     }
 
-    /** Two such clusters fit into the one that the flags describe, and no removal of members explains it. */
+    /**
+     * Whether the stored cluster has never changed its members, and is at most half as large as the one in the flags.
+     */
     private static boolean hasAlwaysBeenAMinorityOf(List<String> named, Members stored) {
         return stored.version() == 1 && 2 * stored.list().size() <= named.size();
     }

@@ -14,9 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What the other members say of a node's disk when it starts. A member that knows this one with another disk rejects an
- * empty one, which could vote twice in one term. And they tell a disk that another one has taken its place. Members
- * that do not run are skipped.
+ * Collects the other members' responses to this node's first connections, and fails the start if they reject its data
+ * directory. They do so if it is empty although the member had data, so that it could vote twice in a term, if the
+ * member has been replaced, or if it belongs to another cluster. Unreachable members are skipped.
  */
 public final class JoinHandshake {
     /** The timeout for members that neither respond nor refuse the connection. */
@@ -34,7 +34,7 @@ public final class JoinHandshake {
     private final Map<Long, CompletableFuture<String>> responses = new TreeMap<>();
 
     /** Starts to listen to the responses; the caller connects to the members. */
-    public JoinHandshake(PeerTransport transport, Collection<Long> others) {
+    JoinHandshake(PeerTransport transport, Collection<Long> others) {
         others.forEach(peer -> responses.put(peer, responseOf(peer, transport)));
     }
 
@@ -43,7 +43,7 @@ public final class JoinHandshake {
      *
      * @throws IdentityException at the first rejection
      */
-    public void requireAccepted(ReplicaOptions node) {
+    void requireAccepted(ReplicaOptions node) {
         responses.forEach((member, response) -> {
             String rejection = await(response);
             if (rejection.startsWith(KnownDisks.hadAnotherDisk(node.memberId()))) {
@@ -56,12 +56,12 @@ public final class JoinHandshake {
     }
 
     /**
-     * Waits until one member has accepted this node, or none can. A node that has run once without its volume has lost
-     * its id to that empty directory, so its volume needs a new one too.
+     * Waits until one member has accepted this node, or none can. If the node was once started without its volume, the
+     * cluster has replaced its member id, and the data on the volume can no longer be used under that id.
      *
      * @throws DamagedFileException if another disk has this node's place, so that the node is repaired
      */
-    public void requireNotReplaced(ReplicaOptions node) {
+    void requireNotReplaced(ReplicaOptions node) {
         CompletableFuture<Void> all = CompletableFuture.allOf(responses.values().toArray(CompletableFuture<?>[]::new));
         acceptedByOne
                 .acceptEither(all, done -> {})
@@ -81,7 +81,7 @@ public final class JoinHandshake {
      *
      * @throws IdentityException if one does
      */
-    public void requireOneCluster(ReplicaOptions flags, Identity identity) {
+    void requireOneCluster(ReplicaOptions flags, Identity identity) {
         String former = identity.formerName().orElse(null);
         List<String> named =
                 flags.others().values().stream().map(flags::peerUrl).toList();

@@ -55,7 +55,7 @@ public final class KnownDisks {
         stored = true;
     }
 
-    /** Nothing is written after this: the directory may be another disk's by then. */
+    /** Stops writing the file, because the directory may be replaced afterwards. */
     synchronized void close() {
         stored = false;
     }

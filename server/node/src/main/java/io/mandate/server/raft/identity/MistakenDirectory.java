@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the directory in which a node is about to begin a new, empty store, for signs that the operator meant one
- * with data. It changes nothing. Files that it does not know are only logged, because certificates and settings may be
- * kept there.
+ * Guards against a wrong {@code --data-dir}. Before a node creates a new, empty store, this class searches in and above
+ * the directory for signs of existing data that the operator probably meant. It changes nothing. Unknown files are only
+ * logged, because certificates and settings may be kept there.
  */
 final class MistakenDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(MistakenDirectory.class);
@@ -51,14 +51,14 @@ final class MistakenDirectory {
                 .anyMatch(name -> Files.exists(node.dataDirectory().resolve(name)));
         if (!hasBeenUsed && !node.joinExisting()) {
             MistakenDirectory check = new MistakenDirectory(node);
-            check.lookAbove();
-            check.lookInto(check.directory, LEVELS_BELOW);
+            check.checkAbove();
+            check.checkInside(check.directory, LEVELS_BELOW);
             check.warnOfOtherFiles();
             check.warnOfFormerName();
         }
     }
 
-    private void lookAbove() {
+    private void checkAbove() {
         Path below = directory;
         for (Path above = below.getParent(); above != null; below = above, above = above.getParent()) {
             // A directory of its own for etcd's WAL may be beside anything.
@@ -72,7 +72,7 @@ final class MistakenDirectory {
         }
     }
 
-    private void lookInto(Path place, int levels) {
+    private void checkInside(Path place, int levels) {
         if (isEtcdMember(place)) {
             throw ofEtcd(place);
         }
@@ -86,7 +86,7 @@ final class MistakenDirectory {
         if (levels > 0) {
             entries(place).stream()
                     .filter(child -> Files.isDirectory(child) && !DiskRepair.isCopy(child))
-                    .forEach(child -> lookInto(child, levels - 1));
+                    .forEach(child -> checkInside(child, levels - 1));
         }
     }
 

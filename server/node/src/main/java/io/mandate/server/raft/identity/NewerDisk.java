@@ -7,8 +7,9 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * A durable mark on a data directory that has acknowledged writes which the cluster's leader lacks. The node remembers
- * that, because a leader that has dropped the beginning of its log sends a snapshot, in which the loss does not show.
+ * A marker file that keeps a node from starting because its data directory has committed writes that the cluster's
+ * leader lacks. That happens if a majority was rolled back to older disk images. The finding must survive a restart,
+ * because the leader might later send a snapshot, which would silently overwrite the only copy of those writes.
  */
 public final class NewerDisk {
     public static final String FILE = "newer-than-cluster";

@@ -8,8 +8,9 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * A durable mark on a data directory that has begun a cluster, or was about to, although that cluster existed already.
- * Only a survivor can tell, and it may be down at the next start, so the node remembers what it was told.
+ * A marker file that keeps a node from bootstrapping a cluster that already exists. It is written when another member
+ * reports that it knew this member with another disk, which means that this node has lost its data. That member may be
+ * down at the next start, so the finding is stored.
  */
 public final class RefusedDisk {
     public static final String FILE = "cluster-exists";

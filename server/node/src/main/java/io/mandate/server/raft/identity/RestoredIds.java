@@ -5,32 +5,35 @@ import java.time.Instant;
 import java.util.function.LongUnaryOperator;
 
 /**
- * The ids of a restored cluster and of its founders. Founders are restored on their own machines and share only the
- * file and the options, so a second restore with the same ones gives the same ids. Such ids carry a mark, by which
- * every node, also one that joins later, knows that equal ids do not prove one cluster. An id that has the mark by
- * chance, one in sixteen million, only gets more care than it needs.
+ * Derives the cluster id and the member ids of a cluster that is restored from a backup.
  *
- * <p>With a single founder, the ids also depend on the time. With several, clients get a cluster id that also depends
- * on the time at which the restore was finished. The ids of leases and of added members are random, so no restore
- * repeats them.
+ * <p>Each initial member is restored on its own machine, so the ids can depend only on the backup and the options, and
+ * a second restore yields the same ids. Their low 24 bits are therefore a fixed pattern, which tells every node that
+ * equal ids do not prove the same cluster. An ordinary id that has the pattern by chance only causes needless checks.
+ *
+ * <p>If there is only one member, its ids also depend on the time. With several, the cluster id that clients see also
+ * depends on when the restore finished. The ids of leases and of added members are random, so no restore repeats them.
  */
 public final class RestoredIds {
     private static final long MARK = 0x5e5704;
     private static final long MARK_BITS = 0xffffff;
 
-    /** Odd, so that different times stay different, and with bits everywhere, so that people see it. */
+    /**
+     * A multiplier that spreads a time over all bits, so that ids differ visibly. It is odd, so different times give
+     * different products.
+     */
     private static final long SPREAD = 0x9e3779b97f4a7c15L;
 
     private RestoredIds() {}
 
     /**
-     * Maps the ids that the options of a node give to those of a restore. A single founder has nobody to agree with, so
-     * its ids also depend on the time.
+     * Maps the ids that the options of a node give to those of a restore. A single initial member has nobody to agree
+     * with, so its ids also depend on the time.
      *
-     * @param origin the same on all founders
+     * @param origin the same on all initial members
      */
-    public static LongUnaryOperator renaming(String origin, int founders, Instant now) {
-        return founders == 1
+    public static LongUnaryOperator renaming(String origin, int initialMembers, Instant now) {
+        return initialMembers == 1
                 ? id -> Sha256.id(id + " " + origin + " " + now)
                 : id -> (Sha256.id(id + " " + origin) & ~MARK_BITS) | MARK;
     }

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * A durable mark on a data directory whose files pass their checksums, but are known to be wrong. The next start treats
- * it as damaged, and so has it {@linkplain DiskRepair repaired}.
+ * A marker file in a data directory whose files pass their checksums but are known to be wrong, as when their data
+ * differ from the other replicas. The next start treats the directory as damaged, and {@link DiskRepair} replaces it.
  */
 public final class UntrustedDisk {
     public static final String FILE = "untrusted";

@@ -1,4 +1,6 @@
-/** Whose data directory this is, and how a node with an empty one takes its place in a cluster. */
+/**
+ * Checks that a data directory belongs to this node and its cluster, and lets a node with an empty or damaged one join.
+ */
 @NullMarked
 package io.mandate.server.raft.identity;
 

@@ -4,13 +4,15 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The voters of a group, as one member sees them.
+ * The voters of a group and how many of them this member reaches. It is used to explain to the operator why the group
+ * has no leader.
  *
  * @param connected the number of voters that are connected, including this member
- * @param awaited the peer URLs of the absent members that an election by abstentions needs, by their hexadecimal ids
- * @param inDoubt whether this member may have lost what it acknowledged
+ * @param awaited the peer URLs of the disconnected members, by hexadecimal id. An election must wait for them if it
+ *     depends on a voter whose log is possibly truncated
+ * @param possiblyTruncated whether this member may have lost what it acknowledged
  */
-public record Electorate(int voters, int connected, Map<String, String> awaited, boolean inDoubt) {
+public record Electorate(int voters, int connected, Map<String, String> awaited, boolean possiblyTruncated) {
     /** Why these voters have no leader, and what would give them one. */
     String whyLeaderless() {
         int majority = voters / 2 + 1;
@@ -25,7 +27,7 @@ public record Electorate(int voters, int connected, Map<String, String> awaited,
             return "a majority is connected but elects no leader: check the logs of all members for errors, and for"
                     + " 'stalled'";
         }
-        String cause = inDoubt
+        String cause = possiblyTruncated
                 ? "this member may have lost a write, by a power failure or an older image of its disk, so"
                 : "a majority is connected but elects no leader. If one of them has logged log-in-doubt or"
                         + " disk-went-back,";

@@ -13,10 +13,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Calls from this node to a group's leader on another node. A leader that has transferred its leadership still
- * responds. One that is paused or cut off keeps its connections and does not. So a call fails when another leader is
- * known, and an election timeout has passed since the former one was last heard as the leader. An election after a
- * timeout has used up that time, and the calls to a dead process fail with its connection.
+ * Sends calls from this node to a group's leader on another node, and fails them when no response can be expected any
+ * more.
+ *
+ * <p>A former leader that has transferred its leadership still responds, but one that is paused or partitioned keeps
+ * its connections open and stays silent. So a call fails once another leader is known and the former one has not been
+ * heard as leader for an election timeout. After an ordinary failover, that time has already passed. Calls to a dead
+ * process fail with its connection.
  *
  * <p>{@link #call} is thread-safe; everything else runs on the node's loop.
  */

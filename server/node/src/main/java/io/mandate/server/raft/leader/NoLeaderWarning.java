@@ -18,7 +18,7 @@ public final class NoLeaderWarning {
     /** Longer than a leader change, also on a slow machine. */
     private static final long AFTER_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
 
-    /** With a long election timeout, several of them: the first elections may end without a winner. */
+    /** The warning waits for at least this many election timeouts, because the first elections may have no winner. */
     private static final int AFTER_ELECTION_TIMEOUTS = 4;
 
     private final int group;
@@ -29,7 +29,7 @@ public final class NoLeaderWarning {
     private long sinceNanos;
 
     /** When the cause was last looked for. */
-    private long lookedNanos;
+    private long polledNanos;
 
     /** The cause in the latest warning; empty if there was none since the last leader. */
     private String warned = "";
@@ -60,9 +60,9 @@ public final class NoLeaderWarning {
         } else if (!leaderless) {
             leaderless = true;
             sinceNanos = nowNanos;
-            lookedNanos = nowNanos;
-        } else if (nowNanos - lookedNanos >= afterNanos) {
-            lookedNanos = nowNanos;
+            polledNanos = nowNanos;
+        } else if (nowNanos - polledNanos >= afterNanos) {
+            polledNanos = nowNanos;
             warn(electorate.get(), nowNanos);
         }
     }

@@ -11,8 +11,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The call by which members learn who is fit to lead. A member's slowness is the time, in nanoseconds, that a write of
- * its log takes at present, or for which another of its threads is blocked. Thread-safe.
+ * The peer call by which a member asks another how slow it is, to decide which of them should lead. Slowness is the
+ * time, in nanoseconds, that a write of the member's log takes at present, or for which another of its threads has been
+ * blocked. Thread-safe.
  *
  * <p>An empty request only asks whether the member runs, and a stalled member fails it. From protocol 3 on, a request
  * of one byte asks for the slowness, which is answered in eight.

@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
- * The way into the state of a node's groups. It handles one event at a time: an event that arises while another one is
- * handled waits until that is complete. An event that throws may have changed half of the state, so none is handled
- * after it. Confined to the loop.
+ * Runs the events that change the state of a node's Raft groups strictly one at a time. An event that is raised during
+ * another one is queued until that one is complete, so no code is re-entered. An event that throws may leave the state
+ * half changed, so no event is handled after it. Confined to the node's loop.
  */
 final class LoopEvents {
     private final Logger log;

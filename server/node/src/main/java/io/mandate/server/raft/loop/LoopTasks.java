@@ -12,9 +12,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * The way onto the node's loop. Each task runs there as one of the {@link LoopEvents}, and a turn follows it. Futures
- * and listeners are called in the middle of an event, so whatever they can call only adds to a queue, which a later
- * event takes up.
+ * Lets any thread submit tasks to the node's event loop. Each task runs through {@link LoopEvents}, and is followed by
+ * an iteration of the Raft driver, which acts on what the task has changed. Futures and listeners are called in the
+ * middle of an event, so the methods that they can call only enqueue work for a later event.
  *
  * <p>Thread-safe, except for {@link #handle}, which is called on the loop.
  */
@@ -26,7 +26,7 @@ public final class LoopTasks {
     private final Stalls stalls = new Stalls();
     private final Repairs repairs = new Repairs();
     private final AtomicBoolean woken = new AtomicBoolean();
-    private volatile Runnable turn = () -> {};
+    private volatile Runnable iteration = () -> {};
     private volatile Runnable afterFailure = () -> {};
 
     /**
@@ -42,13 +42,13 @@ public final class LoopTasks {
 
     /**
      * Says what the loop does by itself. It is called once and before the first task, but after the constructor,
-     * because the parts that take turns are made with this object.
+     * because the parts that run iterations are made with this object.
      *
-     * @param nextTurn runs on the loop after each {@link #wake}
+     * @param nextIteration runs on the loop after each {@link #wake}
      * @param failed runs on the loop after an event has thrown
      */
-    public void attach(Runnable nextTurn, Runnable failed) {
-        turn = nextTurn;
+    public void attach(Runnable nextIteration, Runnable failed) {
+        iteration = nextIteration;
         afterFailure = failed;
     }
 
@@ -62,28 +62,28 @@ public final class LoopTasks {
         return loop.nanoTime();
     }
 
-    /** Makes the loop take a turn, for something that was added to a group. */
+    /** Schedules an iteration of the loop, because a group has new work. */
     public void wake() {
         if (!woken.get() && woken.compareAndSet(false, true)) {
             try {
-                loop.executeAfterReading(this::takeTurn);
+                loop.executeAfterReading(this::runIteration);
             } catch (RejectedExecutionException stopping) {
                 // The node fails what is waiting when it stops.
             }
         }
     }
 
-    private void takeTurn() {
+    private void runIteration() {
         woken.set(false);
-        turn.run();
+        iteration.run();
     }
 
-    /** Handles an event without a change of threads, and without a turn after it. Called on the loop. */
+    /** Handles an event without a change of threads, and without an iteration after it. Called on the loop. */
     public void handle(Runnable event) {
         events.handle(event);
     }
 
-    /** Runs a task on the loop, and then a turn. After the node has stopped it has no effect. */
+    /** Runs a task on the loop, and then an iteration. After the node has stopped it has no effect. */
     public void execute(Runnable task) {
         try {
             loop.execute(() -> {
@@ -112,7 +112,9 @@ public final class LoopTasks {
         return result;
     }
 
-    /** As {@link NodeLoop#executeBlocking}; {@code then} is an event, without a turn after it. Called on the loop. */
+    /**
+     * As {@link NodeLoop#executeBlocking}; {@code then} is an event, without an iteration after it. Called on the loop.
+     */
     public void executeBlocking(Runnable call, Runnable then) {
         loop.executeBlocking(call, () -> events.handle(then));
     }
@@ -132,7 +134,9 @@ public final class LoopTasks {
         return failure;
     }
 
-    /** A bug, or a failure of the disk, ends the node. No turn follows that would answer or expire its requests. */
+    /**
+     * A bug, or a failure of the disk, ends the node. No iteration follows that would answer or expire its requests.
+     */
     private void failed(String reason) {
         failure.complete(reason);
         afterFailure.run();

@@ -9,19 +9,21 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Watches the node's loop, which watches all other threads. It has the loop relieved if a write of the log hangs on it,
- * and reports a loop that is stuck in anything else. Such a loop sends no heartbeats, so the other members elect a
- * leader without being asked. Thread-safe.
+ * Detects that the node's event loop is stuck; the loop itself watches the other threads. If the loop hangs in a write
+ * of the log, the watchdog has another thread take it over (see {@link RelievedEventLoop}). Any other hang is only
+ * reported: the loop then sends no heartbeats, so the other members elect a new leader. Thread-safe.
  */
 public final class LoopWatchdog implements AutoCloseable {
     private static final Stall STALL = new Stall("node-loop", true);
 
-    /** As seldom as the default heartbeats, since looks are load on an idle node. */
+    /**
+     * The longest polling interval. It equals the default heartbeat interval, so polls add little load to an idle node.
+     */
     private static final long INTERVAL_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
-    private static final int LOOKS_PER_TIMEOUT = 4;
+    private static final int POLLS_PER_TIMEOUT = 4;
 
-    /** A call is worth a stand-in after one part in so many of the interval. */
+    /** A stand-in takes over the loop if a blocking call has lasted for a fifth of the polling interval. */
     private static final int INTERVAL_PARTS = 5;
 
     private final RelievedEventLoop loop;
@@ -36,17 +38,17 @@ public final class LoopWatchdog implements AutoCloseable {
         this.loop = loop;
         this.stalls = stalls;
         this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(electionTimeoutMillis);
-        this.intervalNanos = Math.min(INTERVAL_NANOS_MAX, timeoutNanos / LOOKS_PER_TIMEOUT);
+        this.intervalNanos = Math.min(INTERVAL_NANOS_MAX, timeoutNanos / POLLS_PER_TIMEOUT);
         this.timer = new StallTimer(loop, intervalNanos);
     }
 
     public void start() {
-        thread.scheduleWithFixedDelay(this::look, intervalNanos, intervalNanos, TimeUnit.NANOSECONDS);
+        thread.scheduleWithFixedDelay(this::poll, intervalNanos, intervalNanos, TimeUnit.NANOSECONDS);
     }
 
-    private void look() {
+    private void poll() {
         loop.relieve(intervalNanos / INTERVAL_PARTS);
-        if (timer.look(System.nanoTime()) && !stalls.isStalled(STALL.thread())) {
+        if (timer.poll(System.nanoTime()) && !stalls.isStalled(STALL.thread())) {
             loop.execute(() -> {});
         }
         if (timer.isStuck(timeoutNanos)) {

@@ -4,7 +4,10 @@ import io.mandate.server.raft.NodeLoop;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** The event loop that also reads from the connections to the other members. */
+/**
+ * The {@link NodeLoop} of a real node. It runs on the Netty event loop that also reads from the peer connections, so
+ * Raft messages need no change of threads.
+ */
 public record NettyLoop(RelievedEventLoop eventLoop) implements NodeLoop {
     @Override
     public long nanoTime() {

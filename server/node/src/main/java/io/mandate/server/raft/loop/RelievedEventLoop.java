@@ -12,8 +12,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event loop whose thread makes blocking calls itself, and is relieved by another thread if one of them hangs. So a
- * quick fsync costs no context switch, and one that never returns does not silence the connections on the loop.
+ * A Netty event loop whose thread may make blocking calls, because a stand-in thread takes over the loop if such a call
+ * hangs. So a fast fsync costs no context switch, and one that never returns does not silence the loop's connections.
  *
  * <p>The thread makes a call between two rounds of the loop, when no handler and no task is under way, and gives up the
  * loop for that time. A stand-in that {@link #relieve} starts takes it, and gives it back at the end of a round when
@@ -84,7 +84,7 @@ public final class RelievedEventLoop extends SingleThreadIoEventLoop implements 
         while (call != null && afterCall != null) {
             Runnable blocking = call;
             Runnable then = afterCall;
-            // Answers are sent by tasks, and those of the last turn would wait for the call.
+            // Answers are sent by tasks, and those of the last iteration would wait for the call.
             runAllTasks(TASKS_BEFORE_CALL_NANOS_MAX);
             call = null;
             afterCall = null;

@@ -1,4 +1,6 @@
-/** The way onto the one thread on which everything happens to the groups of a node. */
+/**
+ * The single event loop that runs all Raft groups of a node: submitting tasks to it, and detecting that it is stuck.
+ */
 @NullMarked
 package io.mandate.server.raft.loop;
 

@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a change of the cluster's {@link Members} decided. Any node takes the request to the leader of group 0, and
- * repeats it if the leader changes; the leader checks it by the {@link ChangeRules} and commits it. The
- * {@link GroupReconciler} then moves the groups.
+ * Carries out a request to change the cluster's {@link Members}. Any node forwards the request to the leader of group
+ * 0, and retries if the leader changes. The leader validates it by the {@link ChangeRules} and commits it. The
+ * {@link GroupReconciler} then reconfigures each group.
  *
  * <p>Thread-safe. The decision itself is taken on the node's loop.
  */
@@ -40,7 +40,7 @@ public final class ChangeCoordinator implements MembershipService {
     /** How long a member may take to show that it runs, before a change of members counts it as down. */
     private static final long ANSWER_MILLIS_MAX = 1_000;
 
-    /** etcd's: a learner is ready with so much of the leader's log. */
+    /** As in etcd, a learner may be promoted once it has this fraction of the leader's log. */
     private static final double READY_PART = 0.9;
 
     private final ReplicaOptions options;

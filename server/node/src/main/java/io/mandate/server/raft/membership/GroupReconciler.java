@@ -19,9 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves every group to the {@link Members} that were decided. The leader of group 0 tells them to the leaders of the
- * other groups, and each leader takes one of the {@link ReconfigurationSteps} after the other. Runs on the node's loop,
- * except for {@link #handleCalls}, which precedes that.
+ * Brings the Raft configuration of every group in line with the target {@link Members} that group 0 has committed. The
+ * leader of group 0 sends the target to the other groups' leaders, and each leader proposes the
+ * {@link ReconfigurationSteps} one by one. Runs on the node's loop, except for {@link #handleCalls}, which is called
+ * before the start.
  */
 public final class GroupReconciler {
     private static final Logger LOG = LoggerFactory.getLogger(GroupReconciler.class);

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Asks members whether they run. A connection does not tell: that to a host that is dead, paused or cut off stays open
- * for a while. A stalled member does not count as running. Thread-safe.
+ * Asks members whether they are alive. An open connection does not prove that, because it stays open for a while when
+ * its host is dead, paused or partitioned. A stalled member does not count as alive. Thread-safe.
  */
 public final class LivenessProbe {
     private final long self;

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The nodes that may connect to this one, and where they are. They are the members that this node's groups have, which
- * follow the decided {@link Members} with a delay. The directory keeps the network connected to them.
+ * Tracks the ids and addresses of this node's peers, and keeps the network connected to them. The peers are the members
+ * in the configurations of this node's groups, which follow the target {@link Members} with a delay.
  *
  * <p>Thread-safe, except for {@link #refresh}, which runs on the node's loop.
  */

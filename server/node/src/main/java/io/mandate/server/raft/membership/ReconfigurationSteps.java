@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.function.LongPredicate;
 
 /**
- * The way of one group's configuration to the {@link Members} that were decided. Any leader of the group takes the next
- * step from whatever configuration it finds, so it does not matter which one has begun.
+ * Computes the next change that brings one group's Raft configuration closer to the target {@link Members}. It works
+ * from any configuration, so a new leader can continue what an earlier one began.
  *
  * <ol>
  *   <li>A new member learns first. It counts for nothing until it has caught up, so a member that never starts, or

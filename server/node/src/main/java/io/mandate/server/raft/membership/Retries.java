@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The pace of changes of members: how soon an attempt is repeated, and when it is given up. Thread-safe. */
+/** The retry policy for membership changes: how soon an attempt is repeated, and when it is given up. Thread-safe. */
 final class Retries {
     private static final Logger LOG = LoggerFactory.getLogger(Retries.class);
 

@@ -7,10 +7,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the leader has answered to requests of this node. Their clients are told when this node has applied them too, so
- * that the next read or watch on this node sees them.
+ * The leader's outcomes for requests that this follower has forwarded. They are held back until the follower has
+ * applied the requests too, so that a client's next read or watch on this node sees its write.
  *
- * @param outcomes those of the first proposals, with null for each that has failed
+ * @param outcomes in the order of {@code proposals}, with null for each that has failed; shorter if the response was
+ *     partly unreadable
  * @param applied an entry at or after that of the requests; the start of the log if the leader has named none
  */
 public record LeaderOutcomes(List<Proposal> proposals, List<@Nullable Outcome> outcomes, Position applied) {

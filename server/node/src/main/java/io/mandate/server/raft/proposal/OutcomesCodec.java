@@ -20,13 +20,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's response to forwarded requests: for each, in order, its outcome or the kind of its failure.
+ * Encodes and decodes the leader's response to a batch of writes that a follower has forwarded. For each request, in
+ * order, the response has a zero byte and the outcome, or else the code of a {@link ReplicationException.Kind}. Sizes
+ * are in bytes:
  *
  * <pre>
  *   state (1): accepted or not leader | per request: 0 | outcome      or: the kind's code | index (8) | term (8)
  * </pre>
  *
- * <p>Index and term are those of the last entry that the leader has applied. 0.0.3 neither writes nor reads them.
+ * <p>The index and term at the end are those of the last entry that the leader has applied. The follower answers its
+ * clients once it has applied that entry too. Release 0.0.3 neither writes nor reads these two fields.
  */
 public final class OutcomesCodec {
     private static final Logger LOG = LoggerFactory.getLogger(OutcomesCodec.class);
@@ -80,7 +83,11 @@ public final class OutcomesCodec {
         return bytes.putLong(applied.index()).putLong(applied.term()).array();
     }
 
-    /** The failures that say as much about the request's effect as the refusals that an older release cannot read. */
+    /**
+     * Maps the two refusals for oversized responses to failure codes that older members can decode. A lost response
+     * becomes a timeout, since the write may have taken effect; a refused write becomes "request too large". Returns 0
+     * for any other outcome.
+     */
     private static byte stateWithoutBounds(Outcome outcome) {
         if (outcome instanceof Outcome.Refused refused && refused.reason() == Outcome.Refused.Reason.ANSWER_LOST) {
             return (byte) ReplicationException.Kind.TIMED_OUT.code();
@@ -92,8 +99,8 @@ public final class OutcomesCodec {
     }
 
     /**
-     * Reads the response to {@code proposals}, after its state. Those that the leader has failed fail at once, as do
-     * those whose outcomes cannot be read.
+     * Decodes the response to {@code proposals}, starting after its first byte. Proposals that failed on the leader, or
+     * whose outcomes are unreadable, are failed at once.
      */
     public static LeaderOutcomes read(ByteBuffer bytes, List<Proposal> proposals) {
         List<@Nullable Outcome> outcomes = new ArrayList<>(proposals.size());

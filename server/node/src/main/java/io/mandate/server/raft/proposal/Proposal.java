@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * A request that waits for its outcome, with its encoded size. Counted by {@link PendingProposals} until it completes,
- * so it is completed by its own methods only.
+ * A write on its way through Raft: the request, its encoded size, and the future for its outcome. It must be completed
+ * through its own methods and not through the future, because they also release its place in {@link PendingProposals}.
  */
 public final class Proposal {
     /** For a request whose caller never leaves. */
@@ -52,7 +52,10 @@ public final class Proposal {
                 && request.id() == null;
     }
 
-    /** Fails the proposal if its caller has left, and returns whether it has. It must be in no log. */
+    /**
+     * Fails the proposal if its caller has cancelled, and returns whether it did. Must not be called once the request
+     * may be in a log.
+     */
     boolean dropIfAbandoned() {
         if (!abandoned.getAsBoolean()) {
             return false;

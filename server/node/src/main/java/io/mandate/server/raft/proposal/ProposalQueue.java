@@ -24,9 +24,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of this node's clients to one group. They wait until the group has a leader; what waits together travels
- * together, the {@linkplain Proposal#isUrgent urgent} ones first, and without those whose callers have left.
- * {@link #propose} and the counters are thread-safe, everything else runs on the node's loop.
+ * Queues the writes of this node's clients for one group until they can be proposed, which needs a leader. Waiting
+ * requests are sent in batches, the {@linkplain Proposal#isUrgent urgent} ones first; those whose callers have
+ * cancelled are dropped. {@link #propose} and the counters are thread-safe; everything else runs on the node's loop.
  *
  * <p>A request that this node has appended to its log completes when an entry is applied at its index: with the outcome
  * if it is the same entry, and otherwise it can never be committed, and is proposed again without harm. A request that
@@ -43,10 +43,10 @@ public final class ProposalQueue {
     private final Deque<Proposal> urgent = new ArrayDeque<>();
     private final Deque<Proposal> ordinary = new ArrayDeque<>();
 
-    /** In the order of their indexes. */
+    /** The batches that this node has appended to its log and not yet applied, in index order. */
     private final Deque<Appended> appended = new ArrayDeque<>();
 
-    /** In the order of their arrival. */
+    /** The leader's outcomes that wait until this node has applied their entries, in order of arrival. */
     private final Deque<LeaderOutcomes> answered = new ArrayDeque<>();
 
     /** From 0.1 ms to 13 s. */

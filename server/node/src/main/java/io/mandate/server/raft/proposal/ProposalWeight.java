@@ -6,7 +6,10 @@ import io.mandate.keyspace.api.Request;
 import io.mandate.keyspace.api.TxnOperation;
 import java.util.List;
 
-/** The memory that a request takes, beside its bytes, from its proposal until its outcome is handed on. */
+/**
+ * Estimates the heap that a pending request takes in addition to its encoded bytes, from its proposal until its outcome
+ * is delivered.
+ */
 final class ProposalWeight {
     /** An operation or a compare of a transaction, its outcome, and the version that it makes. */
     private static final int OPERATION_BYTES = 256;

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Requests that travel together: as one log entry, or in one call to the leader. Encoded as
+ * Several client writes that are encoded together, as one Raft log entry or as one call from a follower to the leader.
+ * The first byte is the format, 1 or 2. Sizes are in bytes:
  *
  * <pre>
  *   1 (1) | count (4) | requests
@@ -25,10 +26,12 @@ import java.util.Optional;
  * a new version. A batch is encoded in the version that all members speak, so that no member has an entry in its log
  * that it cannot read.
  *
- * <p>Members have different heaps, so only bounds that are in the entry can refuse a request. Those of format 2 are the
- * leader's; a request's own is that of the node which answers it, negative unless it is the last.
+ * <p>Format 2 adds size limits (bounds) for responses. A write whose response is too large is refused, and all replicas
+ * must decide alike although their heaps differ, so the limits are part of the entry. The two in the header are the
+ * leader's. Each request also has the {@link AnswerBound} of the node that will answer the client, which is negated if
+ * that node would retry with a higher one.
  *
- * <p>On the node that proposed it, a batch has its proposals, and is applied without decoding.
+ * <p>On the node that proposed it, a batch keeps its {@link Proposal} objects, so it is applied without decoding.
  */
 public final class RequestBatch implements Command {
     /**
@@ -40,7 +43,10 @@ public final class RequestBatch implements Command {
     /** Bytes in one batch, unless a single request is larger. */
     static final int BYTES_MAX = 1 << 20;
 
-    /** The room before a batch for the term and the kind of its log entry, so that the entry needs no copy. */
+    /**
+     * The bytes reserved in front of a batch for the term and the kind of its log entry, so that building the entry
+     * needs no copy.
+     */
     public static final int ENTRY_HEADER_BYTES = 8 + 1;
 
     private static final int HEADER_BYTES = 1 + 4;
@@ -50,7 +56,7 @@ public final class RequestBatch implements Command {
 
     private static final int BOUNDS_BYTES = 4 + 4;
 
-    /** Makes something of a decoded request and its encoded size. */
+    /** Converts a decoded request and its encoded size to the caller's type. */
     public interface Decoded<T> {
         T of(Request request, int bytes);
     }
@@ -160,8 +166,7 @@ public final class RequestBatch implements Command {
     }
 
     /**
-     * The format that nodes with a version of the peer protocol read: version 2 was the first one that is
-     * distinguishable, and formats are counted from 1.
+     * The batch format of a peer protocol version: protocol 2 uses format 1, and each later version the next format.
      */
     static int formatOf(int version) {
         return version - 1;

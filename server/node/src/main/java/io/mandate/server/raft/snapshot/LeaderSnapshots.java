@@ -17,7 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of a leader's snapshot into a group, on which the node never holds two keyspaces:
+ * Installs a snapshot from the leader on a follower. The steps are ordered so that the old and the new keyspace are
+ * never in memory together:
  *
  * <ol>
  *   <li>It is written to the disk and checked there. The core is told of it.
@@ -45,7 +46,7 @@ final class LeaderSnapshots {
     /** The snapshots that the core was told of, and may install. */
     private final Map<Snapshot, StoredSnapshot> received = new HashMap<>();
 
-    /** Those of them that the core installs, until the log on the disk begins after them. */
+    /** The snapshots that the core has decided to install, until the log on disk begins after them. */
     private final Map<Snapshot, StoredSnapshot> installing = new HashMap<>();
 
     /** The snapshot after which the log begins, until it is loaded. */

@@ -17,7 +17,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest snapshot of a group that can still be read.
+ * The latest readable snapshot of a group in a possibly damaged data directory, for {@code --force-new-cluster}.
  *
  * @param loaded null if there is none
  * @param lastIndex of the latest file, readable or not; 0 if there is none
@@ -28,7 +28,7 @@ public record SalvagedSnapshot(@Nullable Loaded loaded, long lastIndex, List<Str
      * Tries the files of a group, the latest first, and changes none.
      *
      * @param cluster empty if it is unknown; each file is then believed
-     * @throws UncheckedIOException if the node has no permission to read a file, which the operator can mend
+     * @throws UncheckedIOException if the node has no permission to read a file, which the operator can fix
      */
     public static SalvagedSnapshot read(Path dataDirectory, OptionalLong cluster, int group, int groups) {
         List<Path> files = Files.isDirectory(dataDirectory.resolve("snapshots").resolve(Integer.toString(group)))

@@ -33,8 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshots of one group: a file each, named after the last entry in it. A file has its name when it is complete,
- * checked and durable. {@link SnapshotWriter} has the format. Used by one thread at a time.
+ * Manages the snapshot files of one group, each named after the last log entry that it covers. A file gets its final
+ * name only when it is complete, verified and durable. {@link SnapshotWriter} describes the format. Used by one thread
+ * at a time.
  */
 public final class SnapshotFiles {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFiles.class);
@@ -150,10 +151,10 @@ public final class SnapshotFiles {
     StoredSnapshot keep(StoredSnapshot complete) throws IOException {
         Path finished = fileOf(complete.snapshot());
         Files.move(complete.file(), finished, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        PrivateFiles.forceNameOf(finished);
+        PrivateFiles.fsyncNameOf(finished);
         if (current == null) {
-            PrivateFiles.forceNameOf(directory);
-            PrivateFiles.forceNameOf(dataDirectory.resolve(SNAPSHOTS));
+            PrivateFiles.fsyncNameOf(directory);
+            PrivateFiles.fsyncNameOf(dataDirectory.resolve(SNAPSHOTS));
         }
         if (current == null || current.compareTo(finished) < 0) {
             current = finished;

@@ -12,9 +12,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the parts of a {@link SnapshotSender} to a file, which gets the name of a snapshot only after all of it has
- * been read back and checked. That takes no memory for its keyspace. A first part ends any transfer before it. Used by
- * one thread at a time.
+ * Receives a snapshot from the leader's {@link SnapshotSender}, and writes its parts to a temporary file. The file gets
+ * its final name only after it has been read back and verified, which does not load the keyspace into memory. The first
+ * part of a new transfer aborts an unfinished one. Used by one thread at a time.
  */
 final class SnapshotReceiver {
     /** A snapshot that is complete, checked and durable. */

@@ -9,7 +9,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /**
- * Writes a snapshot file piece by piece. The format:
+ * Writes a group's Raft snapshot to a file, piece by piece, and adds a header and a checksum. The origin in the header
+ * says whether this node saved the snapshot itself or received it from a leader. Sizes are in bytes:
  *
  * <pre>
  *   file := magic (8) | cluster (8) | group (4) | origin (1) | body | CRC-32C of all before (4)
@@ -20,7 +21,10 @@ import java.util.zip.CRC32C;
  * call, so a transfer that its sender gives up holds no descriptor. Used by one thread at a time.
  */
 final class SnapshotWriter {
-    /** "MNDTGRP6". No log gets as far as the index that this would be in a file of format 5. */
+    /**
+     * "MNDTGRP6". A snapshot in a directory of format 5 begins with a log index, and this number is too large to be
+     * mistaken for one.
+     */
     static final long MAGIC = 0x4d4e445447525036L;
 
     static final int PREFIX_BYTES = Long.BYTES + SnapshotOwner.BYTES + 1;

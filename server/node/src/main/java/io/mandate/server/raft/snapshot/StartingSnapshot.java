@@ -74,10 +74,10 @@ public final class StartingSnapshot {
     /**
      * A node applies only what is on its disk, so its log reaches every snapshot that it has saved itself. If not, the
      * log has lost its end, and perhaps acknowledged entries after the snapshot. A log that knows of its loss has
-     * bounded it by a doubt, and needs no repair.
+     * recorded how much it may have lost, and needs no repair.
      */
     void requireLogReaches(StoredSnapshot stored) {
-        boolean knowsOfLoss = EntryCodec.readBallot(log.note(group)).hasDoubt();
+        boolean knowsOfLoss = EntryCodec.readHardState(log.note(group)).isPossiblyTruncated();
         if (stored.origin() == Origin.SAVED && !knowsOfLoss && !logContinues(stored)) {
             throw new DamagedLogException("the log of group " + group + " lacks entry "
                     + stored.snapshot().last() + ", with which this node saved " + stored.file()

@@ -11,19 +11,23 @@ import io.mandate.server.raft.transport.PeerVersions;
 import java.util.Optional;
 
 /**
- * Compares a snapshot's index, term and configuration with all else that is known of them. In a file of format 5, and
- * from a member that speaks protocol 2, they have no checksum. The methods throw if the snapshot is damaged.
+ * Detects damage in a snapshot header that has no checksum, as in data directories of format 5 and transfers in peer
+ * protocol 2. It checks the header's index, term and configuration for consistency with the snapshot's keyspace, the
+ * log and the sender's term. The methods throw if they find a contradiction.
  *
  * <p>Two kinds of damage go unnoticed: a changed peer URL, if the log no longer has the configuration, and an index
  * that a sender of protocol 2 has too large by a few dozen.
  */
 final class UncheckedHeader {
-    /** More changes of a group's members than follow each other without a request in between. */
+    /** An upper bound for the number of configuration entries in a row, without a request between them. */
     private static final int CONFIGURATIONS_MAX = 2 * Configuration.MEMBERS_MAX;
 
     private UncheckedHeader() {}
 
-    /** The keyspace has a checksum, and knows the last entry with requests. Only Raft's own entries follow that. */
+    /**
+     * Checks the header against the keyspace, which has a checksum and records the last entry with requests. Only
+     * Raft's own entries can follow that entry.
+     */
     static void requireFitsKeyspace(StoredSnapshot stored, Keyspace content) {
         Position last = stored.snapshot().last();
         boolean fits = content.appliedIndex() == last.index()
@@ -42,7 +46,10 @@ final class UncheckedHeader {
         }
     }
 
-    /** A snapshot that was received has no name to check, but each term has only one entry that starts it. */
+    /**
+     * Checks a received snapshot, which has no file name to confirm its index. After the last request there can be only
+     * one start entry for each term, and a few configurations.
+     */
     static void requireFitsSender(StoredSnapshot stored, Keyspace content, long senderTerm) {
         Position last = stored.snapshot().last();
         if (last.term() > senderTerm) {

@@ -11,8 +11,8 @@ import java.nio.charset.StandardCharsets;
  *   length (4) | kind (1) | type (1) | call id (8) | payload (length - 10)
  * </pre>
  *
- * Calls and their responses have a type and an id. A frame of messages has the messages of one turn of the sender's
- * loop. Each frame is made with room before it, for its {@link FrameChecksums}.
+ * Calls and their responses have a type and an id. A frame of messages has the messages of one iteration of the
+ * sender's loop. Each frame is made with room before it, for its {@link FrameChecksums}.
  */
 final class Frame {
     /**

@@ -14,7 +14,10 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The call of a node that has no identity yet to a member of a cluster, on a connection of its own. */
+/**
+ * Sends a node's request to join a cluster to one of its members. It uses a separate connection, because the node has
+ * no member id yet for the normal handshake.
+ */
 public final class JoinCall {
     private static final int CONNECT_MILLIS_MAX = 1_000;
 

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's end of all its peer connections, which the port and the links share: who the node is, and who gets the
- * messages, the calls and the events that arrive. Thread-safe.
+ * The state that a node's incoming ({@link PeerPort}) and outgoing ({@link PeerLink}) peer connections share: the
+ * node's identity, and the handlers for arriving messages, calls and connection events. Thread-safe.
  */
 final class PeerEndpoint {
     private static final Logger LOG = LoggerFactory.getLogger(PeerEndpoint.class);

@@ -53,8 +53,8 @@ final class PeerLink {
     private static final int CONNECT_MILLIS_MAX = 1_000;
 
     /**
-     * From the connection to its use. A connection is accepted by the other machine's kernel before its node reads from
-     * it, which a node that stops, or stands still, never does.
+     * The timeout of the handshake. The other machine's kernel accepts a connection even if its node is stopping or
+     * paused, and will never respond.
      */
     private static final int WELCOME_MILLIS_MAX = 5_000;
 

@@ -4,7 +4,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Validates other nodes by a node's knowledge of its cluster. Thread-safe. */
+/**
+ * Tells the transport which nodes may connect. The transport knows nothing of membership, so the layer above implements
+ * this interface. Thread-safe.
+ */
 public interface PeerRules {
     /** Returns why a node is rejected, if it is. May block; calls do not overlap. */
     Optional<String> rejectionReason(PeerHello other);
@@ -15,7 +18,7 @@ public interface PeerRules {
     }
 
     /**
-     * Whether a certificate that a trusted authority has signed is that of a member. Must not block.
+     * Whether a certificate that a trusted CA has signed is that of a member. Must not block.
      *
      * @param isValidFor whether the certificate is valid for a host
      * @param hello who the node says it is; null if it does not say so yet

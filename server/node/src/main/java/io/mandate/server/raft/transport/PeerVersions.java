@@ -27,10 +27,6 @@ public record PeerVersions(int lowest, int highest) {
         }
     }
 
-    public boolean includes(int version) {
-        return lowest <= version && version <= highest;
-    }
-
     /** Whether both have a common version. */
     boolean overlaps(PeerVersions other) {
         return lowest <= other.highest && other.lowest <= highest;

@@ -7,8 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which of two running processes is the member, when one of them has a copy of the other's disk. The member is
- * the process at the member's address, whichever connected first. Used on the event loop.
+ * Decides between two running processes that connect with the same member id, because one was started on a copy of the
+ * other's data directory. The process at the member's registered address wins, no matter which connected first. Used on
+ * the event loop.
  */
 final class Rivals {
     /** The kind of call that asks a process whether it has a connection to the member whose id is the request. */
@@ -18,7 +19,7 @@ final class Rivals {
     private static final byte[] YES = {1};
     private static final byte[] NO = {0};
 
-    /** What the process is that wants the place of the connected one. */
+    /** The verdict on a process that connects while another one is connected as the same member. */
     enum Newcomer {
         /** It gets the place. The other process is judged when it connects again. */
         MEMBER,

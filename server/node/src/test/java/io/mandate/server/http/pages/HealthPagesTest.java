@@ -55,7 +55,7 @@ class HealthPagesTest {
 
     @Test
     void checksCanBeExcludedOrRunAlone() throws Exception {
-        port.replica.barrier(CompletableFuture.failedFuture(new IllegalStateException("no majority")));
+        port.replica.holdBarriers(CompletableFuture.failedFuture(new IllegalStateException("no majority")));
         assertResponse("/readyz?exclude=linearizable_read&exclude=nonsense", 200, "ok\n");
         assertResponse("/readyz/data_corruption", 200, "ok\n");
         assertResponse("/livez/serializable_read?verbose", 200, "[+]serializable_read ok\nok\n");
@@ -65,7 +65,7 @@ class HealthPagesTest {
 
     @Test
     void withoutAMajorityTheNodeIsAliveButNotReady() throws Exception {
-        port.replica.barrier(CompletableFuture.failedFuture(new IllegalStateException("no majority")));
+        port.replica.holdBarriers(CompletableFuture.failedFuture(new IllegalStateException("no majority")));
         assertResponse("/livez", 200, "ok\n");
         assertResponse("/readyz", 503, """
                 [+]data_corruption ok
@@ -78,7 +78,7 @@ class HealthPagesTest {
 
     @Test
     void withoutALeaderOnlySerializableChecksPass() throws Exception {
-        port.replica.loseLeader();
+        port.replica.leaderKnown(false);
         assertResponse("/health", 503, "{\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}");
         assertResponse("/health?serializable=true", 200, "{\"health\":\"true\",\"reason\":\"\"}");
         assertResponse("/livez", 200, "ok\n");
@@ -120,13 +120,13 @@ class HealthPagesTest {
         port.close();
         port = new PortFixture(3);
         assertResponse("/health", 200, "{\"health\":\"true\",\"reason\":\"\"}");
-        port.replicas.get(1).loseLeader();
+        port.replicas.get(1).leaderKnown(false);
         assertResponse("/health", 503, "{\"health\":\"false\",\"reason\":\"group 1: RAFT NO LEADER\"}");
         assertResponse("/health?group=1", 503, "{\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}");
         assertResponse("/health?group=2", 200, "{\"health\":\"true\",\"reason\":\"\"}");
         assertResponse("/health?group=3", 400, "there is no group '3': this store has the groups 0 to 2");
         assertResponse("/health?group=x", 400, "there is no group 'x': this store has the groups 0 to 2");
-        port.replicas.get(2).barrier(CompletableFuture.failedFuture(new IllegalStateException("no majority")));
+        port.replicas.get(2).holdBarriers(CompletableFuture.failedFuture(new IllegalStateException("no majority")));
         assertResponse("/readyz/linearizable_read", 503, "[-]linearizable_read failed: group 2: no majority\n");
         assertResponse("/livez", 200, "ok\n");
     }

@@ -73,7 +73,7 @@ class ClientPortTest {
     @Test
     void pipelinedRequestsAreAnsweredInOrder() throws Exception {
         CompletableFuture<Void> barrier = new CompletableFuture<>();
-        port.replica.barrier(barrier);
+        port.replica.holdBarriers(barrier);
         RawConnection connection = port.connect();
         connection.send("GET /readyz?verbose HTTP/1.1\r\n\r\nGET /version HTTP/1.1\r\n\r\nGET /no HTTP/1.1\r\n\r\n");
         // A round trip of another connection leaves enough time for a response out of order to be sent.

@@ -17,6 +17,7 @@ import io.mandate.etcdapi.RangeResponse;
 import io.mandate.etcdapi.WatchGrpc;
 import io.mandate.etcdapi.WatchRequest;
 import io.mandate.etcdapi.WatchResponse;
+import io.mandate.server.etcd.MemoryReplica;
 import io.mandate.server.memory.MemoryBudget;
 import io.mandate.server.meter.Refusals;
 import io.mandate.server.meter.TextMetrics;
@@ -42,9 +43,9 @@ public final class PortFixture implements AutoCloseable {
     public static final int WAIT_SECONDS_MAX = 20;
 
     /** The replica of group 0. */
-    public final HealthyReplica replica = new HealthyReplica();
+    public final MemoryReplica replica = new MemoryReplica();
     /** The replicas of all groups; more than one on request. */
-    public final List<HealthyReplica> replicas = new ArrayList<>(List.of(replica));
+    public final List<MemoryReplica> replicas = new ArrayList<>(List.of(replica));
 
     /** The calls that the services received, in order. */
     public final List<String> calls = new CopyOnWriteArrayList<>();
@@ -104,7 +105,7 @@ public final class PortFixture implements AutoCloseable {
             throws IOException {
         replica.memory = memory;
         while (replicas.size() < groups) {
-            replicas.add(new HealthyReplica());
+            replicas.add(new MemoryReplica());
         }
         List<ClientPort.Address> addresses =
                 List.of(new ClientPort.Address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), true, null));

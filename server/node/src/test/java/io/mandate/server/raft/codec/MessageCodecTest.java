@@ -37,9 +37,9 @@ class MessageCodecTest {
             new Message.AppendRejection(FROM, TO, TERM, 9, new Position(7, 3), 3),
             new Message.ReadRequest(FROM, TO, TERM, 77),
             new Message.ReadResponse(FROM, TO, TERM, 77, 11),
-            new Message.CandidacyRequest(FROM, TO, TERM),
+            new Message.TimeoutNow(FROM, TO, TERM),
             new Message.Abstention(FROM, TO, TERM, true),
-            new Message.Reminder(FROM, TO, TERM, 3, 4, new Position(7, 3)),
+            new Message.RollbackCheck(FROM, TO, TERM, 3, 4, new Position(7, 3)),
             new Message.RecoveryRequest(-77, new Message.AppendResponse(FROM, TO, TERM, 9, 11, 3, true)),
             new Message.RecoveryResponse(FROM, TO, TERM, -77, new Position(11, 5)));
 

@@ -2,8 +2,8 @@ package io.mandate.server.raft.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.raft.Ballot;
 import io.mandate.raft.Configuration;
+import io.mandate.raft.HardState;
 import io.mandate.raft.RaftCore;
 import io.mandate.raft.RaftOptions;
 import io.mandate.raft.Ready;
@@ -27,7 +27,7 @@ class ConfigurationQueueTest {
     private final RaftCore core = new RaftCore(
             RaftOptions.of(TIMEOUT_NANOS, 100, 0),
             1,
-            Ballot.FIRST,
+            HardState.FIRST,
             Snapshot.initial(Configuration.ofVoters(1)),
             List.of(),
             new SplittableRandom(1),
@@ -47,7 +47,7 @@ class ConfigurationQueueTest {
         }
     }
 
-    private void turn(boolean leads, long nowNanos) {
+    private void iterate(boolean leads, long nowNanos) {
         changes.advance(core, leads, nowNanos);
         persist();
     }
@@ -70,12 +70,12 @@ class ConfigurationQueueTest {
                     return present.withLearner(3);
                 },
                 DEADLINE_NANOS);
-        turn(true, 0);
+        iterate(true, 0);
         assertThat(first).as("proposed, not committed").isNotDone();
         assertThat(seen).isEmpty();
-        turn(true, 0);
+        iterate(true, 0);
         assertThat(first).isCompletedWithValue(new Configuration(List.of(1L), List.of(2L)));
-        turn(true, 0);
+        iterate(true, 0);
         assertThat(second).isCompletedWithValue(new Configuration(List.of(1L), List.of(2L, 3L)));
         assertThat(seen).containsExactly(new Configuration(List.of(1L), List.of(2L)));
         assertThat(changes.isEmpty()).isTrue();
@@ -89,7 +89,7 @@ class ConfigurationQueueTest {
                 },
                 DEADLINE_NANOS);
         CompletableFuture<Configuration> unchanged = changes.add(present -> present, DEADLINE_NANOS);
-        turn(true, 0);
+        iterate(true, 0);
         assertThat(failureOf(refused)).isEqualTo(Kind.UNHEALTHY);
         assertThat(unchanged).isCompletedWithValue(Configuration.ofVoters(1));
     }

@@ -28,16 +28,16 @@ class PinRevokerTest {
         keyspace.apply(1, 1, Request.of(new Command.Compact(keyspace.revision())));
     }
 
-    private void look(Keyspace present, boolean entriesWait, int afterSeconds) {
+    private void poll(Keyspace present, boolean entriesWait, int afterSeconds) {
         nowNanos += TimeUnit.SECONDS.toNanos(afterSeconds);
-        revoker.look(present, entriesWait, nowNanos);
+        revoker.poll(present, entriesWait, nowNanos);
     }
 
-    /** The seconds from the first look until the keyspace has no pin. */
+    /** The seconds from the first poll until the keyspace has no pin. */
     private int secondsUntilRevoked(Keyspace present, boolean entriesWait, Runnable holder) {
         for (int seconds = 0; seconds < NEVER; seconds++) {
             holder.run();
-            look(present, entriesWait, 1);
+            poll(present, entriesWait, 1);
             if (!keyspace.isPinned()) {
                 return seconds;
             }
@@ -86,8 +86,8 @@ class PinRevokerTest {
     void aPauseOfTheProcessRevokesNothing() {
         try (KeyspaceSnapshot snapshot = keyspace.capture().heldBy(Pin.Holder.BACKUP)) {
             compact();
-            look(keyspace, true, 1);
-            look(keyspace, true, 600);
+            poll(keyspace, true, 1);
+            poll(keyspace, true, 600);
             assertThat(snapshot.nextChunk()).isPresent();
         }
     }

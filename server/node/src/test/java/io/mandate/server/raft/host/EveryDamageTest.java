@@ -10,7 +10,7 @@ import io.mandate.keyspace.api.AuthChange;
 import io.mandate.keyspace.api.Bytes;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.TxnOperation;
-import io.mandate.raft.Ballot;
+import io.mandate.raft.HardState;
 import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.host.DirectoryImage.Damage;
@@ -62,8 +62,8 @@ class EveryDamageTest {
         REFUSED,
         /** The node has all that it had. */
         WHOLE,
-        /** It lacks its last write, and has a durable ballot that says so. */
-        IN_DOUBT
+        /** It lacks its last write, and has a durable hard state that says so. */
+        POSSIBLY_TRUNCATED
     }
 
     /** A directory in memory, where the system has one: each case waits for several fsyncs. */
@@ -130,15 +130,15 @@ class EveryDamageTest {
     private DirectoryImage quietImage() {
         return eventually(
                         "files that do not change",
-                        this::imageBetweenTurns,
+                        this::imageBetweenIterations,
                         image -> image.stream()
                                 .flatMap(files -> files.names().stream())
                                 .anyMatch(name -> name.startsWith("snapshots")))
                 .orElseThrow();
     }
 
-    /** A write that is under way has not been acknowledged, so its loss would need no doubt. */
-    private Optional<DirectoryImage> imageBetweenTurns() throws IOException {
+    /** A write that is under way has not been acknowledged, so its loss need not be recorded. */
+    private Optional<DirectoryImage> imageBetweenIterations() throws IOException {
         CompletableFuture<Void> resumed = cluster.pause(MEMBER);
         try {
             return DirectoryImage.ifStill(member.dataDirectory());
@@ -175,7 +175,7 @@ class EveryDamageTest {
                 DirectoryImage image = named.getValue();
                 image.writeTo(member.dataDirectory());
                 StoredState truth = open();
-                assertThat(truth.groups()).noneMatch(group -> group.ballot().hasDoubt());
+                assertThat(truth.groups()).noneMatch(group -> group.hardState().isPossiblyTruncated());
                 for (Damage damage : sample(image, casesMax)) {
                     String file = named.getKey() + " " + damage.file() + " (" + image.content(damage.file()).length
                             + " bytes) ";
@@ -195,7 +195,7 @@ class EveryDamageTest {
         counts.keySet().removeIf(file -> !file.startsWith("stopped"));
         assertThat(counts.values())
                 .as("after an orderly stop no write can be torn")
-                .noneMatch(verdicts -> verdicts.containsKey(Verdict.IN_DOUBT));
+                .noneMatch(verdicts -> verdicts.containsKey(Verdict.POSSIBLY_TRUNCATED));
     }
 
     /** Each missing file, and so many of the other cases. */
@@ -236,26 +236,26 @@ class EveryDamageTest {
             if (!whole) {
                 assertThat(open()).as("the next start").isEqualTo(found);
             }
-            return whole ? Verdict.WHOLE : Verdict.IN_DOUBT;
+            return whole ? Verdict.WHOLE : Verdict.POSSIBLY_TRUNCATED;
         } catch (RuntimeException | AssertionError wrong) {
             throw new AssertionError(name + ": " + wrong, wrong);
         }
     }
 
-    /** Fails unless the group is whole, or has a true part of its log and a doubt that reaches the rest. */
+    /** Fails unless the group is whole, or has a true part of its log and marks the rest as possibly lost. */
     private static boolean isWhole(StoredState.Group found, StoredState.Group truth) {
-        Ballot ballot = found.ballot();
-        assertThat(new Ballot(ballot.term(), ballot.vote())).isEqualTo(truth.ballot());
+        HardState hardState = found.hardState();
+        assertThat(new HardState(hardState.term(), hardState.vote())).isEqualTo(truth.hardState());
         assertThat(found.members()).isEqualTo(truth.members());
         if (found.last().equals(truth.last())) {
             assertThat(found.hash()).as("the hash of the keyspace").isEqualTo(truth.hash());
             return true;
         }
         assertThat(truth.entries()).containsAll(found.entries());
-        assertThat(ballot.doubt())
+        assertThat(hardState.possiblyLost())
                 .as("the doubt after the loss of %s", truth.last())
-                .matches(doubt -> doubt.term() >= truth.last().term()
-                        && doubt.index() >= truth.last().index());
+                .matches(possiblyLost -> possiblyLost.term() >= truth.last().term()
+                        && possiblyLost.index() >= truth.last().index());
         return false;
     }
 

@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.AuthChange;
 import io.mandate.keyspace.api.Command;
-import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
-import io.mandate.raft.Ballot;
+import io.mandate.keyspace.api.RestorePlan;
+import io.mandate.raft.HardState;
 import io.mandate.raft.Position;
 import io.mandate.server.LoggedLines;
 import io.mandate.server.backup.BackupFile;
@@ -206,7 +206,7 @@ class SalvageTest {
     }
 
     @Test
-    void nothingIsLostWithTheSmallFilesTheHeadsAndTheWitnesses() throws IOException {
+    void nothingIsLostWithTheSmallFilesTheHeadsAndTheTailMarkers() throws IOException {
         write();
         Files.delete(data.resolve("members"));
         flip(data.resolve("identity"), 5);
@@ -215,7 +215,7 @@ class SalvageTest {
         flip(segments.get(segments.size() - 1), 64, 256);
         assertThat(forcedRevisions()).isEqualTo(WHOLE);
         assertLogged("salvage-damage", "identity is damaged");
-        assertLogged("salvage-damage", "no witness at byte 256");
+        assertLogged("salvage-damage", "no tail marker at byte 256");
     }
 
     @Test
@@ -303,12 +303,12 @@ class SalvageTest {
     }
 
     @Test
-    void aMemberInDoubtOrRecoveringSaysWhatItMayHaveHad() throws IOException {
+    void aMemberPossiblyTruncatedOrRecoveringSaysWhatItMayHaveHad() throws IOException {
         write();
         try (SegmentLog log = SegmentLog.open(data.resolve("log"), SegmentLogOptions.forGroups(GROUPS, false))) {
             log.write(new LogBatch()
-                    .note(0, EntryCodec.writeBallot(new Ballot(1, 1, new Position(33, 1))))
-                    .note(1, EntryCodec.writeBallot(new Ballot(1, 1, Ballot.UNBOUNDED))));
+                    .note(0, EntryCodec.writeHardState(new HardState(1, 1, new Position(33, 1))))
+                    .note(1, EntryCodec.writeHardState(new HardState(1, 1, HardState.UNBOUNDED))));
         }
         assertThat(forcedRevisions()).isEqualTo(WHOLE);
         assertLogged("salvaged group=0", "perhaps entries 32 to 33");
@@ -328,8 +328,8 @@ class SalvageTest {
             damageEntry("put 6 of group 1");
         }
         Keyspace lost = force().get(1);
-        lost.apply(1, 1, Request.of(Recovery.SAFE.from(micros())));
-        lost.apply(1, 1, Request.of(new Command.FinishRecovery(micros())));
+        lost.apply(1, 1, Request.of(RestorePlan.SAFE.from(micros())));
+        lost.apply(1, 1, Request.of(new Command.FinishRestore(micros())));
         assertThat(lost.revision()).isGreaterThan(leap + 1);
     }
 

@@ -2,8 +2,8 @@ package io.mandate.server.raft.host;
 
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
-import io.mandate.raft.Ballot;
 import io.mandate.raft.Configuration;
+import io.mandate.raft.HardState;
 import io.mandate.raft.Position;
 import io.mandate.server.files.SmallFile;
 import io.mandate.server.log.SegmentLog;
@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
  * @param smallFiles the lines of {@code identity} and {@code members}
  */
 record StoredState(List<Map<String, String>> smallFiles, List<StoredState.Group> groups) {
-    /** A loop that never takes a turn, so the groups stay as they were restored. */
+    /** A loop that never runs an iteration, so the groups stay as they were restored. */
     private static final NodeLoop STANDING = new NodeLoop() {
         @Override
         public long nanoTime() {
@@ -59,7 +59,7 @@ record StoredState(List<Map<String, String>> smallFiles, List<StoredState.Group>
      * @param hash of the keyspace, with its leases and users, when the log is applied to its end
      * @param entries those after the snapshot
      */
-    record Group(Ballot ballot, Position last, long hash, Configuration members, List<Logged> entries) {}
+    record Group(HardState hardState, Position last, long hash, Configuration members, List<Logged> entries) {}
 
     /** An entry, by a hash of its bytes. */
     record Logged(long index, int hash) {}
@@ -107,7 +107,7 @@ record StoredState(List<Map<String, String>> smallFiles, List<StoredState.Group>
         });
         try (KeyspaceSnapshot content = keyspace.capture()) {
             return new Group(
-                    EntryCodec.readBallot(log.note(group.number())),
+                    EntryCodec.readHardState(log.note(group.number())),
                     last[0],
                     content.contentHash(),
                     group.core().configuration(),

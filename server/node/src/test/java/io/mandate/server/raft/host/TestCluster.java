@@ -55,7 +55,7 @@ final class TestCluster implements AutoCloseable {
     private final long snapshotCommands;
     private final long electionTimeoutMillis;
     private int segmentBytes = SegmentLogOptions.SEGMENT_BYTES;
-    private Duration founderWait = Duration.ZERO;
+    private Duration initialClusterWait = Duration.ZERO;
 
     TestCluster(Path directory, int size, long snapshotCommands) {
         // Longer than the default: load on the machine must not change leaders in tests that are not about that.
@@ -83,8 +83,8 @@ final class TestCluster implements AutoCloseable {
     }
 
     /** Makes the members that start from now on wait for each other, if their logs are empty. */
-    TestCluster withFounderWait(Duration limit) {
-        founderWait = limit;
+    TestCluster withInitialClusterWait(Duration limit) {
+        initialClusterWait = limit;
         return this;
     }
 
@@ -169,7 +169,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     private RaftHost start(long id, RaftHost host) {
-        host.start(disk(id)::around, segmentBytes, founderWait);
+        host.start(disk(id)::around, segmentBytes, initialClusterWait);
         running.put(id, host);
         return host;
     }

@@ -99,8 +99,8 @@ class WipedMajorityTest {
     @Test
     @Tag("slow")
     void noSecondStoreBeginsWhileTheSurvivorIsWaitedFor() {
-        try (TestCluster cluster = cluster().withFounderWait(Duration.ofHours(1));
-                LoggedLines logged = LoggedLines.of(FounderWait.class)) {
+        try (TestCluster cluster = cluster().withInitialClusterWait(Duration.ofHours(1));
+                LoggedLines logged = LoggedLines.of(InitialClusterWait.class)) {
             List.of(1L, 2L, SURVIVOR).forEach(cluster::stop);
             WIPED.forEach(cluster::wipe);
             WIPED.forEach(id -> cluster.start(id, false));
@@ -117,9 +117,9 @@ class WipedMajorityTest {
     }
 
     @Test
-    void foundersWaitOnlyUntilTheyHaveMetAndNotAtALaterStart() {
+    void initialMembersWaitOnlyUntilTheyHaveMetAndNotAtALaterStart() {
         try (TestCluster cluster = new TestCluster(directory, 3, 1_000_000)) {
-            cluster.withFounderWait(Duration.ofHours(1)).startAll().put(0, "k", "v");
+            cluster.withInitialClusterWait(Duration.ofHours(1)).startAll().put(0, "k", "v");
             List.of(1L, 2L, 3L).forEach(cluster::stop);
             List.of(1L, 2L).forEach(id -> cluster.start(id, false));
             assertThat(readWhileLeadersMove(cluster.leader(0), "k")).isEqualTo("v");
@@ -128,8 +128,9 @@ class WipedMajorityTest {
 
     @Test
     void aMajorityBeginsAloneWhenItsWaitIsOver() {
-        try (TestCluster cluster = new TestCluster(directory, 3, 1_000_000).withFounderWait(Duration.ofMillis(200));
-                LoggedLines logged = LoggedLines.of(FounderWait.class)) {
+        try (TestCluster cluster =
+                        new TestCluster(directory, 3, 1_000_000).withInitialClusterWait(Duration.ofMillis(200));
+                LoggedLines logged = LoggedLines.of(InitialClusterWait.class)) {
             List.of(1L, 2L).forEach(id -> cluster.start(id, false));
             cluster.put(0, "k", "v");
             assertThat(logged.all()).anyMatch(line -> line.startsWith("WARN beginning-without-founders"));

@@ -17,11 +17,11 @@ class NoLeaderWarningTest {
     private final KnownLeader leadership = new KnownLeader(SELF);
     private int connected = 1;
     private Map<String, String> awaited = Map.of();
-    private boolean inDoubt;
+    private boolean possiblyTruncated;
 
     private NoLeaderWarning warning(long electionTimeoutMillis) {
         return new NoLeaderWarning(
-                3, leadership, () -> new Electorate(3, connected, awaited, inDoubt), electionTimeoutMillis);
+                3, leadership, () -> new Electorate(3, connected, awaited, possiblyTruncated), electionTimeoutMillis);
     }
 
     private static void tickUntil(NoLeaderWarning warning, int fromSecond, int toSecond) {
@@ -76,17 +76,18 @@ class NoLeaderWarningTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void anElectionThatNeedsAllVotersNamesTheAbsentOneAndWhatEndsTheWait(boolean ownDoubt) {
+    void anElectionThatNeedsAllVotersNamesTheAbsentOneAndWhatEndsTheWait(boolean ownTruncation) {
         NoLeaderWarning warning = warning(1_000);
         tickUntil(warning, 0, 15);
         connected = 2;
         awaited = Map.of("c0ffee", "http://c:2380");
-        inDoubt = ownDoubt;
+        possiblyTruncated = ownTruncation;
         assertThat(linesOf(() -> tickUntil(warning, 16, 60)))
                 .singleElement()
                 .asString()
                 .contains("connected=2/3", "waits for member c0ffee at http://c:2380", "--give-up-members c0ffee")
-                .contains(ownDoubt ? "this member may have lost a write" : "If one of them has logged log-in-doubt")
+                .contains(
+                        ownTruncation ? "this member may have lost a write" : "If one of them has logged log-in-doubt")
                 .doesNotContain("election-timeout");
     }
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class RelievedEventLoopTest {
     @Test
-    void theAnswersOfATurnDoNotWaitForItsFsync() throws Exception {
+    void theAnswersOfAIterationDoNotWaitForItsFsync() throws Exception {
         RelievedEventLoop loop = new RelievedEventLoop();
         List<String> order = new CopyOnWriteArrayList<>();
         CompletableFuture<Void> done = new CompletableFuture<>();

@@ -77,7 +77,7 @@ public final class ClusterFixture {
     public static void write(Path target, Path scratch) throws IOException {
         Path directories = scratch.resolve("cluster");
         try (FixtureNodes cluster = new FixtureNodes(directories)) {
-            cluster.start(FixtureNodes.FOUNDERS, SNAPSHOT_COUNT);
+            cluster.start(FixtureNodes.INITIAL_MEMBERS, SNAPSHOT_COUNT);
             firstRound(cluster, directories);
             cluster.stopAll();
             List<Path> snapshots = snapshots(directories);

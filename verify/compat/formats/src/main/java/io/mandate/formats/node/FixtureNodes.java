@@ -3,7 +3,7 @@ package io.mandate.formats.node;
 import static io.mandate.formats.node.LocalCluster.TIMEOUT;
 import static io.mandate.testkit.Eventually.eventually;
 
-import io.mandate.keyspace.api.Recovery;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.server.InitialCluster;
 import io.mandate.server.NodeOptions;
 import io.mandate.server.auth.AuthOptions;
@@ -42,7 +42,7 @@ public final class FixtureNodes implements AutoCloseable {
     /** A member that was added and has never started. */
     public static final String LEARNER = "e";
 
-    static final List<String> FOUNDERS = List.of("a", "b", "c");
+    static final List<String> INITIAL_MEMBERS = List.of("a", "b", "c");
 
     private static final String NAMES = "eabcd";
     private static final int FIRST_PORT = 11_380;
@@ -88,9 +88,9 @@ public final class FixtureNodes implements AutoCloseable {
     public void start(List<String> names, long snapshotCount) throws IOException {
         for (String name : names) {
             Map<String, URI> initial = new TreeMap<>();
-            FOUNDERS.forEach(founder -> initial.put(founder, peerUrl(founder)));
+            INITIAL_MEMBERS.forEach(initialMember -> initial.put(initialMember, peerUrl(initialMember)));
             initial.put(name, peerUrl(name));
-            launch(name, initial, !FOUNDERS.contains(name), snapshotCount);
+            launch(name, initial, !INITIAL_MEMBERS.contains(name), snapshotCount);
         }
         cluster.awaitReady();
     }
@@ -104,7 +104,7 @@ public final class FixtureNodes implements AutoCloseable {
     /** Makes the data directory of a cluster of one, with the revisions and the leases of the backup. */
     public void restore(Path backup) throws IOException {
         Restore.fromBackup(
-                BackupFile.open(backup), new Recovery(0, false, true), alone(directory.resolve("a")), bytes -> {});
+                BackupFile.open(backup), new RestorePlan(0, false, true), alone(directory.resolve("a")), bytes -> {});
     }
 
     /** The member {@code a} of a cluster of one. */

@@ -1,7 +1,7 @@
 package io.mandate.verify.simulation.raft;
 
-import io.mandate.raft.Message.CandidacyRequest;
-import io.mandate.raft.Message.Reminder;
+import io.mandate.raft.Message.RollbackCheck;
+import io.mandate.raft.Message.TimeoutNow;
 import io.mandate.verify.simulation.timeline.Timeline;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Disks of a minority that lose what they had made durable. A disk loses its last writes, of which the log's witness
- * tells, or it goes back to an older image, of which only others can tell. The latter happens only if some member has
- * sent a proof, which then arrives first: without one, no protocol could notice.
+ * Disks of a minority that lose what they had made durable. A disk loses its last writes, of which the log's tail
+ * marker tells, or it is rolled back to an older image, of which only others can tell. The latter happens only if some
+ * member has sent a proof, which then arrives first: without one, no protocol could notice.
  */
 final class DiskFaults {
     private static final long MILLIS = 1_000_000;
@@ -51,8 +51,8 @@ final class DiskFaults {
         if (!stopped) {
             SimulatedMember member = members.get(random.nextInt(members.size()));
             MemberDisk.Content image = member.disk().image();
-            boolean witnessed = random.nextBoolean();
-            timeline.in(random.nextLong((witnessed ? 100 : 1_000) * MILLIS), () -> damage(member, image, witnessed));
+            boolean marked = random.nextBoolean();
+            timeline.in(random.nextLong((marked ? 100 : 1_000) * MILLIS), () -> damage(member, image, marked));
             timeline.in(random.nextLong(200 * MILLIS), this::start);
         }
     }
@@ -61,8 +61,8 @@ final class DiskFaults {
         stopped = true;
     }
 
-    private void damage(SimulatedMember member, MemberDisk.Content image, boolean witnessed) {
-        if (witnessed) {
+    private void damage(SimulatedMember member, MemberDisk.Content image, boolean marked) {
+        if (marked) {
             if (member.disk().canLoseTailTo(image) && crash(member)) {
                 member.loseTail(image);
                 timeline.count("lost tails");
@@ -70,17 +70,17 @@ final class DiskFaults {
             }
             return;
         }
-        List<Reminder> proofs = network.latestRemindersOf(member.id()).stream()
+        List<RollbackCheck> proofs = network.latestRollbackChecksOf(member.id()).stream()
                 .filter(image::contradicts)
                 .toList();
         if (proofs.isEmpty()) {
             return;
         }
-        Reminder proof = proofs.get(random.nextInt(proofs.size()));
+        RollbackCheck proof = proofs.get(random.nextInt(proofs.size()));
         if (random.nextInt(4) == 0) {
             forgetVote(member, image, proof);
         } else if (crash(member)) {
-            member.goBack(image, proof);
+            member.rollBack(image, proof);
             timeline.count("old images");
             crashLeadersSometimes();
         }
@@ -108,7 +108,7 @@ final class DiskFaults {
      * The member votes in an election of which the leader does not hear, forgets that, and meets only that leader.
      * Faults at random times rarely do all this before the leader gives up.
      */
-    private void forgetVote(SimulatedMember member, MemberDisk.Content image, Reminder proof) {
+    private void forgetVote(SimulatedMember member, MemberDisk.Content image, RollbackCheck proof) {
         SimulatedMember leader =
                 members.stream().filter(SimulatedMember::leads).findFirst().orElse(member);
         SimulatedMember candidate = members.get(random.nextInt(members.size()));
@@ -116,11 +116,11 @@ final class DiskFaults {
             return;
         }
         network.split(Set.of(leader.id()));
-        candidate.receive(new CandidacyRequest(
-                leader.id(), candidate.id(), leader.disk().ballot().term()));
+        candidate.receive(new TimeoutNow(
+                leader.id(), candidate.id(), leader.disk().hardState().term()));
         timeline.in(random.nextLong(100 * MILLIS), () -> {
             if (crash(member)) {
-                member.goBack(image, proof);
+                member.rollBack(image, proof);
                 timeline.count("old images");
                 network.split(Set.of(leader.id(), member.id()));
             }

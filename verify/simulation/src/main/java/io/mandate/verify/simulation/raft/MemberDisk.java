@@ -1,9 +1,9 @@
 package io.mandate.verify.simulation.raft;
 
-import io.mandate.raft.Ballot;
 import io.mandate.raft.Configuration;
 import io.mandate.raft.Entry;
-import io.mandate.raft.Message.Reminder;
+import io.mandate.raft.HardState;
+import io.mandate.raft.Message.RollbackCheck;
 import io.mandate.raft.Position;
 import io.mandate.raft.Ready;
 import io.mandate.raft.Snapshot;
@@ -16,18 +16,18 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk of a member. Writes take effect in order, when they are forced; a crash loses those that were not, or only
+ * The disk of a member. Writes take effect in order, when they are fsynced; a crash loses those that were not, or only
  * the later ones of them.
  */
 final class MemberDisk {
     /** What a disk holds. */
     static final class Content {
-        Ballot ballot = Ballot.FIRST;
+        HardState hardState = HardState.FIRST;
         Snapshot start;
         TreeMap<Long, Entry> entries = new TreeMap<>();
         StateMachine state = new StateMachine();
 
-        /** Of an image: how often its disk had gone back when it was taken. */
+        /** Of an image: how often its disk had been rolled back when it was taken. */
         int history;
 
         Content(Configuration configuration) {
@@ -35,15 +35,15 @@ final class MemberDisk {
         }
 
         void become(Content other) {
-            ballot = other.ballot;
+            hardState = other.hardState;
             start = other.start;
             entries = new TreeMap<>(other.entries);
             state = other.state;
         }
 
-        /** The ballot that the witness of the log has for this content. */
-        Ballot witnessed() {
-            return ballot.ifLost(last());
+        /** The hard state that the log's tail marker has for this content. */
+        HardState marked() {
+            return hardState.ifLost(last());
         }
 
         Position last() {
@@ -52,11 +52,13 @@ final class MemberDisk {
                     : entries.lastEntry().getValue().position();
         }
 
-        /** Whether a reminder names a later term than this has, or a later entry than this has or doubts. */
-        boolean contradicts(Reminder reminder) {
-            Position had = reminder.acknowledged();
-            Position has = witnessed().doubt();
-            return reminder.seenTerm() > ballot.term()
+        /**
+         * Whether a rollback check names a later term than this has, or a later entry than this has or may have lost.
+         */
+        boolean contradicts(RollbackCheck rollbackCheck) {
+            Position had = rollbackCheck.acknowledged();
+            Position has = marked().possiblyLost();
+            return rollbackCheck.seenTerm() > hardState.term()
                     || had.term() > has.term()
                     || (had.term() == has.term() && had.index() > has.index());
         }
@@ -69,7 +71,7 @@ final class MemberDisk {
                     state = restoredState;
                 }
             });
-            ready.ballot().ifPresent(changed -> ballot = changed);
+            ready.hardState().ifPresent(changed -> hardState = changed);
             List<Entry> added = ready.entries();
             if (!added.isEmpty()) {
                 entries.tailMap(added.get(0).index(), true).clear();
@@ -82,10 +84,10 @@ final class MemberDisk {
 
     private final Content durable;
 
-    /** As if all writes were forced. */
+    /** As if all writes were fsynced. */
     private final Content written;
 
-    private final Deque<Write> unforced = new ArrayDeque<>();
+    private final Deque<Write> unsynced = new ArrayDeque<>();
     private int history;
 
     MemberDisk(Configuration configuration) {
@@ -95,25 +97,25 @@ final class MemberDisk {
 
     void write(Ready ready, @Nullable StateMachine restoredState) {
         written.write(ready, restoredState);
-        unforced.add(new Write(ready, restoredState));
+        unsynced.add(new Write(ready, restoredState));
     }
 
-    /** Forces the oldest write. */
+    /** Fsyncs the oldest write. */
     void force() {
-        Write write = unforced.remove();
+        Write write = unsynced.remove();
         durable.write(write.ready(), write.restoredState());
     }
 
-    /** @param witnessed whether the witness of the log tells of the writes that are lost */
-    void crash(RandomGenerator random, boolean witnessed) {
-        int survivors = random.nextInt(unforced.size() + 1);
+    /** @param marked whether the log's tail marker tells of the writes that are lost */
+    void crash(RandomGenerator random, boolean marked) {
+        int survivors = random.nextInt(unsynced.size() + 1);
         for (int i = 0; i < survivors; i++) {
             force();
         }
-        if (witnessed && !unforced.isEmpty()) {
-            durable.ballot = written.witnessed();
+        if (marked && !unsynced.isEmpty()) {
+            durable.hardState = written.marked();
         }
-        unforced.clear();
+        unsynced.clear();
         written.become(durable);
     }
 
@@ -126,33 +128,33 @@ final class MemberDisk {
     }
 
     /**
-     * Whether a lost tail can leave this image. One that was taken before the disk went back cannot be left: it may
-     * have entries of a later term than the witness knows.
+     * Whether a lost tail can leave this image. One that was taken before the disk was rolled back cannot be left: it
+     * may have entries of a later term than the tail marker knows.
      */
     boolean canLoseTailTo(Content image) {
         return image.history == history;
     }
 
-    /** Goes back to an image while the member is down. */
-    void goBack(Content image) {
+    /** Rolls the disk back to an image while the member is down. */
+    void rollBack(Content image) {
         history++;
         durable.become(image);
         written.become(image);
     }
 
-    /** As {@link #goBack}, but the witness of the log is intact. */
+    /** As {@link #rollBack}, but the log's tail marker is intact. */
     void loseTail(Content image) {
-        Ballot witnessed = durable.witnessed();
+        HardState marked = durable.marked();
         durable.become(image);
-        durable.ballot = witnessed;
+        durable.hardState = marked;
         written.become(durable);
     }
 
-    boolean contradicts(Reminder reminder) {
-        return durable.contradicts(reminder);
+    boolean contradicts(RollbackCheck rollbackCheck) {
+        return durable.contradicts(rollbackCheck);
     }
 
-    /** A snapshot of the state machine takes the place of the entries before {@code start}. It is forced at once. */
+    /** A snapshot of the state machine takes the place of the entries before {@code start}. It is fsynced at once. */
     void compact(StateMachine state, Snapshot start) {
         for (Content content : List.of(durable, written)) {
             content.state = state;
@@ -161,17 +163,17 @@ final class MemberDisk {
         }
     }
 
-    boolean isForced() {
-        return unforced.isEmpty();
+    boolean isFsynced() {
+        return unsynced.isEmpty();
     }
 
     /** The term that was written last, whether or not it is durable yet. */
     long term() {
-        return written.ballot.term();
+        return written.hardState.term();
     }
 
-    Ballot ballot() {
-        return durable.ballot;
+    HardState hardState() {
+        return durable.hardState;
     }
 
     Snapshot start() {
@@ -186,7 +188,7 @@ final class MemberDisk {
         return durable.state;
     }
 
-    /** An entry that was written, forced or not. */
+    /** An entry that was written, fsynced or not. */
     @Nullable
     Entry entry(long index) {
         return written.entries.get(index);

@@ -1,7 +1,7 @@
 package io.mandate.verify.simulation.raft;
 
 import io.mandate.raft.Message;
-import io.mandate.raft.Message.Reminder;
+import io.mandate.raft.Message.RollbackCheck;
 import io.mandate.verify.simulation.timeline.Timeline;
 import java.util.Collection;
 import java.util.HashMap;
@@ -31,10 +31,10 @@ final class Network {
     private Weather weather;
     private long messages;
 
-    /** For each member, the latest reminder about it from each sender. */
-    private final Map<Long, Map<Long, Reminder>> reminders = new HashMap<>();
+    /** For each member, the latest rollback check about it from each sender. */
+    private final Map<Long, Map<Long, RollbackCheck>> rollbackChecks = new HashMap<>();
 
-    private boolean carriesReminders;
+    private boolean carriesRollbackChecks;
     private double veryLate;
 
     Network(Timeline timeline, RandomGenerator random, Weather weather) {
@@ -51,9 +51,9 @@ final class Network {
         weather = next;
     }
 
-    /** Without this call all reminders are lost, as between members of different releases. */
-    void carryReminders() {
-        carriesReminders = true;
+    /** Without this call all rollback checks are lost, as between members of different releases. */
+    void carryRollbackChecks() {
+        carriesRollbackChecks = true;
     }
 
     /** This part of the messages arrives once more, very late. */
@@ -62,11 +62,11 @@ final class Network {
     }
 
     /** What the members have said last of one of them, to whichever receiver, as if it was sent to that one. */
-    List<Reminder> latestRemindersOf(long member) {
-        return reminders.getOrDefault(member, Map.of()).values().stream()
+    List<RollbackCheck> latestRollbackChecksOf(long member) {
+        return rollbackChecks.getOrDefault(member, Map.of()).values().stream()
                 .filter(said -> said.from() != member)
-                .map(said ->
-                        new Reminder(said.from(), member, said.term(), member, said.seenTerm(), said.acknowledged()))
+                .map(said -> new RollbackCheck(
+                        said.from(), member, said.term(), member, said.seenTerm(), said.acknowledged()))
                 .toList();
     }
 
@@ -95,13 +95,13 @@ final class Network {
     }
 
     void send(Message message) {
-        if (message instanceof Reminder reminder) {
-            if (!carriesReminders) {
+        if (message instanceof RollbackCheck rollbackCheck) {
+            if (!carriesRollbackChecks) {
                 return;
             }
-            reminders
-                    .computeIfAbsent(reminder.member(), first -> new TreeMap<>())
-                    .put(reminder.from(), reminder);
+            rollbackChecks
+                    .computeIfAbsent(rollbackCheck.member(), first -> new TreeMap<>())
+                    .put(rollbackCheck.from(), rollbackCheck);
         }
         if (veryLate > 0 && random.nextDouble() < veryLate) {
             timeline.in(

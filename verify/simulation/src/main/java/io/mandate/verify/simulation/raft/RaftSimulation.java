@@ -35,7 +35,7 @@ public final class RaftSimulation {
 
     private final Timeline timeline;
     private final SplittableRandom random;
-    private final Witness witness;
+    private final RaftChecker checker;
     private final Network network;
     private final List<SimulatedMember> members = new ArrayList<>();
     private final long changeNanosMax;
@@ -52,7 +52,7 @@ public final class RaftSimulation {
     /** @param transcript gets a line for each thing that happens */
     public RaftSimulation(long seed, Consumer<String> transcript) {
         timeline = new Timeline(transcript);
-        witness = new Witness(timeline);
+        checker = new RaftChecker(timeline);
         random = new SplittableRandom(seed);
         network = new Network(
                 timeline,
@@ -81,7 +81,7 @@ public final class RaftSimulation {
                     options,
                     timeline,
                     network,
-                    witness,
+                    checker,
                     random.split(),
                     conduct());
             members.add(member);
@@ -95,12 +95,12 @@ public final class RaftSimulation {
             members.forEach(member -> member.backgroundTakes(1_500 * MILLIS)); // outlasts elections
         }
         if (digit == 0 || digit == 9) {
-            network.carryReminders();
+            network.carryRollbackChecks();
             network.veryLate(random.nextDouble(0.1));
         }
         if (digit == 4 || digit == 9) {
-            network.carryReminders();
-            members.forEach(SimulatedMember::useWitness);
+            network.carryRollbackChecks();
+            members.forEach(SimulatedMember::useTailMarker);
             votersMin = voters == 5 ? 5 : 3;
             diskFaults = new DiskFaults(timeline, random.split(), network, members, votersMin / 2, this::restart);
         } else {
@@ -140,7 +140,7 @@ public final class RaftSimulation {
             violation = "at " + timeline.nowNanos() / MILLIS + " ms: Assertion: " + detected.getMessage();
         }
         return new Result(
-                violation, witness.acknowledgedIndex(), witness.terms(), network.messages(), timeline.faults());
+                violation, checker.acknowledgedIndex(), checker.terms(), network.messages(), timeline.faults());
     }
 
     private SimulatedMember anyMember() {
@@ -247,13 +247,13 @@ public final class RaftSimulation {
                 member.start();
             }
         }
-        healedIndex = witness.acknowledgedIndex();
+        healedIndex = checker.acknowledgedIndex();
     }
 
     private long healedIndex;
 
     private void requireProgress() {
-        if (witness.acknowledgedIndex() <= healedIndex) {
+        if (checker.acknowledgedIndex() <= healedIndex) {
             throw new Violation("Progress", "nothing was committed after everything had healed: " + members);
         }
     }
@@ -273,7 +273,7 @@ public final class RaftSimulation {
     private void compareLogs() {
         for (SimulatedMember one : members) {
             for (SimulatedMember other : members) {
-                witness.compare(one.disk(), other.disk());
+                checker.compare(one.disk(), other.disk());
             }
         }
     }

@@ -45,13 +45,13 @@ final class SimulatedMember {
     private record ServableRead(Read read, long index) {}
 
     /** What differs between members and between seeds. */
-    record Conduct(long turnNanosMax, long forceNanosMax, long entriesPerSnapshot, long trailingEntries) {}
+    record Conduct(long iterationNanosMax, long fsyncNanosMax, long entriesPerSnapshot, long trailingEntries) {}
 
     private final long id;
     private final RaftOptions options;
     private final Timeline timeline;
     private final Network network;
-    private final Witness witness;
+    private final RaftChecker checker;
     private final RandomGenerator random;
     private final MemberDisk disk;
     private Conduct conduct;
@@ -62,7 +62,7 @@ final class SimulatedMember {
 
     private long backgroundNanosMax = 1_000_000;
     private long pausedUntilNanos;
-    private boolean turnScheduled;
+    private boolean iterationScheduled;
     private final List<Consumer<RaftCore>> inbox = new ArrayList<>();
     private StateMachine state = new StateMachine();
     private final Set<Change> ownChanges = new HashSet<>();
@@ -70,7 +70,7 @@ final class SimulatedMember {
     private final List<ServableRead> servableReads = new ArrayList<>();
     private final Map<Snapshot, StateMachine> receivedSnapshots = new HashMap<>();
     private final List<Ready> waitingWrites = new ArrayList<>();
-    private boolean forcing;
+    private boolean fsyncing;
     private long ledTerm;
 
     /** Those that have been voters all through that term. */
@@ -81,20 +81,20 @@ final class SimulatedMember {
     /** It outlives every crash and damage, so it can be far ahead of the log. */
     private Position acknowledgedByAll = Position.ZERO;
 
-    private boolean hasWitness;
+    private boolean hasTailMarker;
     private boolean wasDamaged;
 
     /**
      * Whether a lost tail has brought back an entry that a leader had replaced with entries of an earlier term. That
-     * entry settles the doubt about them, so a later reminder of them rightly begins a recovery.
+     * entry settles their possible loss, so a later rollback check of them rightly begins a recovery.
      */
     private boolean regainedReplacedEntry;
 
-    /** What proves that its disk has gone back to an image, the last time that it did. */
-    private Message.@Nullable Reminder proof;
+    /** What proves that its disk has been rolled back to an image, the last time that it did. */
+    private Message.@Nullable RollbackCheck proof;
 
-    /** The terms that the members had on their disks then, but for those that have gone back since. */
-    private final Map<Long, Long> termsWhenGoneBack = new HashMap<>();
+    /** The terms that the members had on their disks then, but for those that have been rolled back since. */
+    private final Map<Long, Long> termsWhenRolledBack = new HashMap<>();
 
     SimulatedMember(
             long id,
@@ -102,14 +102,14 @@ final class SimulatedMember {
             RaftOptions options,
             Timeline timeline,
             Network network,
-            Witness witness,
+            RaftChecker checker,
             RandomGenerator random,
             Conduct conduct) {
         this.id = id;
         this.options = options;
         this.timeline = timeline;
         this.network = network;
-        this.witness = witness;
+        this.checker = checker;
         this.random = random;
         this.conduct = conduct;
         this.disk = new MemberDisk(initial);
@@ -145,12 +145,12 @@ final class SimulatedMember {
         backgroundNanosMax = nanosMax;
     }
 
-    /** From now on a crash may leave a witness of the writes that it loses. */
-    void useWitness() {
-        hasWitness = true;
+    /** From now on a crash may leave a tail marker of the writes that it loses. */
+    void useTailMarker() {
+        hasTailMarker = true;
     }
 
-    /** Its disk loses all writes since an image, but not the witness of the last one. It must be down. */
+    /** Its disk loses all writes since an image, but not the tail marker of the last one. It must be down. */
     void loseTail(MemberDisk.Content image) {
         timeline.tell(() -> "member " + id + " loses the tail of its log");
         wasDamaged = true;
@@ -158,26 +158,26 @@ final class SimulatedMember {
         disk.loseTail(image);
     }
 
-    /** Its disk goes back to an image. It must be down, and gets the proof whenever it starts. */
-    void goBack(MemberDisk.Content image, Message.Reminder reminder) {
+    /** Its disk is rolled back to an image. It must be down, and gets the proof whenever it starts. */
+    void rollBack(MemberDisk.Content image, Message.RollbackCheck rollbackCheck) {
         timeline.tell(() -> "member " + id + " goes back to an older image");
         for (SimulatedMember other : network.members()) {
-            termsWhenGoneBack.put(other.id, other.disk.ballot().term());
-            other.termsWhenGoneBack.remove(id);
+            termsWhenRolledBack.put(other.id, other.disk.hardState().term());
+            other.termsWhenRolledBack.remove(id);
         }
         wasDamaged = true;
-        proof = reminder;
-        disk.goBack(image);
+        proof = rollbackCheck;
+        disk.rollBack(image);
     }
 
     /** Whether it runs, and has made up for all that its disk may have lost. */
     boolean isWhole() {
         RaftCore running = core;
-        Message.Reminder reminder = proof;
+        Message.RollbackCheck rollbackCheck = proof;
         return running != null
-                && !running.ballot().hasDoubt()
-                && !disk.ballot().isRecovering()
-                && (reminder == null || !disk.contradicts(reminder));
+                && !running.hardState().isPossiblyTruncated()
+                && !disk.hardState().isRecovering()
+                && (rollbackCheck == null || !disk.contradicts(rollbackCheck));
     }
 
     boolean leads() {
@@ -192,13 +192,13 @@ final class SimulatedMember {
     }
 
     void start() {
-        timeline.tell(() -> "member " + id + " starts with " + disk.ballot());
+        timeline.tell(() -> "member " + id + " starts with " + disk.hardState());
         state = disk.state();
-        core = new RaftCore(options, id, disk.ballot(), disk.start(), disk.entries(), random, timeline.nowNanos());
+        core = new RaftCore(options, id, disk.hardState(), disk.start(), disk.entries(), random, timeline.nowNanos());
         core.recallAcknowledgedByAll(acknowledgedByAll);
-        Message.Reminder reminder = proof;
-        if (reminder != null) {
-            core.receive(reminder);
+        Message.RollbackCheck rollbackCheck = proof;
+        if (rollbackCheck != null) {
+            core.receive(rollbackCheck);
         }
         wakeUp();
     }
@@ -208,22 +208,22 @@ final class SimulatedMember {
         timeline.count("crashes");
         life++;
         core = null;
-        turnScheduled = false;
+        iterationScheduled = false;
         inbox.clear();
         ownChanges.clear();
         reads.clear();
         servableReads.clear();
         receivedSnapshots.clear();
         waitingWrites.clear();
-        forcing = false;
-        disk.crash(random, hasWitness && random.nextBoolean());
+        fsyncing = false;
+        disk.crash(random, hasTailMarker && random.nextBoolean());
     }
 
     void pause(long nanos) {
         pausedUntilNanos = timeline.nowNanos() + nanos;
     }
 
-    /** Something happens: the member handles it in its next turn, with all that happens until then. */
+    /** Something happens: the member handles it in its next iteration, with all that happens until then. */
     void post(Consumer<RaftCore> event) {
         if (core != null) {
             inbox.add(event);
@@ -232,9 +232,9 @@ final class SimulatedMember {
     }
 
     private void wakeUp() {
-        if (!turnScheduled) {
-            turnScheduled = true;
-            schedule(random.nextLong(conduct.turnNanosMax()), this::turn);
+        if (!iterationScheduled) {
+            iterationScheduled = true;
+            schedule(random.nextLong(conduct.iterationNanosMax()), this::iterate);
         }
     }
 
@@ -250,14 +250,14 @@ final class SimulatedMember {
     void receive(Message message) {
         post(running -> {
             if (message instanceof Message.AppendRequest request) {
-                witness.requested(request.from(), request.term());
+                checker.requested(request.from(), request.term());
             }
-            boolean wasRecovering = running.ballot().isRecovering();
+            boolean wasRecovering = running.hardState().isRecovering();
             running.receive(message);
-            if (wasRecovering && !running.ballot().isRecovering()) {
+            if (wasRecovering && !running.hardState().isRecovering()) {
                 requireNoForgottenVote(network.member(message.from()), message.term());
             }
-            if (proof == null && !regainedReplacedEntry && running.ballot().isRecovering()) {
+            if (proof == null && !regainedReplacedEntry && running.hardState().isRecovering()) {
                 throw new Violation("No False Alarm", "member " + id + " holds that it has gone back: " + message);
             }
         });
@@ -265,7 +265,7 @@ final class SimulatedMember {
 
     /** A leader has ended the recovery: none of its voters may count a vote that this member gave in a later term. */
     private void requireNoForgottenVote(SimulatedMember leader, long term) {
-        termsWhenGoneBack.forEach((member, later) -> {
+        termsWhenRolledBack.forEach((member, later) -> {
             if (later > term && leader.hasAlwaysHadVoter(member, term)) {
                 throw new Violation(
                         "Forgotten Vote",
@@ -296,15 +296,15 @@ final class SimulatedMember {
     }
 
     void read() {
-        post(running -> reads.add(new Read(running.requestRead(), timeline.nowNanos(), witness.acknowledgedIndex())));
+        post(running -> reads.add(new Read(running.requestRead(), timeline.nowNanos(), checker.acknowledgedIndex())));
     }
 
-    private void turn() {
+    private void iterate() {
         if (pausedUntilNanos > timeline.nowNanos()) {
-            schedule(0, this::turn);
+            schedule(0, this::iterate);
             return;
         }
-        turnScheduled = false;
+        iterationScheduled = false;
         RaftCore running = core;
         if (running == null) {
             return;
@@ -323,7 +323,7 @@ final class SimulatedMember {
         if (status.leader() == id && status.term() != ledTerm) {
             ledTerm = status.term();
             timeline.tell(() -> "member " + id + " leads: " + status);
-            witness.elected(disk, id, ledTerm);
+            checker.elected(disk, id, ledTerm);
             constantVoters.clear();
             constantVoters.addAll(status.configuration().voters());
         } else if (status.leader() == id) {
@@ -358,8 +358,8 @@ final class SimulatedMember {
 
     private void send(RaftCore running, Message message) {
         SimulatedMember receiver = network.member(message.to());
-        if (message instanceof Message.CandidacyRequest && running.leader() == id && !receiver.wasDamaged) {
-            witness.handedOver(disk, receiver.id, receiver.disk);
+        if (message instanceof Message.TimeoutNow && running.leader() == id && !receiver.wasDamaged) {
+            checker.handedOver(disk, receiver.id, receiver.disk);
         }
         network.send(message);
     }
@@ -391,26 +391,26 @@ final class SimulatedMember {
     private void write(RaftCore running, Ready ready) {
         if (!ready.entries().isEmpty()
                 && running.status().leader() == id
-                && ready.ballot().isEmpty()) {
-            witness.appended(id, disk.lastIndex(), ready.entries().get(0));
+                && ready.hardState().isEmpty()) {
+            checker.appended(id, disk.lastIndex(), ready.entries().get(0));
         }
         disk.write(ready, ready.restored().isPresent() ? state : null);
         if (running.acknowledgedByAll().index() > acknowledgedByAll.index()) {
             acknowledgedByAll = running.acknowledgedByAll();
         }
         waitingWrites.add(ready);
-        if (!forcing) {
+        if (!fsyncing) {
             force();
         }
     }
 
-    /** Forces together what was written since the last force began. */
+    /** Fsyncs together what was written since the last fsync began. */
     private void force() {
-        forcing = !waitingWrites.isEmpty();
-        if (forcing) {
+        fsyncing = !waitingWrites.isEmpty();
+        if (fsyncing) {
             List<Ready> writes = List.copyOf(waitingWrites);
             waitingWrites.clear();
-            schedule(random.nextLong(conduct.forceNanosMax()), () -> {
+            schedule(random.nextLong(conduct.fsyncNanosMax()), () -> {
                 for (Ready write : writes) {
                     disk.force();
                     write.durableMessages().forEach(network::send);
@@ -426,9 +426,9 @@ final class SimulatedMember {
         for (Entry entry : entries) {
             long value = entry.content() instanceof Change change ? change.value() : 0;
             state = state.apply(entry.index(), value);
-            witness.applied(id, term, entry, state);
+            checker.applied(id, term, entry, state);
             if (entry.content() instanceof Change change && ownChanges.remove(change)) {
-                witness.acknowledged(entry.index());
+                checker.acknowledged(entry.index());
             }
         }
     }
@@ -438,7 +438,7 @@ final class SimulatedMember {
             Read read = reads.remove();
             servableReads.add(new ServableRead(read, ready.index()));
             if (ready.leaderTerm() > 0) {
-                witness.proved(id, ready.leaderTerm(), read.sinceNanos());
+                checker.proved(id, ready.leaderTerm(), read.sinceNanos());
             }
         }
     }
@@ -447,14 +447,14 @@ final class SimulatedMember {
         if (state.index() < servable.index()) {
             return false;
         }
-        witness.read(id, servable.read().floorIndex(), state.index());
+        checker.read(id, servable.read().floorIndex(), state.index());
         return true;
     }
 
     /** Keeps some entries before the snapshot, for members that are a little behind. */
     private void takeSnapshot(RaftCore running) {
         long keptFrom = Math.min(state.index(), disk.lastIndex()) - conduct.trailingEntries();
-        if (keptFrom > disk.start().last().index() && disk.isForced()) {
+        if (keptFrom > disk.start().last().index() && disk.isFsynced()) {
             Position start = disk.position(keptFrom);
             disk.compact(state, new Snapshot(start, running.configurationAt(keptFrom)));
             running.compact(keptFrom);
@@ -480,7 +480,7 @@ final class SimulatedMember {
         return id + (running == null ? " down" : " " + running.status());
     }
 
-    /** Runs an action on the core in the next turn, if the member runs and leads. */
+    /** Runs an action on the core in the next iteration, if the member runs and leads. */
     void ifLeading(Consumer<RaftCore> action) {
         post(running -> {
             if (running.status().leader() == id) {

@@ -1,10 +1,10 @@
 package io.mandate.verify.simulation.store;
 
-import io.mandate.raft.Ballot;
+import io.mandate.raft.HardState;
 import io.mandate.raft.Message;
 import io.mandate.raft.Message.AppendRequest;
 import io.mandate.raft.Message.AppendResponse;
-import io.mandate.raft.Message.Reminder;
+import io.mandate.raft.Message.RollbackCheck;
 import io.mandate.raft.Message.VoteRequest;
 import io.mandate.raft.Message.VoteResponse;
 import io.mandate.verify.simulation.timeline.Violation;
@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Knows what the members on old images have forgotten, and decides whether a violation is {@link Excuse#NO_PROOF}.
  *
- * <p>A member is <em>unaware</em> until it meets proof: a reminder of more than it has, or a message about an election
- * from a leader to which it has acknowledged a committed entry that it lacks. A violation is excused only if an unaware
- * member has done what it would have refused with its memory, and that has had an effect:
+ * <p>A member is <em>unaware</em> until it meets proof: a rollback check of more than it has, or a message about an
+ * election from a leader to which it has acknowledged a committed entry that it lacks. A violation is excused only if
+ * an unaware member has done what it would have refused with its memory, and that has had an effect:
  *
  * <ul>
  *   <li>Its vote, perhaps for itself, has helped to elect a leader. That excuses what the election itself violates. It
@@ -53,7 +53,7 @@ final class Amnesia {
 
         final List<Proof> proofs;
 
-        /** The groups in which its disk says that it has gone back. */
+        /** The groups in which its disk says that it has been rolled back. */
         final BitSet stored = new BitSet();
 
         // What follows is in the memory of a process.
@@ -61,7 +61,7 @@ final class Amnesia {
         @Nullable
         NodeProcess process;
 
-        boolean reminded;
+        boolean checked;
         long[] terms = {};
         long[] lastIndexes = {};
 
@@ -71,32 +71,32 @@ final class Amnesia {
         }
 
         /** Takes what the process has stored by now. */
-        void look(NodeProcess running, int group) {
+        void poll(NodeProcess running, int group) {
             if (process != running) {
                 process = running;
-                reminded = false;
+                checked = false;
                 terms = new long[lost.size()];
                 lastIndexes = new long[lost.size()];
             }
-            Ballot ballot = running.ballot(group);
-            if (ballot.isRecovering()) {
+            HardState hardState = running.hardState(group);
+            if (hardState.isRecovering()) {
                 stored.set(group);
             }
-            terms[group] = Math.max(terms[group], ballot.term());
+            terms[group] = Math.max(terms[group], hardState.term());
             lastIndexes[group] = Math.max(
                     lastIndexes[group],
-                    Math.max(running.lastIndex(group), ballot.doubt().index()));
+                    Math.max(running.lastIndex(group), hardState.possiblyLost().index()));
         }
 
         boolean isUnaware(int group) {
-            return !reminded && !stored.get(group);
+            return !checked && !stored.get(group);
         }
 
         boolean isRefutedBy(NodeProcess from, int group, Message message) {
-            if (message instanceof Reminder reminder) {
-                return reminder.member() == reminder.to()
-                        && (reminder.seenTerm() > terms[group]
-                                || reminder.acknowledged().index() > lastIndexes[group]);
+            if (message instanceof RollbackCheck rollbackCheck) {
+                return rollbackCheck.member() == rollbackCheck.to()
+                        && (rollbackCheck.seenTerm() > terms[group]
+                                || rollbackCheck.acknowledged().index() > lastIndexes[group]);
             }
             return (message instanceof VoteRequest || (message instanceof VoteResponse vote && vote.preVote()))
                     && proofs.stream()
@@ -107,7 +107,7 @@ final class Amnesia {
 
         /** A process has a term and entries before its disk has them. */
         void take(int group, Message message) {
-            if (!(message instanceof Reminder)) {
+            if (!(message instanceof RollbackCheck)) {
                 terms[group] = Math.max(terms[group], message.term());
             }
             if (message instanceof AppendRequest append && append.previous().index() <= lastIndexes[group]) {
@@ -124,7 +124,7 @@ final class Amnesia {
     }
 
     private final Environment environment;
-    private final Consumer<Machine> reminding;
+    private final Consumer<Machine> checking;
     private final Map<Machine, Forgetful> members = new HashMap<>();
 
     /** The votes that unaware members were asked for, and would have refused with their memory. */
@@ -136,14 +136,14 @@ final class Amnesia {
     private final Set<Relapse> relapses = new HashSet<>();
     private long excusedUntilNanos = -1;
 
-    /** @param reminding is told of each machine whose node has given proof to a member that was unaware */
-    Amnesia(Environment environment, Consumer<Machine> reminding) {
+    /** @param checking is told of each machine whose node has given proof to a member that was unaware */
+    Amnesia(Environment environment, Consumer<Machine> checking) {
         this.environment = environment;
-        this.reminding = reminding;
-        environment.witnesses.forEach(witness -> witness.observeElections(this::elected));
+        this.checking = checking;
+        environment.checkers.forEach(checker -> checker.observeElections(this::elected));
     }
 
-    /** A machine that had so much, by group, has gone back to an image. */
+    /** A machine that had so much, by group, has been rolled back to an image. */
     void begin(Machine machine, List<Volume> had, List<Proof> proofs) {
         List<Volume> lost = new ArrayList<>(had);
         Forgetful before = members.get(machine);
@@ -162,13 +162,13 @@ final class Amnesia {
     void received(NodeProcess from, NodeProcess to, int group, Message message) {
         Forgetful receiver = members.get(to.machine());
         if (receiver != null) {
-            receiver.look(to, group);
+            receiver.poll(to, group);
             if (receiver.isUnaware(group) && receiver.isRefutedBy(from, group, message)) {
-                receiver.reminded = true;
+                receiver.checked = true;
                 given.removeIf(
                         vote -> vote.voter() == message.to() && vote.candidacy().candidate() == message.to());
                 environment.tell(to.machine(), "has got proof of what it had from " + from.machine());
-                reminding.accept(from.machine());
+                checking.accept(from.machine());
             }
             receiver.take(group, message);
             if (message instanceof VoteRequest request
@@ -203,7 +203,7 @@ final class Amnesia {
         Candidacy won = new Candidacy(group, term, leader.id());
         if (given.stream().anyMatch(vote -> vote.candidacy().equals(won))) {
             environment.tell(leader, "is elected in group " + group + " by a member that knows no better");
-            boolean rivalled = environment.witnesses.get(group).hadLeaderIn(term, Long.MAX_VALUE)
+            boolean rivalled = environment.checkers.get(group).hadLeaderIn(term, Long.MAX_VALUE)
                     || environment.machines().stream().anyMatch(other -> other != leader && other.leads(group));
             excusedUntilNanos =
                     Math.max(excusedUntilNanos, rivalled ? Long.MAX_VALUE : environment.timeline.nowNanos());
@@ -215,7 +215,7 @@ final class Amnesia {
                 && (environment.timeline.nowNanos() <= excusedUntilNanos
                         || relapses.stream()
                                 .anyMatch(relapse -> environment
-                                        .witnesses
+                                        .checkers
                                         .get(relapse.group())
                                         .hadLeaderIn(relapse.term() + 1, relapse.lostTerm())));
     }

@@ -5,16 +5,16 @@ import java.util.random.RandomGenerator;
 /**
  * How quick the machines are, and how bad the network is: random in each seed.
  *
- * @param turnNanosMax the delay before a thread runs that was woken
- * @param forceNanosMax the duration of a force of the disk
+ * @param iterationNanosMax the delay before a thread runs that was woken
+ * @param fsyncNanosMax the duration of an fsync of the disk
  * @param backgroundNanosMax the duration of a task in the background
  * @param delayNanosMax the delay of a message
  * @param lost the share of frames that are lost
  * @param repeated the share of frames that arrive twice
  */
 record Conditions(
-        long turnNanosMax,
-        long forceNanosMax,
+        long iterationNanosMax,
+        long fsyncNanosMax,
         long backgroundNanosMax,
         long delayNanosMax,
         double lost,

@@ -21,7 +21,7 @@ final class Crashes {
         this.random = environment.random;
         this.workload = workload;
         this.changeMembers = changeMembers;
-        // Mishaps are crashes too, and do harm only to a store that has worked in between.
+        // Compound faults are crashes too, and do harm only to a store that has worked in between.
         int calm = environment.profile == Profile.MISHAPS ? 4 : 1;
         this.pauseNanosMax = calm * (random.nextInt(3) == 0 ? 100 * MILLIS : 600 * MILLIS);
     }

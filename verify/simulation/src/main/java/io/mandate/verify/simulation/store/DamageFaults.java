@@ -12,7 +12,7 @@ final class DamageFaults {
     /** Headers and trailers are a small part of a file, and say the most. */
     private static final int EDGE_BYTES = 48;
 
-    /** The head of a log, its witnesses and its first batches. */
+    /** The head of a log, its tail markers and its first batches. */
     private static final int YOUNG_LOG_BYTES = 4_096;
 
     /** Three passes of a node's scrub: an entry that is not applied yet keeps a damaged segment until the next. */
@@ -92,7 +92,7 @@ final class DamageFaults {
             return;
         }
         if (random.nextInt(4) == 0) {
-            images.machines().stream().filter(minority::admits).findFirst().ifPresent(this::goBack);
+            images.machines().stream().filter(minority::admits).findFirst().ifPresent(this::rollBack);
             takeImage();
         } else {
             minority.pick().ifPresent(this::strike);
@@ -110,16 +110,16 @@ final class DamageFaults {
         }
     }
 
-    private void goBack(Machine machine) {
+    private void rollBack(Machine machine) {
         minority.add(machine);
-        images.goBack(machine);
+        images.rollBack(machine);
         machine.setDamaged(true);
         machine.heal();
     }
 
-    private void perhapsLose(Machine reminding) {
+    private void perhapsLose(Machine checking) {
         if (environment.isFaulty() && random.nextInt(4) > 0) {
-            reminding.losePower();
+            checking.losePower();
             environment.healNetwork();
         }
     }
@@ -192,7 +192,7 @@ final class DamageFaults {
             int bytes = machine.damage().usedBytes(file);
             int lost = 1 + random.nextInt(Math.min(bytes, 64 << random.nextInt(8)));
             environment.tell(machine, "loses the last " + lost + " of " + bytes + " bytes of " + file);
-            // Zeros from the witnesses on would look like a power failure in the first writes of a log.
+            // Zeros from the tail markers on would look like a power failure in the first writes of a log.
             boolean zeroed = random.nextBoolean() && !(file.endsWith("0001.log") && bytes < YOUNG_LOG_BYTES);
             machine.damage().loseTail(file, bytes - lost, zeroed);
             environment.count(Fault.LOST_TAILS);

@@ -29,7 +29,7 @@ final class Disasters {
     }
 
     void run(Cluster first) {
-        first.environment.witnesses.forEach(witness -> highestRevisions.add(0L));
+        first.environment.checkers.forEach(checker -> highestRevisions.add(0L));
         Cluster cluster = first;
         for (int left = random.nextInt(2, 5); left > 0; left--) {
             live(cluster);
@@ -77,16 +77,16 @@ final class Disasters {
 
     private void requireGrowingTokens(Environment environment) {
         for (int group = 0; group < highestRevisions.size(); group++) {
-            GroupWitness witness = environment.witnesses.get(group);
-            if (witness.hasRecovered()) {
-                if (witness.firstRevision() <= highestRevisions.get(group)) {
+            GroupChecker checker = environment.checkers.get(group);
+            if (checker.hasRecovered()) {
+                if (checker.firstRevision() <= highestRevisions.get(group)) {
                     throw new Violation(
                             "E1",
                             "group " + group + " of store " + environment.origin.generation() + " began at revision "
-                                    + witness.firstRevision() + ", and an earlier store had reached "
+                                    + checker.firstRevision() + ", and an earlier store had reached "
                                     + highestRevisions.get(group));
                 }
-                highestRevisions.set(group, witness.nextRevision() - 1);
+                highestRevisions.set(group, checker.nextRevision() - 1);
             }
         }
     }

@@ -42,7 +42,7 @@ final class DiskHealth {
         unmet.add(Fault.HUNG_DISKS);
     }
 
-    void mend() {
+    void repair() {
         failsUntilNanos = 0;
         slowUntilNanos = 0;
         hangsUntilNanos = 0;

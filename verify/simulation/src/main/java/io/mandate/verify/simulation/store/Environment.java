@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** What the machines of a store have in common: time, chance, the network between them, and the witnesses. */
+/** What the machines of a store have in common: time, chance, the network between them, and the checkers. */
 final class Environment {
     static final long MILLIS = 1_000_000;
 
@@ -82,7 +82,7 @@ final class Environment {
     private List<Machine> machineList = List.of();
     private final Set<Long> replaced = new HashSet<>();
     private final Map<Fault, Long> faults = new EnumMap<>(Fault.class);
-    final List<GroupWitness> witnesses;
+    final List<GroupChecker> checkers;
 
     /** The value of {@code --give-up-members} for each node that starts. */
     final Set<Long> givenUp = new HashSet<>();
@@ -119,8 +119,8 @@ final class Environment {
                 ? LargeRequests.budget(random, settings.groups())
                 : MemoryBudget.ofHeap(1L << 30);
         this.conditions = Conditions.random(random);
-        this.witnesses = IntStream.range(0, settings.groups())
-                .mapToObj(group -> new GroupWitness(
+        this.checkers = IntStream.range(0, settings.groups())
+                .mapToObj(group -> new GroupChecker(
                         timeline,
                         group,
                         profile != Profile.MEMORY || group < settings.groups() - 1,
@@ -148,7 +148,7 @@ final class Environment {
 
     /** Whether the store may serve: one that was restored must first have raised its revisions. */
     boolean hasRecovered() {
-        return origin.restored() == null || witnesses.stream().allMatch(GroupWitness::hasRecovered);
+        return origin.restored() == null || checkers.stream().allMatch(GroupChecker::hasRecovered);
     }
 
     void count(Fault fault) {

@@ -14,7 +14,7 @@ public enum Fault {
     LOST_TAILS,
     LOST_FILES,
     OLD_IMAGES,
-    /** Times that a majority of the disks went back to their images at once. */
+    /** Times that a majority of the disks were rolled back to their images at once. */
     RESTORED_MAJORITIES,
     /** Nodes that asked for their own place with an empty disk, while their volume was whole. */
     STARTS_WITHOUT_A_VOLUME,

@@ -282,8 +282,8 @@ final class HistoryClients {
     }
 
     /** Checks everything that the clients saw against what was applied. */
-    void check(GroupWitness witness) {
-        List<Event> history = witness.history();
+    void check(GroupChecker checker) {
+        List<Event> history = checker.history();
         List<LogEntry> log = new ArrayList<>(history.size());
         Set<Long> values = new HashSet<>();
         for (Event event : history) {
@@ -302,7 +302,7 @@ final class HistoryClients {
                 operations.add(write.operation());
             }
         }
-        List<Violation> violations = HistoryChecker.check(log, witness.firstRevision(), operations);
+        List<Violation> violations = HistoryChecker.check(log, checker.firstRevision(), operations);
         if (!violations.isEmpty()) {
             Violation first = violations.get(0);
             environment.timeline.violated(

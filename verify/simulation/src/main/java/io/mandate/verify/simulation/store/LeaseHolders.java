@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * does not count (L3), nor does that before it led (L4). Of a long lease, the time under earlier leaders counts too,
  * but not that without a leader; and a change of leader adds a second at most.
  */
-final class LeaseHolders implements GroupWitness.LeaseObserver {
+final class LeaseHolders implements GroupChecker.LeaseObserver {
     private static final long MILLIS = 1_000_000;
 
     /** The clocks of a holder and of a leader may differ by so much. */
@@ -54,13 +54,13 @@ final class LeaseHolders implements GroupWitness.LeaseObserver {
 
     private final Environment environment;
     private final HistoryClients clients;
-    private final GroupWitness witness;
+    private final GroupChecker checker;
     private final Map<Long, Held> leases = new TreeMap<>();
 
-    LeaseHolders(Environment environment, HistoryClients clients, GroupWitness witness) {
+    LeaseHolders(Environment environment, HistoryClients clients, GroupChecker checker) {
         this.environment = environment;
         this.clients = clients;
-        this.witness = witness;
+        this.checker = checker;
     }
 
     /** Requests a lease, and a key that ends with it. */
@@ -79,8 +79,8 @@ final class LeaseHolders implements GroupWitness.LeaseObserver {
         environment.timeline.runUntil(environment.timeline.nowNanos() + 3_000 * MILLIS);
         environment.moveLeader(group, environment.anyMachine());
         progress.awaitHealed("a long lease ends", () -> held.safeUntilNanos == 0 || held.endedNanos < Long.MAX_VALUE);
-        long changes = (long) witness.terms() - held.termsBefore;
-        long ledNanos = witness.ledNanos(held.confirmedNanos);
+        long changes = (long) checker.terms() - held.termsBefore;
+        long ledNanos = checker.ledNanos(held.confirmedNanos);
         if (held.safeUntilNanos > 0
                 && ledNanos > held.ttlNanos / COUNTED + LATE_NANOS_MAX + changes * ADDED_BY_A_LEADER_NANOS_MAX) {
             throw new Violation(
@@ -93,7 +93,7 @@ final class LeaseHolders implements GroupWitness.LeaseObserver {
     private Held grant(Machine machine, long ttlMillis, long renewedNanos) {
         long leaseId = environment.origin.firstNumber() + leases.size() + 1L;
         Held held = new Held(ttlMillis * MILLIS, environment.timeline.nowNanos() + renewedNanos);
-        held.termsBefore = witness.terms();
+        held.termsBefore = checker.terms();
         leases.put(leaseId, held);
         clients.call(machine, at -> {
             long callNanos = environment.timeline.nowNanos();
@@ -147,7 +147,7 @@ final class LeaseHolders implements GroupWitness.LeaseObserver {
     }
 
     private void requireSafe(long leaseId, Held held) {
-        if (held.endedNanos < held.safeUntilNanos && witness.isJudged()) {
+        if (held.endedNanos < held.safeUntilNanos && checker.isJudged()) {
             environment.timeline.violated(
                     "L1",
                     "lease " + leaseId + " ended at " + held.endedNanos / MILLIS
@@ -178,12 +178,12 @@ final class LeaseHolders implements GroupWitness.LeaseObserver {
     }
 
     @Override
-    public void ended(long leaseId, GroupWitness.@Nullable Leadership ending) {
+    public void ended(long leaseId, GroupChecker.@Nullable Leadership ending) {
         Held held = leases.get(leaseId);
         if (held == null || held.endedNanos < Long.MAX_VALUE) {
             return;
         }
-        GroupWitness.Leadership leader = Objects.requireNonNull(ending);
+        GroupChecker.Leadership leader = Objects.requireNonNull(ending);
         held.endedNanos = environment.timeline.nowNanos();
         environment.tell("lease " + leaseId, "has ended");
         requireSafe(leaseId, held);
@@ -193,10 +193,10 @@ final class LeaseHolders implements GroupWitness.LeaseObserver {
             requireAge("L4", leaseId, held, held.endedNanos - leader.sinceNanos(), 0);
             requireAge("L3", leaseId, held, held.endedNanos - fromNanos, pausedNanos);
         } else {
-            long ledNanos = witness.ledNanos(held.confirmedNanos);
+            long ledNanos = checker.ledNanos(held.confirmedNanos);
             requireAge("L4", leaseId, held, ledNanos, 0);
             requireAge("L3", leaseId, held, ledNanos, pausedNanos);
-            if (witness.terms() > held.termsBefore) {
+            if (checker.terms() > held.termsBefore) {
                 environment.count(Fault.INHERITED_LONG_LEASES);
             }
         }

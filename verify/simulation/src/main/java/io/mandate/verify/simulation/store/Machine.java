@@ -51,7 +51,7 @@ final class Machine {
 
     private final Environment environment;
     private final long id;
-    private final boolean founder;
+    private final boolean initialMember;
     private final ReplicaOptions options;
     private final double clockRate;
     private final long clockOffsetNanos;
@@ -75,12 +75,12 @@ final class Machine {
      * Creates a machine.
      *
      * @param members the peer URLs of all members that are known to it, by id, with its own
-     * @param founder whether the cluster begins with it; otherwise the others have added it
+     * @param initialMember whether the cluster begins with it; otherwise the others have added it
      */
-    Machine(Environment environment, long id, Map<Long, String> members, boolean founder) {
+    Machine(Environment environment, long id, Map<Long, String> members, boolean initialMember) {
         this.environment = environment;
         this.id = id;
-        this.founder = founder;
+        this.initialMember = initialMember;
         this.health = new DiskHealth(environment);
         Map<Long, InetSocketAddress> addresses = new TreeMap<>();
         members.forEach((member, url) -> addresses.put(member, ClusterMember.address(url)));
@@ -121,8 +121,8 @@ final class Machine {
         return options;
     }
 
-    boolean isFounder() {
-        return founder;
+    boolean isInitialMember() {
+        return initialMember;
     }
 
     private void diskCalled() {
@@ -173,18 +173,18 @@ final class Machine {
         return initialized;
     }
 
-    /** @param beforeForce runs before each fsync of a file */
-    SegmentLog openLog(Runnable beforeForce) {
-        SegmentLog log = openLogOn(disk, beforeForce);
+    /** @param beforeFsync runs before each fsync of a file */
+    SegmentLog openLog(Runnable beforeFsync) {
+        SegmentLog log = openLogOn(disk, beforeFsync);
         initialized = true;
         return log;
     }
 
     /** @param files the machine's disk, or a copy of it */
-    SegmentLog openLogOn(SimulatedDisk files, Runnable beforeForce) {
+    SegmentLog openLogOn(SimulatedDisk files, Runnable beforeFsync) {
         try {
             return new SegmentLog(
-                    new LogDirectory(files, "/data/log", beforeForce),
+                    new LogDirectory(files, "/data/log", beforeFsync),
                     new SegmentLogOptions(
                             environment.settings.groups(), (16 << 10) + environment.entryBytesMax, 2, !initialized));
         } catch (IOException failed) {
@@ -336,7 +336,7 @@ final class Machine {
         start();
     }
 
-    /** What was not forced may be lost, and nobody is told that the node is gone. */
+    /** What was not fsynced may be lost, and nobody is told that the node is gone. */
     void losePower() {
         countIfRunning(Fault.POWER_FAILURES);
         end("loses power", false);

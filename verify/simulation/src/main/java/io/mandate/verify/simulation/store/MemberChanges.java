@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 final class MemberChanges {
     private static final long RETRY_NANOS = 400 * MILLIS;
 
-    private static final long LOOK_NANOS = 100 * MILLIS;
-    static final long PATIENCE_NANOS = 2_000 * MILLIS;
+    private static final long POLL_NANOS = 100 * MILLIS;
+    static final long TIMEOUT_NANOS = 2_000 * MILLIS;
 
     /** Above the ids of the members that {@link #addOrRemove} adds. */
     private static final long FIRST_NEW_ID = 100;
@@ -90,7 +90,7 @@ final class MemberChanges {
 
     /** Restarts the other nodes with {@code --give-up-members}, as soon as a group seems to wait for a lost disk. */
     private void giveUpIfAwaited(Machine lost) {
-        environment.timeline.in(PATIENCE_NANOS, () -> {
+        environment.timeline.in(TIMEOUT_NANOS, () -> {
             List<NodeProcess> running = environment.machines().stream()
                     .map(Machine::process)
                     .filter(Objects::nonNull)
@@ -149,10 +149,10 @@ final class MemberChanges {
                 .filter(members -> members.contains(request.id()))
                 .ifPresent(members -> granted.put(request.id(), members));
         Optional<Members> decided = Optional.ofNullable(granted.get(request.id()));
-        if (decided.isPresent() && (machine.isRetired() || machine.isKeptDown() || stuckNanos > PATIENCE_NANOS)) {
+        if (decided.isPresent() && (machine.isRetired() || machine.isKeptDown() || stuckNanos > TIMEOUT_NANOS)) {
             machine.retire();
             environment.replaced(machine);
-            if (stuckNanos > PATIENCE_NANOS) {
+            if (stuckNanos > TIMEOUT_NANOS) {
                 environment.excuse(Excuse.LATE_JOIN);
             }
             environment.add(request.id(), decided.get());
@@ -164,8 +164,8 @@ final class MemberChanges {
                     && !environment.machines().stream().anyMatch(Machine::isKeptDown)
                     && IntStream.range(0, environment.settings.groups())
                             .anyMatch(group -> environment.leaderOf(group).isEmpty());
-            long nanos = stuckNanos + (stuck ? LOOK_NANOS : 0);
-            environment.timeline.in(LOOK_NANOS, () -> awaitReplacement(machine, request, nanos, replaced));
+            long nanos = stuckNanos + (stuck ? POLL_NANOS : 0);
+            environment.timeline.in(POLL_NANOS, () -> awaitReplacement(machine, request, nanos, replaced));
         }
     }
 

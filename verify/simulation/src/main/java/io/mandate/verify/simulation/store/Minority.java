@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps the faults of disks within the fault model: they strike a minority of the voters, and a machine belongs to that
  * minority until it is repaired. It is repaired when its disk works and has no flipped bit, and it has applied, as the
- * member that it shall be, more than any log held when it came back, and has no doubt about its log. A node that
+ * member that it shall be, more than any log held when it came back, and its log is not possibly truncated. A node that
  * refuses to start gets an empty disk.
  *
  * <p>Each healthy member must serve despite the minority, within ten election timeouts plus the time to reconnect. No
@@ -109,7 +109,7 @@ final class Minority {
             if (victim.machine.health().hangs()) {
                 victim.machine.losePower();
             }
-            victim.machine.health().mend();
+            victim.machine.health().repair();
         }
     }
 
@@ -146,15 +146,15 @@ final class Minority {
         }
         long[] lastIndexes = victim.lastIndexes;
         if (lastIndexes == null) {
-            victim.lastIndexes = environment.witnesses.stream()
-                    .mapToLong(GroupWitness::highestIndex)
+            victim.lastIndexes = environment.checkers.stream()
+                    .mapToLong(GroupChecker::highestIndex)
                     .toArray();
             return false;
         }
         boolean learner = process.driver().members().members().isLearner(machine.id());
         for (RaftReplica replica : process.driver().replicas()) {
             if (replica.status().appliedIndex() <= lastIndexes[replica.group()]
-                    || process.isInDoubt(replica.group())
+                    || process.isPossiblyTruncated(replica.group())
                     || !(learner || replica.appliedConfiguration().isVoter(machine.id()))) {
                 return false;
             }

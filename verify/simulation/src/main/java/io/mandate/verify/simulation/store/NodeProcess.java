@@ -3,9 +3,9 @@ package io.mandate.verify.simulation.store;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Request;
-import io.mandate.raft.Ballot;
 import io.mandate.raft.Configuration;
-import io.mandate.server.backup.RecoveryFinisher;
+import io.mandate.raft.HardState;
+import io.mandate.server.backup.RestoreFinisher;
 import io.mandate.server.lease.LeaseKeeper;
 import io.mandate.server.log.SegmentLog;
 import io.mandate.server.raft.Members;
@@ -44,8 +44,8 @@ final class NodeProcess {
             RaftReplica replica,
             WatchHub hub,
             LeaseKeeper keeper,
-            GroupWitness.View view,
-            @Nullable MemoryWitness memory) {}
+            GroupChecker.View view,
+            @Nullable MemoryChecker memory) {}
 
     private final Environment environment;
     private final Machine machine;
@@ -53,7 +53,7 @@ final class NodeProcess {
     private final ProcessNetwork network;
     private final ReplicaOptions options;
     private final RaftDriver driver;
-    private final RecoveryFinisher recoveries;
+    private final RestoreFinisher recoveries;
     private final List<Group> groups = new ArrayList<>();
     private @Nullable SegmentLog log;
     private long endedNanos = Long.MAX_VALUE;
@@ -73,7 +73,7 @@ final class NodeProcess {
                 new BackgroundTasks(environment, machine, this),
                 environment.random.split(),
                 environment.memory);
-        this.recoveries = new RecoveryFinisher(
+        this.recoveries = new RestoreFinisher(
                 driver.replicas(),
                 () -> Instant.EPOCH.plus(environment.wallMicros(), ChronoUnit.MICROS),
                 millis -> task -> machine.later(this, millis * Environment.MILLIS, task));
@@ -87,21 +87,21 @@ final class NodeProcess {
             WatchHub hub = new WatchHub(replica::keyspace, WATCHES, loop::nanoTime);
             replica.addListener(hub);
             LeaseKeeper keeper = new LeaseKeeper(replica, loop::nanoTime);
-            GroupWitness witness = environment.witnesses.get(replica.group());
-            MemoryWitness memory = witness.keepsHistory() ? null : new MemoryWitness(environment, machine, replica);
+            GroupChecker checker = environment.checkers.get(replica.group());
+            MemoryChecker memory = checker.keepsHistory() ? null : new MemoryChecker(environment, machine, replica);
             if (memory != null) {
                 replica.addListener(memory);
             }
-            groups.add(new Group(this, replica, hub, keeper, witness.view(machine, replica), memory));
+            groups.add(new Group(this, replica, hub, keeper, checker.view(machine, replica), memory));
             hub.start(watchLoop);
             keeper.start(leaseLoop);
         }
         SegmentLog opened = machine.openLog(loop::force);
         log = opened;
         groups.forEach(group -> group.view().opened(opened));
-        // At this time no revision leaps, which the witnesses could not follow.
+        // At this time no revision leaps, which the checkers could not follow.
         driver.giveUp(environment.givenUp, () -> Instant.EPOCH);
-        driver.start(opened, machine.isFounder() ? Members.initialConfiguration(options) : Configuration.EMPTY);
+        driver.start(opened, machine.isInitialMember() ? Members.initialConfiguration(options) : Configuration.EMPTY);
         driver.failure().thenAccept(reason -> machine.failed(this, reason));
         network.connect();
         groups.forEach(this::publish);
@@ -121,20 +121,20 @@ final class NodeProcess {
     }
 
     /** Whether the node holds that its log of a group may lack something that it has acknowledged. */
-    boolean isInDoubt(int group) {
-        return log != null && ballot(group).hasDoubt();
+    boolean isPossiblyTruncated(int group) {
+        return log != null && hardState(group).isPossiblyTruncated();
     }
 
-    /** Whether the node is in doubt in a group that still has this member. */
+    /** Whether the node's log is possibly truncated in a group that still has this member. */
     boolean mayWaitFor(long member) {
         return driver.replicas().stream()
-                .anyMatch(replica -> isInDoubt(replica.group())
+                .anyMatch(replica -> isPossiblyTruncated(replica.group())
                         && replica.appliedConfiguration().isMember(member));
     }
 
-    /** The term, the vote and the doubt that the disk has. */
-    Ballot ballot(int group) {
-        return EntryCodec.readBallot(Objects.requireNonNull(log).note(group));
+    /** The term, the vote and the possible loss that the disk has. */
+    HardState hardState(int group) {
+        return EntryCodec.readHardState(Objects.requireNonNull(log).note(group));
     }
 
     long lastIndex(int group) {
@@ -183,7 +183,7 @@ final class NodeProcess {
         groups.forEach(group -> group.view().compareContent());
     }
 
-    /** Runs a part of the process; afterwards the witnesses look at what it did. */
+    /** Runs a part of the process; afterwards the checkers look at what it did. */
     void run(Runnable action) {
         try {
             environment.runOn(machine, action);
@@ -192,7 +192,7 @@ final class NodeProcess {
         }
         for (Group group : groups) {
             group.view().inspect();
-            MemoryWitness memory = group.memory();
+            MemoryChecker memory = group.memory();
             if (memory != null) {
                 memory.inspect();
             }

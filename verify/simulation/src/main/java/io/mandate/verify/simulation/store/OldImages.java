@@ -36,20 +36,20 @@ final class OldImages {
     /** The highest indexes that machines with an image have acknowledged. */
     private final Map<Acknowledgement, Long> acknowledged = new LinkedHashMap<>();
 
-    /** What the volumes had when one went back last. */
+    /** What the volumes had when one was rolled back last. */
     private final Map<Machine, List<Volume>> volumes = new LinkedHashMap<>();
 
-    private Consumer<Machine> reminding = machine -> {};
+    private Consumer<Machine> checking = machine -> {};
 
     OldImages(Environment environment) {
         this.environment = environment;
-        this.amnesia = new Amnesia(environment, machine -> environment.timeline.in(0, () -> reminding.accept(machine)));
+        this.amnesia = new Amnesia(environment, machine -> environment.timeline.in(0, () -> checking.accept(machine)));
         environment.observeFrames(this::received);
     }
 
     /** A fault does the most harm to a machine that has just given proof of an image, and has not filled the gap. */
     void afterProof(Consumer<Machine> fault) {
-        reminding = fault;
+        checking = fault;
     }
 
     /** Takes an image of a disk that is whole. */
@@ -72,7 +72,7 @@ final class OldImages {
     }
 
     /** Kills the node of one of the {@link #machines}, and puts its image back. */
-    void goBack(Machine machine) {
+    void rollBack(Machine machine) {
         machine.kill();
         List<Volume> had = machine.isDamaged() ? mostOfAll() : Volume.of(environment, machine);
         environment.tell(machine, "goes back to the image of its disk");
@@ -83,9 +83,9 @@ final class OldImages {
 
     /** Nobody can read what a damaged disk has had. */
     private List<Volume> mostOfAll() {
-        return environment.witnesses.stream()
-                .map(witness -> new Volume(
-                        witness.highestTerm(), new Position(witness.highestIndex(), witness.highestTerm()), 0))
+        return environment.checkers.stream()
+                .map(checker -> new Volume(
+                        checker.highestTerm(), new Position(checker.highestIndex(), checker.highestTerm()), 0))
                 .toList();
     }
 
@@ -100,16 +100,16 @@ final class OldImages {
         return proofs;
     }
 
-    /** Has the witnesses forget what no volume has any more, after several have gone back. All must be whole. */
+    /** Has the checkers forget what no volume has any more, after several have been rolled back. All must be whole. */
     void forgetWhatIsGone() {
         volumes.clear();
         withVolumes().forEach(machine -> volumes.put(machine, Volume.of(environment, machine)));
-        for (int group = 0; group < environment.witnesses.size(); group++) {
+        for (int group = 0; group < environment.checkers.size(); group++) {
             Volume most = new Volume(0, Position.ZERO, 0);
             for (List<Volume> volume : volumes.values()) {
                 most = most.max(volume.get(group));
             }
-            if (environment.witnesses.get(group).forgetAfter(most.term(), most.committedIndex())) {
+            if (environment.checkers.get(group).forgetAfter(most.term(), most.committedIndex())) {
                 environment.tell("group " + group, "has no copy of the entries after " + most.committedIndex());
                 environment.excuse(Excuse.NO_COPY);
             }
@@ -138,7 +138,7 @@ final class OldImages {
         if (amnesia.excuses(found)) {
             return Optional.of(Excuse.NO_PROOF);
         }
-        return IntStream.range(0, volumes.isEmpty() ? 0 : environment.witnesses.size())
+        return IntStream.range(0, volumes.isEmpty() ? 0 : environment.checkers.size())
                 .filter(group -> String.valueOf(found.getMessage()).contains(": group " + group + ": "))
                 .filter(group -> didOnlyLearnersKnow(group, found.invariant()))
                 .mapToObj(group -> Excuse.LEARNERS_COPY)

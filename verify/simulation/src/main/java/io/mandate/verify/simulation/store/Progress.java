@@ -89,7 +89,7 @@ final class Progress {
                 && environment.members().stream()
                         .filter(faulty.negate())
                         .map(Machine::process)
-                        .anyMatch(process -> process != null && process.isInDoubt(group));
+                        .anyMatch(process -> process != null && process.isPossiblyTruncated(group));
     }
 
     /** Waits for longer than the request timeout. No healthy node may then owe an answer from before. */
@@ -108,7 +108,7 @@ final class Progress {
     }
 
     /**
-     * Stops the clients. All replicas then hold the same without doubt, all leases end, and all watches have seen it.
+     * Stops the clients. All replicas then hold the same complete log, all leases end, and all watches have seen it.
      */
     void requireEqualReplicas(BooleanSupplier settled) {
         workload.stop();
@@ -126,13 +126,13 @@ final class Progress {
         Set<Optional<Long>> applied = environment.members().stream()
                 .map(machine -> machine.status(group).map(ReplicaStatus::appliedIndex))
                 .collect(Collectors.toSet());
-        return applied.size() == 1 && !applied.contains(Optional.<Long>empty()) && membersInDoubt(group) == 0;
+        return applied.size() == 1 && !applied.contains(Optional.<Long>empty()) && possiblyTruncatedMembers(group) == 0;
     }
 
-    private long membersInDoubt(int group) {
+    private long possiblyTruncatedMembers(int group) {
         return environment.members().stream()
                 .map(Machine::process)
-                .filter(process -> process != null && process.isInDoubt(group))
+                .filter(process -> process != null && process.isPossiblyTruncated(group))
                 .count();
     }
 
@@ -158,8 +158,8 @@ final class Progress {
             for (Machine machine : environment.machines()) {
                 replicas.add(machine.status(group).map(Object::toString).orElse(machine + " is down"));
             }
-            groups.add("group " + group + " of " + environment.members() + ", " + membersInDoubt(group) + " in doubt: "
-                    + replicas);
+            groups.add("group " + group + " of " + environment.members() + ", " + possiblyTruncatedMembers(group)
+                    + " in doubt: " + replicas);
         }
         return String.join("; ", groups) + "; " + workload.groups();
     }

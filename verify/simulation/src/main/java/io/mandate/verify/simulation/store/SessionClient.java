@@ -15,7 +15,7 @@ final class SessionClient {
     /** The lease of the session outlasts the simulation. */
     private static final long TTL_MILLIS = 600_000;
 
-    private static final long PATIENCE_NANOS = 300 * MILLIS;
+    private static final long TIMEOUT_NANOS = 300 * MILLIS;
 
     private final Environment environment;
     private final HistoryClients clients;
@@ -71,7 +71,7 @@ final class SessionClient {
                 clients.call(
                         environment.anyMachine(),
                         at -> at.replica().propose(request).whenComplete(this::answered));
-                environment.timeline.in(PATIENCE_NANOS, this::send);
+                environment.timeline.in(TIMEOUT_NANOS, this::send);
             }
         }
 

@@ -40,7 +40,7 @@ final class SlowDisks {
         cluster.progress.requireDespite(Machine::isKeptDown, FSYNCS_MAX * fsyncNanos);
 
         for (Machine machine : environment.machines()) {
-            machine.health().mend();
+            machine.health().repair();
             machine.release();
         }
         cluster.finish(() -> true);

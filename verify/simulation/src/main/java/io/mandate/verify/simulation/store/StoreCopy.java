@@ -2,11 +2,11 @@ package io.mandate.verify.simulation.store;
 
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.KeyspaceLimits;
-import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshotReader;
-import io.mandate.raft.Ballot;
+import io.mandate.raft.HardState;
 import io.mandate.raft.Position;
 import io.mandate.raft.Snapshot;
 import io.mandate.server.log.LogBatch;
@@ -62,11 +62,11 @@ final class StoreCopy {
             KeyspaceSnapshotReader reader = new KeyspaceSnapshotReader(KeyspaceLimits.DEFAULT);
             groups.get(group).forEach(chunk -> reader.accept(ByteBuffer.wrap(chunk)));
             Keyspace keyspace = Keyspace.restore(reader);
-            keyspace.apply(RESTORED.index(), RESTORED.term(), Request.of(Recovery.SAFE.from(savedMicros)));
+            keyspace.apply(RESTORED.index(), RESTORED.term(), Request.of(RestorePlan.SAFE.from(savedMicros)));
             SnapshotFiles.of(options, group)
                     .write(keyspace.capture(), new Snapshot(RESTORED, Members.initialConfiguration(options)));
             batch.reset(group, RESTORED.index() + 1);
-            batch.note(group, EntryCodec.writeBallot(new Ballot(RESTORED.term(), Ballot.NOBODY)));
+            batch.note(group, EntryCodec.writeHardState(new HardState(RESTORED.term(), HardState.NOBODY)));
         }
         try (SegmentLog log = machine.openLog(() -> {})) {
             log.write(batch);

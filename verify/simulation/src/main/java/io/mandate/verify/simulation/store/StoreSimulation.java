@@ -130,7 +130,7 @@ public final class StoreSimulation {
                 case STALLS -> stalls(cluster);
                 case MEMORY -> memory(cluster);
                 case DISASTERS -> new Disasters(random, this::create).run(cluster);
-                case MISHAPS -> mishaps(cluster);
+                case MISHAPS -> compoundFaults(cluster);
                 case TRANSFERS -> new SlowTransfers(cluster).run();
                 case SLOWNESS -> SlowDisks.run(cluster);
             }
@@ -171,22 +171,22 @@ public final class StoreSimulation {
     }
 
     /** When all members run again, the store must serve, however long a snapshot takes. */
-    private void mishaps(Cluster cluster) {
+    private void compoundFaults(Cluster cluster) {
         Environment environment = cluster.environment;
-        Mishaps mishaps = new Mishaps(cluster);
+        CompoundFaults compoundFaults = new CompoundFaults(cluster);
         long transferNanos = random.nextBoolean() ? 0 : random.nextLong(4 * environment.electionTimeoutNanos());
         environment.slowDownTransfers(transferNanos, (from, to) -> {});
         cluster.start(cluster.changes::grow);
-        mishaps.start();
+        compoundFaults.start();
         cluster.runFor(FAULTY_MILLIS);
         if (random.nextInt(4) == 0) {
-            mishaps.restoreAll();
+            compoundFaults.restoreAll();
         }
         environment.heal();
         cluster.workload.slowDown();
         cluster.runFor(1_000);
         environment.machines().forEach(Machine::release);
-        cluster.progress.requireDespite(machine -> false, 4 * transferNanos + 2 * MemberChanges.PATIENCE_NANOS);
+        cluster.progress.requireDespite(machine -> false, 4 * transferNanos + 2 * MemberChanges.TIMEOUT_NANOS);
         environment.slowDownTransfers(0, (from, to) -> {});
         cluster.finish(() -> true);
     }
@@ -237,13 +237,13 @@ public final class StoreSimulation {
 
     private static Result totals(Cluster cluster) {
         List<Workload.Group> groups = cluster.workload.groups();
-        List<GroupWitness> witnesses = cluster.environment.witnesses;
+        List<GroupChecker> checkers = cluster.environment.checkers;
         return new Result(
                 null,
                 sum(groups, group -> group.clients().acknowledged()),
-                sum(witnesses, GroupWitness::terms),
+                sum(checkers, GroupChecker::terms),
                 sum(groups, group -> group.holders().ended()),
-                sum(witnesses, GroupWitness::snapshots),
+                sum(checkers, GroupChecker::snapshots),
                 cluster.environment.faults(),
                 Map.of());
     }

@@ -7,7 +7,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
 /**
- * The loop of a process in virtual time. It is blocked while it forces the disk: what it sends after that leaves later,
+ * The loop of a process in virtual time. It is blocked while it fsyncs the disk: what it sends after that leaves later,
  * and it runs again only then.
  */
 final class VirtualLoop implements NodeLoop {
@@ -31,11 +31,11 @@ final class VirtualLoop implements NodeLoop {
         this.process = process;
     }
 
-    /** The disk is being forced, by this loop or by another thread. */
+    /** The disk is being fsynced, by this loop or by another thread. */
     void force() {
         if (running) {
             long slowNanos = machine.health().slowNanos();
-            blockedNanos += environment.random.nextLong(environment.conditions().forceNanosMax())
+            blockedNanos += environment.random.nextLong(environment.conditions().fsyncNanosMax())
                     + (slowNanos > UNRELIEVED_NANOS_MAX ? 0 : slowNanos);
         }
         behindNanos = 0;
@@ -110,7 +110,7 @@ final class VirtualLoop implements NodeLoop {
             scheduled = true;
             long untilFreeNanos = Math.max(0, freeNanos - environment.timeline.nowNanos());
             long delayNanos =
-                    environment.random.nextLong(environment.conditions().turnNanosMax());
+                    environment.random.nextLong(environment.conditions().iterationNanosMax());
             machine.later(process, untilFreeNanos + delayNanos, this::run);
         }
     }

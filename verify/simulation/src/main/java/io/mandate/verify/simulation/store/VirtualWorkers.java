@@ -33,7 +33,7 @@ final class VirtualWorkers implements WorkerLoop {
 
         @Override
         public void wake() {
-            runIn(environment.random.nextLong(environment.conditions().turnNanosMax()));
+            runIn(environment.random.nextLong(environment.conditions().iterationNanosMax()));
         }
 
         private void runIn(long nanos) {

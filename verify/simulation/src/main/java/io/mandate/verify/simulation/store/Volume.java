@@ -21,9 +21,9 @@ record Volume(long term, Position last, long committedIndex) {
         new DiskDamage(copy).goBackTo(machine.damage().image());
         List<Volume> groups = new ArrayList<>();
         try (SegmentLog log = machine.openLogOn(copy, () -> {})) {
-            for (GroupWitness witness : environment.witnesses) {
-                long term = EntryCodec.readBallot(log.note(groups.size())).term();
-                groups.add(new Volume(term, witness.lastIn(log), witness.committedIn(log)));
+            for (GroupChecker checker : environment.checkers) {
+                long term = EntryCodec.readHardState(log.note(groups.size())).term();
+                groups.add(new Volume(term, checker.lastIn(log), checker.committedIn(log)));
             }
         }
         return groups;

@@ -18,14 +18,14 @@ final class WatchingClient {
 
     private final Environment environment;
     private final HistoryClients clients;
-    private final GroupWitness witness;
+    private final GroupChecker checker;
     private long nextRevision;
     private @Nullable Stream stream;
 
-    WatchingClient(Environment environment, HistoryClients clients, GroupWitness witness) {
+    WatchingClient(Environment environment, HistoryClients clients, GroupChecker checker) {
         this.environment = environment;
         this.clients = clients;
-        this.witness = witness;
+        this.checker = checker;
     }
 
     long nextRevision() {
@@ -33,7 +33,7 @@ final class WatchingClient {
     }
 
     void start() {
-        nextRevision = witness.firstRevision();
+        nextRevision = checker.firstRevision();
         keepWatching();
     }
 
@@ -81,13 +81,13 @@ final class WatchingClient {
 
         @Override
         public void events(long watchId, long revision, List<Event> events) {
-            if (stream != this || !witness.isJudged()) {
+            if (stream != this || !checker.isJudged()) {
                 return;
             }
             for (Event event : events) {
-                int place = (int) (nextRevision - witness.firstRevision());
+                int place = (int) (nextRevision - checker.firstRevision());
                 if (event.revision() != nextRevision
-                        || !event.keyValue().equals(witness.history().get(place).keyValue())) {
+                        || !event.keyValue().equals(checker.history().get(place).keyValue())) {
                     environment.timeline.violated(
                             "S5", "a watch got " + event + " where revision " + nextRevision + " was next");
                 }
@@ -97,7 +97,7 @@ final class WatchingClient {
 
         @Override
         public void compacted(long watchId, long compactedRevision) {
-            if (stream != this || !witness.isJudged()) {
+            if (stream != this || !checker.isJudged()) {
                 return;
             }
             ended = true;

@@ -16,16 +16,16 @@ final class Workload {
     private static final int BURST_REQUESTS_MAX = 60;
 
     /** The clients of one group. */
-    record Group(GroupWitness witness, HistoryClients clients, WatchingClient watcher, LeaseHolders holders) {
+    record Group(GroupChecker checker, HistoryClients clients, WatchingClient watcher, LeaseHolders holders) {
         /** Whether all leases have ended, and the watch has got everything. */
         boolean isAtRest() {
-            return !witness.isJudged() || (holders.haveEnded() && watcher.nextRevision() == witness.nextRevision());
+            return !checker.isJudged() || (holders.haveEnded() && watcher.nextRevision() == checker.nextRevision());
         }
 
         @Override
         public String toString() {
             return "leases " + (holders.haveEnded() ? "have ended" : "are left") + ", watched until revision "
-                    + (watcher.nextRevision() - 1) + " of " + (witness.nextRevision() - 1);
+                    + (watcher.nextRevision() - 1) + " of " + (checker.nextRevision() - 1);
         }
     }
 
@@ -35,17 +35,17 @@ final class Workload {
     private long requestNanosMax;
     private boolean stopped;
 
-    /** Creates the clients of each group whose witness keeps a history. */
+    /** Creates the clients of each group whose checker keeps a history. */
     Workload(Environment environment) {
         this.environment = environment;
         this.random = environment.random;
         this.requestNanosMax = 30 * MILLIS + random.nextLong(60 * MILLIS);
-        for (GroupWitness witness : environment.witnesses) {
-            if (witness.keepsHistory()) {
+        for (GroupChecker checker : environment.checkers) {
+            if (checker.keepsHistory()) {
                 HistoryClients clients = new HistoryClients(environment, groups.size());
-                LeaseHolders holders = new LeaseHolders(environment, clients, witness);
-                witness.observeLeases(holders);
-                groups.add(new Group(witness, clients, new WatchingClient(environment, clients, witness), holders));
+                LeaseHolders holders = new LeaseHolders(environment, clients, checker);
+                checker.observeLeases(holders);
+                groups.add(new Group(checker, clients, new WatchingClient(environment, clients, checker), holders));
             }
         }
     }
@@ -101,15 +101,15 @@ final class Workload {
     }
 
     private void compact(Group group, Machine machine) {
-        long revision = Math.max(1, group.witness().nextRevision() - 2 - random.nextLong(50));
+        long revision = Math.max(1, group.checker().nextRevision() - 2 - random.nextLong(50));
         group.clients().call(machine, at -> at.replica().propose(Request.of(new Command.Compact(revision))));
     }
 
     /** Checks everything that the clients saw against what was applied. */
     void check() {
         groups.stream()
-                .filter(group -> group.witness().isJudged())
-                .forEach(group -> group.clients().check(group.witness()));
+                .filter(group -> group.checker().isJudged())
+                .forEach(group -> group.clients().check(group.checker()));
         environment.timeline.requireNoViolation();
     }
 }

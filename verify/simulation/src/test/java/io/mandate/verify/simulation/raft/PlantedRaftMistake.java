@@ -13,10 +13,11 @@ import net.bytebuddy.asm.Advice;
  * core detects itself.
  */
 enum PlantedRaftMistake {
-    VOTE_TOLD_BEFORE_IT_IS_DURABLE(2_603, "Outbox", "isBallotDurable", AlwaysTrue.class, "Election Safety|Assertion"),
+    VOTE_TOLD_BEFORE_IT_IS_DURABLE(
+            2_603, "Outbox", "isHardStateDurable", AlwaysTrue.class, "Election Safety|Assertion"),
     ACKNOWLEDGED_BEFORE_FORCED(84, "RaftLog", "durableIndex", LastIndex.class, "Leader Completeness"),
     VOTE_FOR_A_SHORTER_LOG(1, "Position", "isUpToDateWith", AlwaysTrue.class, "Leader Completeness"),
-    TWO_VOTES_IN_A_TERM(16, "Ballot", "allows", AlwaysTrue.class, "Election Safety|Assertion"),
+    TWO_VOTES_IN_A_TERM(16, "HardState", "allows", AlwaysTrue.class, "Election Safety|Assertion"),
     PREVIOUS_ENTRY_NOT_CHECKED(73, "RaftLog", "matches", AlwaysTrue.class, "State Machine Safety|Log Matching"),
     COMMITTED_ENTRIES_TRUNCATED(1, "RaftLog", "conflicts", AlwaysTrue.class, "Assertion"),
     COMMITTED_BEYOND_THE_OWN_LOG(
@@ -32,8 +33,8 @@ enum PlantedRaftMistake {
     TRANSFER_TO_ONE_THAT_LAGS(3, "Leader", "hasWholeLog", AlwaysTrue.class, "Leadership Transfer"),
 
     ROUND_OF_AN_EARLIER_TERM_CONFIRMED(50, "ReadRounds", "confirmedBy", RoundRepeated.class, "Proof of Leadership"),
-    VOTE_DESPITE_A_LOST_TAIL(184, "Ballot", "vouchesFor", AlwaysTrue.class, "Leader Completeness"),
-    DOUBT_ENDED_TOO_EARLY(19, "Ballot", "isSettledBy", AlwaysTrue.class, "Leader Completeness"),
+    VOTE_DESPITE_A_LOST_TAIL(184, "HardState", "vouchesFor", AlwaysTrue.class, "Leader Completeness"),
+    DOUBT_ENDED_TOO_EARLY(19, "HardState", "isSettledBy", AlwaysTrue.class, "Leader Completeness"),
     ABSTENTIONS_ALWAYS_COUNTED(66, "Poll", "isUnopposed", AlwaysTrue.class, "Leader Completeness"),
     ABSTENTIONS_NEVER_COUNTED(129, "Poll", "isUnopposed", AlwaysFalse.class, "Progress"),
     OLDER_DISK_NOT_NOTICED(324, "Promises", "isBroken", AlwaysFalse.class, "Leader Completeness|Election Safety"),
@@ -45,8 +46,8 @@ enum PlantedRaftMistake {
     OLDER_TERM_COMMITTED_BY_COUNTING(2_615, "Leader", "isOfThisTerm", AlwaysTrue.class, "Leader Completeness");
 
     /**
-     * The first seed that convicted the mistake when the seeds were last searched from 1. It is tried first, because
-     * the search takes minutes.
+     * The first seed that detected the mistake when the seeds were last searched from 1. It is tried first, because the
+     * search takes minutes.
      */
     final long knownSeed;
 

@@ -67,7 +67,7 @@ enum PlantedStoreMistake {
             "requireChecksum",
             Nothing.class,
             "State Machine Safety|Leader Completeness|No Failure|S1") {
-        /** The log is a second witness of a snapshot's index and term. */
+        /** The log is a second record of a snapshot's index and term. */
         @Override
         List<Mutation> mutations() {
             return List.of(
@@ -86,8 +86,8 @@ enum PlantedStoreMistake {
     },
     LOST_TAIL_TAKEN_FOR_A_TORN_WRITE(
             2_005,
-            "server.log.Recovery",
-            "latestWitness",
+            "server.log.LogReplay",
+            "latestTailMarker",
             Absent.class,
             "Leader Completeness|State Machine Safety|Election Safety"),
     OLDER_DISK_NOT_NOTICED(35, "raft.Promises", "isBroken", AlwaysFalse.class, "Leader Completeness|Election Safety"),
@@ -222,7 +222,7 @@ enum PlantedStoreMistake {
         @Advice.OnMethodExit
         @SuppressWarnings("UnusedVariable")
         static void returned(@Advice.FieldValue("core") RaftCore core, @Advice.Return(readOnly = false) Position last) {
-            if (core.ballot().isRecovering()) {
+            if (core.hardState().isRecovering()) {
                 last = Position.ZERO;
             }
         }
@@ -234,7 +234,7 @@ enum PlantedStoreMistake {
         @Advice.OnMethodExit
         @SuppressWarnings("UnusedVariable")
         static void returned(@Advice.This RaftCore core, @Advice.Return(readOnly = false) boolean agrees) {
-            agrees = agrees && !core.ballot().isRecovering();
+            agrees = agrees && !core.hardState().isRecovering();
         }
     }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Sees what the replicas of a group have in their logs and apply, and finds what must not happen: the guarantees of the
  * Raft thesis, figure 3.2.
  */
-final class GroupWitness {
+final class GroupChecker {
     /** Notified of each new leader, before it is judged. */
     interface ElectionObserver {
         void elected(int group, long term, Machine leader);
@@ -109,12 +109,12 @@ final class GroupWitness {
     private boolean judged = true;
 
     /**
-     * Creates the witness of a group.
+     * Creates the checker of a group.
      *
      * @param keepsHistory false for a group with large requests, which have many events at one revision
      * @param restored whether the group is from a backup
      */
-    GroupWitness(Timeline timeline, int group, boolean keepsHistory, boolean restored) {
+    GroupChecker(Timeline timeline, int group, boolean keepsHistory, boolean restored) {
         this.timeline = timeline;
         this.group = group;
         this.keepsHistory = keepsHistory;
@@ -281,7 +281,7 @@ final class GroupWitness {
         @Override
         public void restored() {
             snapshots++;
-            if (!hasRecovered() && !replica.keyspace().isRecovering()) {
+            if (!hasRecovered() && !replica.keyspace().isRestoring()) {
                 firstRevision = replica.keyspace().revision() + 1;
             }
         }

@@ -13,8 +13,8 @@ import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.api.Outcome;
 import io.mandate.keyspace.api.Outcome.Refused.Reason;
 import io.mandate.keyspace.api.Permission;
-import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.keyspace.api.TxnOperation;
 import io.mandate.keyspace.codec.RequestCodec;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Each request goes through its encoding, and the keyspace through a snapshot after it. */
-class AuthAndRecoveryTest {
+class AuthAndRestoreTest {
     private static final Bytes KEY = Bytes.utf8("k");
     private static final TxnOperation.Put PUT = new TxnOperation.Put(KEY, KEY, 5, false, false, false);
     private static final long NOW_MICROS = 1_800_000_000_000_000L;
@@ -91,28 +91,28 @@ class AuthAndRecoveryTest {
     }
 
     @Test
-    void aRecoveryLeapsToTheClockOnceAndEndsLeasesAfterwards() {
+    void aRestoreLeapsToTheClockOnceAndEndsLeasesAfterwards() {
         apply(PUT);
         apply(new Command.SetAlarm(new Alarm(1, Alarm.Kind.CORRUPT), true));
-        apply(Recovery.SAFE);
-        assertThat(keyspace.isRecovering()).isTrue();
-        apply(new Command.FinishRecovery(NOW_MICROS));
-        apply(new Command.FinishRecovery(2 * NOW_MICROS));
-        assertThat(keyspace.isRecovering()).isFalse();
+        apply(RestorePlan.SAFE);
+        assertThat(keyspace.isRestoring()).isTrue();
+        apply(new Command.FinishRestore(NOW_MICROS));
+        apply(new Command.FinishRestore(2 * NOW_MICROS));
+        assertThat(keyspace.isRestoring()).isFalse();
         assertThat(keyspace.revision()).isEqualTo(NOW_MICROS + 1);
         assertThat(keyspace.leases()).isEmpty();
 
-        apply(Recovery.SAFE);
-        assertThat(apply(new Command.FinishRecovery(0)).revision())
+        apply(RestorePlan.SAFE);
+        assertThat(apply(new Command.FinishRestore(0)).revision())
                 .as("with a clock in 1970")
                 .isGreaterThan(NOW_MICROS + 1_000_000_000);
     }
 
     @Test
-    void aRecoveryCanBeEtcds() {
+    void aRestoreCanBeEtcds() {
         apply(PUT);
-        apply(new Recovery(1_000, true, true));
-        apply(new Command.FinishRecovery(NOW_MICROS));
+        apply(new RestorePlan(1_000, true, true));
+        apply(new Command.FinishRestore(NOW_MICROS));
         assertThat(List.of(keyspace.revision(), keyspace.compactedRevision())).containsOnly(1_002L);
         assertThat(keyspace.keysOf(5)).containsExactly(KEY);
     }

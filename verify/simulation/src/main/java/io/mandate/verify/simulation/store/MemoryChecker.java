@@ -14,7 +14,7 @@ import java.util.List;
  * leader's snapshot that it loads, fit into its part of the heap. The events and the answer of one request stay within
  * their bounds. The measures are counts of objects and bytes, so they are the same on every JVM.
  */
-final class MemoryWitness implements StateMachineListener {
+final class MemoryChecker implements StateMachineListener {
     /** The events of one request, whatever the heap. */
     private static final long EVENTS_BYTES_MAX = 2 << 20;
 
@@ -30,7 +30,7 @@ final class MemoryWitness implements StateMachineListener {
 
     private long heldBytes;
 
-    MemoryWitness(Environment environment, Machine machine, Replica replica) {
+    MemoryChecker(Environment environment, Machine machine, Replica replica) {
         this.environment = environment;
         this.machine = machine;
         this.replica = replica;
@@ -71,7 +71,7 @@ final class MemoryWitness implements StateMachineListener {
 
     private static long bytesOf(Outcome outcome) {
         if (outcome instanceof Outcome.Decided decided) {
-            return decided.outcomes().stream().mapToLong(MemoryWitness::bytesOf).sum();
+            return decided.outcomes().stream().mapToLong(MemoryChecker::bytesOf).sum();
         }
         List<KeyValue> found = outcome instanceof Outcome.Ranged ranged
                 ? ranged.keyValues()

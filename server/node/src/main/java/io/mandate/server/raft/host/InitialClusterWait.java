@@ -11,24 +11,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a new cluster from electing its first leaders until every founder has accepted this node's disk, for a limited
- * time. A majority with emptied disks looks like a new cluster, and only the founder that is missing can tell them
- * apart. Runs on the node's loop.
+ * Delays the first election of a new cluster until all initial members have accepted this node's connection, or a
+ * timeout passes. If a majority of an existing cluster has lost its disks, it looks like a new cluster and would start
+ * an empty store. Only the member that still has its data can tell the difference. Runs on the node's loop.
  */
-final class FounderWait {
-    private static final Logger LOG = LoggerFactory.getLogger(FounderWait.class);
+final class InitialClusterWait {
+    private static final Logger LOG = LoggerFactory.getLogger(InitialClusterWait.class);
 
-    /** Founders that are started together have met by then, and nothing needs to be said. */
+    /** The wait is logged only after this time, by which members that were started together have connected. */
     private static final long NOTICE_NANOS = 5_000_000_000L;
 
     private final ReplicaOptions options;
     private final LoopTasks tasks;
     private final List<RaftGroup> groups;
 
-    /** The peer URLs of the founders that are waited for, by member id. */
+    /** The peer URLs of the initial members that are waited for, by member id. */
     private final Map<Long, String> missing = new TreeMap<>();
 
-    FounderWait(ReplicaOptions options, LoopTasks tasks, List<RaftGroup> groups) {
+    InitialClusterWait(ReplicaOptions options, LoopTasks tasks, List<RaftGroup> groups) {
         this.options = options;
         this.tasks = tasks;
         this.groups = groups;
@@ -40,7 +40,7 @@ final class FounderWait {
             return;
         }
         options.others().forEach((member, address) -> missing.put(member, options.peerUrl(address)));
-        groups.forEach(group -> group.core().awaitFounders(true));
+        groups.forEach(group -> group.core().awaitInitialMembers(true));
         tasks.schedule(() -> tasks.execute(() -> notice(limit)), NOTICE_NANOS);
         tasks.schedule(() -> tasks.execute(this::giveUp), limit.toNanos());
     }
@@ -78,6 +78,6 @@ final class FounderWait {
     }
 
     private void end() {
-        groups.forEach(group -> group.core().awaitFounders(false));
+        groups.forEach(group -> group.core().awaitInitialMembers(false));
     }
 }

@@ -9,14 +9,14 @@ import java.util.SplittableRandom;
  * What operators and their platforms do to any number of machines: they put back images of some or all volumes, which
  * were taken one after the other, leave a machine down, and start a node without its volume. No file is damaged.
  */
-final class Mishaps {
+final class CompoundFaults {
     private final Environment environment;
     private final SplittableRandom random;
     private final Cluster cluster;
     private final OldImages images;
     private final long pauseNanosMax;
 
-    Mishaps(Cluster cluster) {
+    CompoundFaults(Cluster cluster) {
         this.cluster = cluster;
         this.environment = cluster.environment;
         this.random = environment.random;
@@ -73,7 +73,7 @@ final class Mishaps {
 
     private void putBack(Machine machine) {
         if (environment.isFaulty() && images.machines().contains(machine)) {
-            images.goBack(machine);
+            images.rollBack(machine);
             images.forgetWhatIsGone();
         }
     }
@@ -92,15 +92,15 @@ final class Mishaps {
         if (older.size() > environment.machines().size() / 2) {
             environment.count(Fault.RESTORED_MAJORITIES);
         }
-        older.forEach(images::goBack);
+        older.forEach(images::rollBack);
         images.forgetWhatIsGone();
     }
 
-    private void perhapsLose(Machine reminding) {
+    private void perhapsLose(Machine checking) {
         if (environment.isFaulty()) {
             switch (random.nextInt(4)) {
-                case 0 -> reminding.losePower();
-                case 1, 2 -> startWithoutVolume(reminding);
+                case 0 -> checking.losePower();
+                case 1, 2 -> startWithoutVolume(checking);
                 default -> {}
             }
         }

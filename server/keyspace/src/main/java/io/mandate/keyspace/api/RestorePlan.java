@@ -3,19 +3,20 @@ package io.mandate.keyspace.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a keyspace from a backup does before it serves. The lost store has gone on after the backup, and has given out
- * revisions, and so fencing tokens, that the backup does not know.
+ * The options of a restore from a backup, and the command that begins it. A restored keyspace carries them out before
+ * it serves clients. Above all it raises its revision: the lost store went on after the backup, and handed out
+ * revisions as fencing tokens, which must not be repeated.
  *
- * <p>A recovery of a later release has a field that 0.0.2 refuses to read. So a member of 0.0.2 never diverges: it
- * cannot join a cluster that a later release has restored.
+ * <p>Release 0.0.2 would compute another revision. It refuses to decode {@code origin}, so it cannot join a cluster
+ * that a later release has restored, and never diverges from it.
  *
  * @param bump how much the revision grows: 0 to {@link #BUMP_MAX}, or {@link #BY_CLOCK}
  * @param markCompacted whether history is compacted at the new revision, so that watchers of the lost store read again
  * @param keepLeases whether leases and their keys stay. Candidates then keep their tokens of before
- * @param origin every restore adds it, see {@link #from}. A recovery that is applied without one is from a directory
- *     that 0.0.2 has restored, and must end as it does on that release
+ * @param origin what is known of the lost store, see {@link #from}. If it is null when the command is applied, release
+ *     0.0.2 has restored the directory, and the rules of that release are used
  */
-public record Recovery(
+public record RestorePlan(
         long bump,
         boolean markCompacted,
         boolean keepLeases,
@@ -27,9 +28,9 @@ public record Recovery(
     public static final long BUMP_MAX = 1L << 53;
 
     /** The default options, by which no later token is smaller than one of the lost store. */
-    public static final Recovery SAFE = new Recovery(BY_CLOCK, false, false);
+    public static final RestorePlan SAFE = new RestorePlan(BY_CLOCK, false, false);
 
-    /** The least step of 0.0.2. */
+    /** The smallest amount by which a restore of release 0.0.2 raised the revision. */
     private static final long RELEASED_BUMP_MIN = 10_000_000_000L;
 
     /**
@@ -47,25 +48,25 @@ public record Recovery(
         }
     }
 
-    public Recovery {
+    public RestorePlan {
         if (bump < BY_CLOCK || bump > BUMP_MAX) {
             throw new IllegalArgumentException("revision bump " + bump + " is not between 0 and " + BUMP_MAX);
         }
     }
 
     /** The options of a restore. */
-    public Recovery(long bump, boolean markCompacted, boolean keepLeases) {
+    public RestorePlan(long bump, boolean markCompacted, boolean keepLeases) {
         this(bump, markCompacted, keepLeases, null);
     }
 
-    /** These options, with the operator's word that no token is larger than this one. */
-    public Recovery above(long token) {
-        return new Recovery(bump, markCompacted, keepLeases, new Origin(savedMicros(), token));
+    /** Returns a copy with the largest token that, according to the operator, the lost store has handed out. */
+    public RestorePlan above(long token) {
+        return new RestorePlan(bump, markCompacted, keepLeases, new Origin(savedMicros(), token));
     }
 
-    /** These options, for a backup that was saved at a time. */
-    public Recovery from(long savedMicros) {
-        return new Recovery(bump, markCompacted, keepLeases, new Origin(savedMicros, aboveToken()));
+    /** Returns a copy with the time at which the backup was saved. */
+    public RestorePlan from(long savedMicros) {
+        return new RestorePlan(bump, markCompacted, keepLeases, new Origin(savedMicros, aboveToken()));
     }
 
     /** See {@link Origin}. */
@@ -84,10 +85,10 @@ public record Recovery(
     }
 
     /**
-     * This recovery, for a backup in which another one waits. Other members may have finished that one, so this one
-     * must get as far.
+     * Adjusts this plan for a backup that was taken during an unfinished restore. Other members may have finished that
+     * restore, so this one must raise the revision at least as far.
      */
-    public Recovery after(@Nullable Recovery unfinished, long revision) {
+    public RestorePlan after(@Nullable RestorePlan unfinished, long revision) {
         if (origin == null || unfinished == null || unfinished.reliesOnClock()) {
             return this;
         }
@@ -103,15 +104,16 @@ public record Recovery(
     }
 
     /**
-     * The clock of a backup, with the lead that its revision calls for. Equal on all members, whenever they restore.
+     * The backup's revision clock, with the offset that its revision requires. It is equal on all members, whenever
+     * they restore.
      */
     public RevisionClock clockAtBegin(RevisionClock clock, long revision) {
         return origin == null ? clock : clock.covering(revision, savedMicros());
     }
 
     /**
-     * The clock of a keyspace that finishes this recovery now. What the operator has asked for becomes a lead if the
-     * time has not reached it, so that later backups know of it.
+     * The revision clock after a restore that finishes now. If the operator has asked for a revision that the time has
+     * not reached, the difference becomes the clock's offset, so that later backups record it.
      */
     public RevisionClock clockAtEnd(RevisionClock clock, long revision, long nowMicros) {
         if (origin == null) {
@@ -121,7 +123,7 @@ public record Recovery(
                 .restoredAt(nowMicros);
     }
 
-    /** The revision from which a keyspace goes on that finishes this recovery now. */
+    /** The revision from which the keyspace continues if the restore finishes now. */
     public long revisionAtEnd(RevisionClock clock, long revision, long nowMicros) {
         if (bump != BY_CLOCK) {
             return revision + bump;
@@ -132,10 +134,10 @@ public record Recovery(
     }
 
     /**
-     * As a command it forgets the members and alarms of the lost store, and waits for {@link Command.FinishRecovery}.
+     * As a command it forgets the members and alarms of the lost store, and waits for {@link Command.FinishRestore}.
      */
     @Override
     public <R> R accept(Handler<R> handler) {
-        return handler.beginRecovery(this);
+        return handler.beginRestore(this);
     }
 }

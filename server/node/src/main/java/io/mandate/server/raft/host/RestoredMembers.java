@@ -22,17 +22,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the members of two restores apart that have the same ids, see {@link RestoredIds}. A member that is left over
- * knows most founders with their earlier disks. One that it has never met might be of its own restore and late, but is
- * accepted only while the cluster lives without it: it must not give the leftover a majority. Thread-safe.
+ * Keeps nodes from two restores of the same backup from forming one cluster. Both restores yield the same cluster and
+ * member ids (see {@link RestoredIds}), so a node left over from the first could pass for a member of the second.
+ * Thread-safe.
  *
- * <p>A founder's disk is stored only when both nodes have accepted each other, so a leftover does not take its place. A
- * founder that starts for the first time while the others have lost their majority waits for them.
+ * <p>An initial member that this node knows with another disk is refused. One that it has never met may be merely late,
+ * or may belong to the other restore. It is accepted only before the first election, or while the cluster has a
+ * majority without it, so it can never give a leftover node a majority. Its disk is recorded only when both nodes have
+ * accepted each other, so a leftover node cannot take its place.
  */
-final class RestoredFounders implements PeerListener {
-    private static final Logger LOG = LoggerFactory.getLogger(RestoredFounders.class);
+final class RestoredMembers implements PeerListener {
+    private static final Logger LOG = LoggerFactory.getLogger(RestoredMembers.class);
 
-    /** How long a founder that connects waits for this node to load its data. It tries again if it is refused. */
+    /**
+     * How long an initial member that connects waits for this node to load its data. It tries again if it is refused.
+     */
     private static final long LOAD_MILLIS_MAX = 2_000;
 
     private record Started(List<RaftReplica> replicas, PeerNetwork network) {}
@@ -40,38 +44,41 @@ final class RestoredFounders implements PeerListener {
     private final Identity identity;
     private final CompletableFuture<@Nullable Started> started = new CompletableFuture<>();
 
-    /** Accepted here, and stored when they accept this node too: a leftover must not take the place of a founder. */
+    /**
+     * The members that this node has accepted, and that have not accepted this node yet. Their disks are not recorded
+     * until then.
+     */
     private final Map<Long, PeerHello> unconfirmed = new ConcurrentHashMap<>();
 
     private final Set<Long> refused = ConcurrentHashMap.newKeySet();
 
-    RestoredFounders(Identity identity) {
+    RestoredMembers(Identity identity) {
         this.identity = identity;
     }
 
-    /** The groups are restored from the disk. */
+    /** Is called when the groups have been loaded from the disk. */
     void start(List<RaftReplica> replicas, PeerNetwork network) {
         started.complete(new Started(replicas, network));
     }
 
-    private boolean isFounder(long member) {
+    private boolean isInitialMember(long member) {
         return RestoredIds.mayRepeat(identity.options().clusterId())
                 && RestoredIds.mayRepeat(member)
                 && member != identity.options().memberId();
     }
 
-    /** Whether a node is a founder whose disk is not stored yet. */
+    /** Whether a node is an initial member whose disk is not stored yet. */
     boolean isUnknown(long member) {
-        return isFounder(member) && !identity.disks().knows(member);
+        return isInitialMember(member) && !identity.disks().knows(member);
     }
 
     /**
-     * Returns why a node of this cluster's id may be of another restore, if it may. The reason must not be that of an
-     * emptied disk, which would end the other node.
+     * Returns the reason to refuse a node that may belong to another restore, or empty. The text must differ from the
+     * refusal of an emptied disk, which would make the other node stop.
      */
     Optional<String> rejectionOf(PeerHello other) {
         long id = other.memberId();
-        if (!isFounder(id)) {
+        if (!isInitialMember(id)) {
             return Optional.empty();
         }
         Optional<String> reason;
@@ -81,7 +88,7 @@ final class RestoredFounders implements PeerListener {
                     .map(otherDisk -> "member " + Long.toHexString(id) + " is of another restore of the same file:"
                             + " stop the node that is left from the earlier one. If only one member was restored"
                             + " again, start it with an empty --data-dir and --initial-cluster-state existing");
-        } else if (mayMeetUnknownFounder()) {
+        } else if (mayMeetUnknownInitialMember()) {
             reason = Optional.empty();
         } else {
             reason = Optional.of("member " + Long.toHexString(id) + " may be of a later restore of the same file,"
@@ -95,13 +102,19 @@ final class RestoredFounders implements PeerListener {
         return reason;
     }
 
-    /** Whether a node was last refused for that. What this cluster has decided about its id does not concern it. */
+    /**
+     * Whether a node was last refused as belonging to another restore. This cluster's decisions about its member id do
+     * not apply to it.
+     */
     boolean isOfAnotherRestore(long member) {
         return refused.contains(member);
     }
 
-    /** Only a node that has seen no election yet, or whose cluster has a majority, may. */
-    private boolean mayMeetUnknownFounder() {
+    /**
+     * Whether an unknown initial member may be accepted: only before the first election, or while the cluster has a
+     * majority.
+     */
+    private boolean mayMeetUnknownInitialMember() {
         Started node = started.copy()
                 .completeOnTimeout(null, identity.isFresh() ? 0 : LOAD_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .join();
@@ -122,20 +135,20 @@ final class RestoredFounders implements PeerListener {
         return reached > members.voters().size() / 2;
     }
 
-    /** This node has accepted a founder that {@link #isUnknown}. */
-    void accepted(PeerHello founder) {
-        unconfirmed.put(founder.memberId(), founder);
+    /** This node has accepted an initial member that {@link #isUnknown}. */
+    void accepted(PeerHello initialMember) {
+        unconfirmed.put(initialMember.memberId(), initialMember);
     }
 
     @Override
     public void connected(long member) {
-        PeerHello founder = unconfirmed.remove(member);
-        if (founder != null) {
+        PeerHello initialMember = unconfirmed.remove(member);
+        if (initialMember != null) {
             try {
-                identity.disks().rejectionOf(founder, true);
+                identity.disks().rejectionOf(initialMember, true);
                 identity.disks().acceptedBy(member);
             } catch (UncheckedIOException failed) {
-                // The founder stays unknown, and so is judged again at its next connection.
+                // The initial member stays unknown, and so is judged again at its next connection.
                 LOG.warn("members-not-stored cause={}", Quoted.of(failed.getMessage()));
             }
         }

@@ -12,13 +12,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class PatienceTest {
+class TimeoutRetriesTest {
     private final StringWriter notices = new StringWriter();
     private long nowNanos;
     private int requests;
 
-    private Patience patience(int timeoutSeconds) {
-        return new Patience(Duration.ofSeconds(timeoutSeconds), new PrintWriter(notices), () -> nowNanos);
+    private TimeoutRetries retries(int timeoutSeconds) {
+        return new TimeoutRetries(Duration.ofSeconds(timeoutSeconds), new PrintWriter(notices), () -> nowNanos);
     }
 
     private CompletableFuture<String> failsAfter(int seconds) {
@@ -29,19 +29,19 @@ class PatienceTest {
 
     @Test
     void timeoutsAreRepeatedCountedAndToldOnce() throws InterruptedException {
-        Patience patience = patience(2);
+        TimeoutRetries retries = retries(2);
 
-        String answer = patience.answer(() -> requests < 4 ? failsAfter(2) : CompletableFuture.completedFuture("yes"));
+        String answer = retries.answer(() -> requests < 4 ? failsAfter(2) : CompletableFuture.completedFuture("yes"));
 
         assertThat(answer).isEqualTo("yes");
-        assertThat(patience.timeouts()).isEqualTo(4);
+        assertThat(retries.timeouts()).isEqualTo(4);
         assertThat(notices.toString()).hasLineCount(1).contains("timed out after 2000 ms");
     }
 
     @ParameterizedTest
     @CsvSource({"2, 15", "60, 3"})
     void aStoreThatStaysSilentIsReportedAsATimeout(int timeoutSeconds, int attempts) {
-        assertThatThrownBy(() -> patience(timeoutSeconds).answer(() -> failsAfter(timeoutSeconds)))
+        assertThatThrownBy(() -> retries(timeoutSeconds).answer(() -> failsAfter(timeoutSeconds)))
                 .isInstanceOf(StoreException.class)
                 .hasMessageContainingAll(
                         "timed out " + attempts + " times", timeoutSeconds + "000 ms", "the adapter's words");
@@ -49,7 +49,7 @@ class PatienceTest {
 
     @Test
     void otherFailuresAreNotRepeated() {
-        assertThatThrownBy(() -> patience(2).answer(() -> failsAfter(0))).hasMessage("the adapter's words");
+        assertThatThrownBy(() -> retries(2).answer(() -> failsAfter(0))).hasMessage("the adapter's words");
         assertThat(requests).isEqualTo(1);
         assertThat(notices.toString()).isEmpty();
     }

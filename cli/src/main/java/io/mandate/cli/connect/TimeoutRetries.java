@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * and connects. A failure counts as a timeout by the time that it took, since each driver has its own exceptions. Other
  * failures are not repeated. Confined to one thread.
  */
-public final class Patience {
+public final class TimeoutRetries {
     private static final int ATTEMPTS_MIN = 3;
     private static final Duration WAIT_MIN = Duration.ofSeconds(30);
 
@@ -23,17 +23,17 @@ public final class Patience {
     private int timeouts;
 
     /**
-     * Patience with one store.
+     * Creates the retries for one store.
      *
      * @param timeout with which the store was opened
      * @param notices is told of the first timeout
      */
-    public Patience(Duration timeout, PrintWriter notices) {
+    public TimeoutRetries(Duration timeout, PrintWriter notices) {
         this(timeout, notices, System::nanoTime);
     }
 
     /** As above, with another clock. */
-    public Patience(Duration timeout, PrintWriter notices, LongSupplier clockNanos) {
+    public TimeoutRetries(Duration timeout, PrintWriter notices, LongSupplier clockNanos) {
         this.timeout = timeout;
         this.notices = notices;
         this.clockNanos = clockNanos;

@@ -11,28 +11,30 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says how far a segment goes, away from its end, so that a lost end is noticed. A segment has two slots for witnesses
- * in its head, which are written in turns: each batch is followed by its witness, and one fsync covers both. A power
- * failure can so destroy one slot, but not the other.
+ * A record at the start of a segment file that says where the segment's last batch of records begins and ends. Without
+ * it, a log that has lost its tail would look like a shorter, intact log.
  *
- * <p>The next batch begins within the sector in which this one ends, and may destroy it. So the witness has a copy of
- * that sector. It fits into the page that is written anyway, whereas a new sector for each batch would make the log of
- * small writes many times as large.
+ * <p>A marker is written after each batch, and one fsync covers both. The segment has two slots for markers, which are
+ * used alternately, so a power failure can destroy only one.
  *
- * <p>A witness is a {@link RecordType#WITNESS} record. Format 3 lacks the second and third part of its payload:
+ * <p>The next batch begins within the sector in which this one ends, and may destroy it. So the tail marker has a copy
+ * of that sector. It fits into the page that is written anyway, whereas a new sector for each batch would make the log
+ * of small writes many times as large.
+ *
+ * <p>A tail marker is a {@link RecordType#TAIL_MARKER} record. Format 3 lacks the second and third part of its payload:
  *
  * <pre>
  *   end (4) | end of the tail (4) | tail | for each note: group (2), length (1), note
  * </pre>
  *
- * @param serial grows by one with each witness of a segment; its lowest bit is the slot
+ * @param serial grows by one with each tail marker of a segment; its lowest bit is the slot
  * @param start where the last batch begins. All before it was durable when this was written
  * @param end where that batch ends. It may have been acknowledged, or torn by a power failure
  * @param tailStart the start of the sector within which the records end
  * @param tail the records' bytes in that sector
  * @param notes those that groups get if the batch is incomplete, see {@link LogBatch#noteIfLost}
  */
-record Witness(
+record TailMarker(
         long serial, int start, int end, int tailStart, LogBatch.Payload tail, Map<Integer, LogBatch.Payload> notes) {
     static final int SLOTS = 2;
 
@@ -44,7 +46,7 @@ record Witness(
                 2 * Integer.BYTES + sectorBytes + groups * (NOTE_HEADER_BYTES + SegmentLog.NOTE_BYTES_MAX));
     }
 
-    /** Writes the payload of a witness of a segment whose records end at {@code tailEnd}. */
+    /** Writes the payload of a tail marker of a segment whose records end at {@code tailEnd}. */
     static void write(Segment segment, int end, int tailEnd, Map<Integer, LogBatch.Payload> notes, ByteBuffer payload) {
         payload.putInt(end);
         if (segment.layout().copiesTail()) {
@@ -59,8 +61,10 @@ record Witness(
         }
     }
 
-    /** Reads a record whose checksum was verified; null if no log of so many groups has written it. */
-    static @Nullable Witness read(SegmentLayout layout, LogRecord.Header header, ByteBuffer payload, int groups) {
+    /**
+     * Decodes a record whose checksum was verified. Returns null if it is not valid for a log with this many groups.
+     */
+    static @Nullable TailMarker read(SegmentLayout layout, LogRecord.Header header, ByteBuffer payload, int groups) {
         int numbers = layout.copiesTail() ? 2 : 1;
         if (header.index() < 0
                 || header.index() > GroupIndex.INDEX_MAX
@@ -86,21 +90,21 @@ record Witness(
             payload.get(note);
             notes.put(group, new LogBatch.Payload(note));
         }
-        return new Witness(header.index(), header.batchStart(), end, tailStart, new LogBatch.Payload(tail), notes);
+        return new TailMarker(header.index(), header.batchStart(), end, tailStart, new LogBatch.Payload(tail), notes);
     }
 
     /**
-     * Has a reader take the sectors of which a segment's witnesses have copies from those, and returns the latest
-     * witness. Of the other one only the durable bytes count, because a recovery may have cut off the rest.
+     * Makes the reader use the markers' copies of sectors, and returns the newer marker. Of the older marker's copy
+     * only the bytes known to be durable are used, because an earlier log replay may have cut off the rest.
      *
-     * @param readable one or two witnesses
+     * @param readable one or two tail markers
      */
-    static Witness mend(SegmentReader reader, List<Witness> readable) throws IOException {
-        Witness latest = Collections.max(readable, Comparator.comparingLong(Witness::serial));
-        for (Witness witness : readable) {
-            byte[] tail = witness.tail.bytes;
-            long valid = witness.serial == latest.serial ? tail.length : (long) latest.start - witness.tailStart;
-            reader.mend(witness.tailStart, Arrays.copyOf(tail, (int) Math.max(0, Math.min(tail.length, valid))));
+    static TailMarker repair(SegmentReader reader, List<TailMarker> readable) throws IOException {
+        TailMarker latest = Collections.max(readable, Comparator.comparingLong(TailMarker::serial));
+        for (TailMarker tailMarker : readable) {
+            byte[] tail = tailMarker.tail.bytes;
+            long valid = tailMarker.serial == latest.serial ? tail.length : (long) latest.start - tailMarker.tailStart;
+            reader.repair(tailMarker.tailStart, Arrays.copyOf(tail, (int) Math.max(0, Math.min(tail.length, valid))));
         }
         return latest;
     }
@@ -111,7 +115,7 @@ record Witness(
     }
 
     /** Whether the last batch is incomplete in a segment whose readable records end here. */
-    boolean raisesDoubt(int readableEnd) {
+    boolean isLastBatchIncomplete(int readableEnd) {
         return readableEnd < end;
     }
 }

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Sees everything that happens in a group, and finds what must not happen (thesis, figure 3.2, and §6.4). */
-final class Witness {
+final class RaftChecker {
     /** @param term the latest that the member knew which applied it first: it was committed in that one or before */
     private record Applied(Entry entry, StateMachine state, long term) {}
 
@@ -26,7 +26,7 @@ final class Witness {
     private long acknowledgedIndex;
     private long appliedIndex;
 
-    Witness(Timeline timeline) {
+    RaftChecker(Timeline timeline) {
         this.timeline = timeline;
     }
 
@@ -87,9 +87,8 @@ final class Witness {
     }
 
     /**
-     * A leader that wants to hand over asks a member to stand for election: it must have the whole log (§3.10). A
-     * member in a later term ignores the request, and a later leader may have replaced the entries that it had
-     * acknowledged.
+     * A leader that wants to hand over asks a member to campaign: it must have the whole log (§3.10). A member in a
+     * later term ignores the request, and a later leader may have replaced the entries that it had acknowledged.
      */
     void handedOver(MemberDisk leader, long to, MemberDisk successor) {
         if (successor.lastIndex() < leader.lastIndex() && successor.term() <= leader.term()) {

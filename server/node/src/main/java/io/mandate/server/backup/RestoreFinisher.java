@@ -2,8 +2,8 @@ package io.mandate.server.backup;
 
 import io.mandate.keyspace.Keyspace;
 import io.mandate.keyspace.api.Command;
-import io.mandate.keyspace.api.Recovery;
 import io.mandate.keyspace.api.Request;
+import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.keyspace.api.RevisionClock;
 import io.mandate.server.meter.Quoted;
 import io.mandate.server.raft.Replica;
@@ -18,14 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finishes the recovery of a restored node's groups. Group 0 takes the time, and the others take that of group 0, so
- * that all show clients one cluster id. Of the proposals of all members, the first takes effect. Thread-safe.
+ * Completes a restore once the restored cluster runs, by proposing to each group the command that raises its revision.
+ * The command carries a time: the current time for group 0, and that same time for the other groups, so that all derive
+ * the same cluster id. Every member proposes it, and the first proposal takes effect. Thread-safe.
  *
- * <p>The recovery ends all leases, and each of them may take a revision. So the proposer first waits until the revision
- * clock has passed those revisions, which takes 10 s for a million leases.
+ * <p>A restore ends all leases by default, and each may use up a revision. So the proposer first waits until the
+ * {@link RevisionClock} has passed those revisions, which takes 10 s for a million leases.
  */
-public final class RecoveryFinisher {
-    private static final Logger LOG = LoggerFactory.getLogger(RecoveryFinisher.class);
+public final class RestoreFinisher {
+    private static final Logger LOG = LoggerFactory.getLogger(RestoreFinisher.class);
 
     /** A wrong clock may be set at any time, and another member's may be right. */
     private static final long CLOCK_RETRY_MILLIS = 1_000;
@@ -42,13 +43,16 @@ public final class RecoveryFinisher {
      *
      * @param afterMillis gives an executor that runs a task after so many milliseconds
      */
-    public RecoveryFinisher(List<? extends Replica> replicas, InstantSource clock, LongFunction<Executor> afterMillis) {
+    public RestoreFinisher(List<? extends Replica> replicas, InstantSource clock, LongFunction<Executor> afterMillis) {
         this.replicas = replicas;
         this.clock = clock;
         this.afterMillis = afterMillis;
     }
 
-    /** Completes when a group is not recovering, which waits for a plausible time. Fails if a proposal does. */
+    /**
+     * Completes when the group's restore is finished, which is delayed while the system clock is implausible. Fails if
+     * the proposal fails.
+     */
     public CompletableFuture<Void> finish(int group) {
         CompletableFuture<Void> finished = new CompletableFuture<>();
         attempt(group, 0, finished);
@@ -56,14 +60,14 @@ public final class RecoveryFinisher {
     }
 
     private void attempt(int group, int retries, CompletableFuture<Void> finished) {
-        Optional<Recovery> recovery = replicas.get(group).keyspace().recovery();
+        Optional<RestorePlan> restorePlan = replicas.get(group).keyspace().restorePlan();
         Keyspace groupZero = replicas.get(0).keyspace();
         Instant now = clock.instant();
-        if (recovery.isEmpty()) {
+        if (restorePlan.isEmpty()) {
             finished.complete(null);
-        } else if (recovery.get().origin() == null) {
+        } else if (restorePlan.get().origin() == null) {
             propose(group, ClockCheck.micros(now), finished);
-        } else if (group > 0 && groupZero.isRecovering()) {
+        } else if (group > 0 && groupZero.isRestoring()) {
             afterMillis.apply(GROUP_ZERO_RETRY_MILLIS).execute(() -> attempt(group, 0, finished));
         } else if (group > 0) {
             propose(group, groupZero.revisionClock().restoredMicros(), finished);
@@ -85,13 +89,13 @@ public final class RecoveryFinisher {
     }
 
     private static Optional<String> objection(Keyspace keyspace, Instant now) {
-        return keyspace.recovery()
-                .flatMap(
-                        recovery -> ClockCheck.objection(recovery, keyspace.revisionClock(), keyspace.revision(), now));
+        return keyspace.restorePlan()
+                .flatMap(restorePlan ->
+                        ClockCheck.objection(restorePlan, keyspace.revisionClock(), keyspace.revision(), now));
     }
 
     /**
-     * Each lease that the recovery ends may take a revision. The clock must have passed those before the first token is
+     * Each lease that the restore ends may take a revision. The clock must have passed those before the first token is
      * given out, or a restore right after this one could repeat it.
      */
     private long millisToStayBehindClock() {
@@ -104,7 +108,7 @@ public final class RecoveryFinisher {
 
     private void propose(int group, long micros, CompletableFuture<Void> finished) {
         replicas.get(group)
-                .propose(Request.of(new Command.FinishRecovery(micros)))
+                .propose(Request.of(new Command.FinishRestore(micros)))
                 .whenComplete((outcome, failure) -> {
                     if (failure == null) {
                         LOG.info("recovered group={} revision={}", group, outcome.revision());

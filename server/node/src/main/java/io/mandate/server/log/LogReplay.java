@@ -11,20 +11,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replays the segments, in order, into the index of each group.
+ * Opens an existing log when a node starts: reads the segments in order, and rebuilds each group's {@link GroupIndex}.
  *
- * <p>A power loss can leave the last batch unfinished, and a segment whose creation was in progress: both are removed.
- * A sector that it has destroyed is restored from the witnesses. No file changes before all have been accepted. The
- * following are damage, and refused: a record that cannot be read although a later one, or a {@link Witness}, was
- * written after it had been forced, a missing segment, a record that does not follow from those before it. Damage to
- * the very last batch before a crash is indistinguishable from an unfinished write (Alagappan et al., "Protocol-Aware
- * Recovery for Consensus-Based Storage", FAST 2018): it is cut off too, and its groups get the notes of its witness.
+ * <p>A power failure can leave an unfinished last batch or a half-created segment, which are removed, or a destroyed
+ * sector, which is restored from its copy in a {@link TailMarker}. No file changes until all have been checked.
+ *
+ * <p>The log is refused as damaged if a segment is missing, if a record contradicts the earlier ones, or if a record is
+ * unreadable although a later record or a tail marker proves that it was fsynced. Damage to the very last batch cannot
+ * be told from an unfinished write (Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST
+ * 2018). That batch is cut off too, and its groups get the notes in the tail marker, which tell Raft that the log is
+ * possibly truncated.
  *
  * <p>The last segment and the seal before it get an fsync, because after {@code kill -9} they may have been read from
  * the page cache only.
  */
-final class Recovery {
-    private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
+final class LogReplay {
+    private static final Logger LOG = LoggerFactory.getLogger(LogReplay.class);
 
     private final LogDisk disk;
     private final boolean create;
@@ -35,16 +37,16 @@ final class Recovery {
     /** All segments that were opened, including those that are not in {@link #segments}. */
     private final List<Segment> opened = new ArrayList<>();
 
-    /** The latest witness of the segment that was replayed last; null if its format has none. */
-    private @Nullable Witness witness;
+    /** The latest tail marker of the segment that was replayed last; null if its format has none. */
+    private @Nullable TailMarker tailMarker;
 
-    /** The readers that take a sector from a witness. */
-    private final Map<Segment, SegmentReader> mended = new LinkedHashMap<>();
+    /** The readers that have replaced a damaged sector with its copy from a tail marker. */
+    private final Map<Segment, SegmentReader> repaired = new LinkedHashMap<>();
 
     private Map<Integer, LogBatch.Payload> notes = Map.of();
     private boolean tornWrite;
 
-    Recovery(LogDisk disk, boolean create, GroupIndex[] groups, Segments segments) {
+    LogReplay(LogDisk disk, boolean create, GroupIndex[] groups, Segments segments) {
         this.disk = disk;
         this.create = create;
         this.format = new LogRecord(disk.checksum());
@@ -60,7 +62,7 @@ final class Recovery {
      */
     Map<Integer, LogBatch.Payload> run() throws IOException {
         try {
-            recover();
+            replayAll();
             return notes;
         } catch (IOException | RuntimeException failed) {
             for (Segment segment : opened) {
@@ -80,7 +82,7 @@ final class Recovery {
         return segment;
     }
 
-    private void recover() throws IOException {
+    private void replayAll() throws IOException {
         List<Long> sequences = Segment.sequences(disk.names());
         for (int i = 0; i < sequences.size(); i++) {
             long sequence = sequences.get(i);
@@ -120,7 +122,7 @@ final class Recovery {
 
     /** The first segment is durable before any record after its head is written. */
     private static boolean isUnfinishedFirstSegment(Segment segment, SegmentReader reader) throws IOException {
-        return segment.sequence == 1 && !reader.wasForced(0);
+        return segment.sequence == 1 && !reader.wasFsynced(0);
     }
 
     private void discard(Segment segment) throws IOException {
@@ -134,10 +136,10 @@ final class Recovery {
     private Segment requireUnused(Segment unsealed, List<Long> later) throws IOException {
         Segment unused = open(later.get(0));
         SegmentReader reader = new SegmentReader(unused.file, unused.sequence, format);
-        if (later.size() > 1 || (reader.at(0) != null && reader.wasForced(0))) {
+        if (later.size() > 1 || (reader.at(0) != null && reader.wasFsynced(0))) {
             throw damaged(unsealed, (int) unsealed.bytes, "more records: the next segment is in use");
         }
-        if (reader.wasForced(0)) {
+        if (reader.wasFsynced(0)) {
             throw damaged(unused, 0, "the record that begins a segment");
         }
         return unused;
@@ -157,9 +159,9 @@ final class Recovery {
         }
         segment.layout(layout);
         int groupCount = ByteBuffer.wrap(reader.payload(0, head)).getInt();
-        witness = layout.slotBytes() == 0 ? null : latestWitness(segment, reader);
+        tailMarker = layout.slotBytes() == 0 ? null : latestTailMarker(segment, reader);
         int offset = layout.recordsOffset();
-        require(reader.size() >= offset, segment, reader.size(), "the rest of the slots for witnesses");
+        require(reader.size() >= offset, segment, reader.size(), "the rest of the slots for tail markers");
         for (; groupCount > 0; groupCount--) {
             LogRecord.Header state = reader.at(offset);
             if (state == null || state.type() != RecordType.GROUP) {
@@ -178,30 +180,31 @@ final class Recovery {
         return header != null;
     }
 
-    /** A slot that is unreadable is the next one to be written. */
-    private Witness latestWitness(Segment segment, SegmentReader reader) throws IOException {
+    /** Reads both slots, and returns the newer tail marker. If one slot is unreadable, it is the next to be written. */
+    private TailMarker latestTailMarker(Segment segment, SegmentReader reader) throws IOException {
         SegmentLayout layout = segment.layout();
-        List<Witness> readable = new ArrayList<>();
-        for (int slot = 0; slot < Witness.SLOTS; slot++) {
+        List<TailMarker> readable = new ArrayList<>();
+        for (int slot = 0; slot < TailMarker.SLOTS; slot++) {
             int offset = layout.slotOffset(slot);
             LogRecord.Header header = reader.at(offset);
-            if (header == null || header.type() != RecordType.WITNESS) {
+            if (header == null || header.type() != RecordType.TAIL_MARKER) {
                 tornWrite = true;
                 LOG.warn("log-witness-unreadable file={}/{} offset={}", disk, segment.name(), offset);
                 continue;
             }
-            Witness read = Witness.read(layout, header, ByteBuffer.wrap(reader.payload(offset, header)), groups.length);
+            TailMarker read =
+                    TailMarker.read(layout, header, ByteBuffer.wrap(reader.payload(offset, header)), groups.length);
             if (read == null) {
-                throw damaged(segment, offset, "a witness of groups 0 to " + (groups.length - 1));
+                throw damaged(segment, offset, "a tail marker of groups 0 to " + (groups.length - 1));
             }
             readable.add(read);
         }
         if (readable.isEmpty()) {
-            throw damaged(segment, layout.slotOffset(0), "a witness in one of its two slots");
+            throw damaged(segment, layout.slotOffset(0), "a tail marker in one of its two slots");
         }
-        Witness latest = Witness.mend(reader, readable);
-        if (reader.isMended()) {
-            mended.put(segment, reader);
+        TailMarker latest = TailMarker.repair(reader, readable);
+        if (reader.isRepaired()) {
+            repaired.put(segment, reader);
         }
         segment.nextSerial = latest.serial() + 1;
         return latest;
@@ -277,25 +280,25 @@ final class Recovery {
                 require(header.payloadBytes() <= SegmentLog.NOTE_BYTES_MAX, segment, offset, "a shorter note");
                 group.note(reader.payload(offset, header));
             }
-            case SEGMENT, GROUP, SEAL, WITNESS ->
+            case SEGMENT, GROUP, SEAL, TAIL_MARKER ->
                 throw damaged(segment, offset, "anything but " + header.type() + " here");
         }
     }
 
     private void requireNoLoss(Segment segment, SegmentReader reader) throws IOException {
         int end = (int) segment.bytes;
-        if (reader.wasForced(end)) {
+        if (reader.wasFsynced(end)) {
             throw damaged(segment, end, "a record: a later write follows");
         }
-        if (witness != null && witness.provesLoss(end)) {
-            throw damaged(segment, end, "records up to byte " + witness.start() + ", which were on the disk");
+        if (tailMarker != null && tailMarker.provesLoss(end)) {
+            throw damaged(segment, end, "records up to byte " + tailMarker.start() + ", which were on the disk");
         }
     }
 
     private void restoreSectors() throws IOException {
-        for (Map.Entry<Segment, SegmentReader> damaged : mended.entrySet()) {
+        for (Map.Entry<Segment, SegmentReader> damaged : repaired.entrySet()) {
             Segment segment = damaged.getKey();
-            damaged.getValue().writeMended();
+            damaged.getValue().writeRepaired();
             segment.file.force();
             tornWrite = true;
             LOG.warn("log-sector-restored file={}/{}", disk, segment.name());
@@ -304,16 +307,16 @@ final class Recovery {
 
     /**
      * Truncates an unfinished last write, and makes the rest durable: if only the process died, it may not be yet. The
-     * file then ends with a whole sector, which the next witness can copy before anything else is written into it.
+     * file then ends with a whole sector, which the next tail marker can copy before anything else is written into it.
      */
     private void truncateTail(Segment segment, SegmentReader reader) throws IOException {
         int end = (int) segment.bytes;
-        Witness latest = witness;
-        boolean inDoubt = latest != null && latest.raisesDoubt(end);
-        if (latest != null && inDoubt) {
+        TailMarker latest = tailMarker;
+        boolean possiblyTruncated = latest != null && latest.isLastBatchIncomplete(end);
+        if (latest != null && possiblyTruncated) {
             notes = latest.notes();
         }
-        if (inDoubt || reader.hasNonZero(end)) {
+        if (possiblyTruncated || reader.hasNonZero(end)) {
             tornWrite = true;
             LOG.warn(
                     "log-tail-cut file={}/{} offset={} bytes={} reason=\"the last write is unfinished or damaged\"",
@@ -334,7 +337,7 @@ final class Recovery {
 
     /**
      * Reads the sector within which the records end, and fills its rest with zeros. One that has them is not written
-     * again, because an earlier recovery may have gone on to overwrite the witness with its copy.
+     * again, because an earlier log replay may have gone on to overwrite the tail marker with its copy.
      */
     private static void clearLastSector(Segment segment, int end) throws IOException {
         int start = segment.layout().sectorStart(end);
