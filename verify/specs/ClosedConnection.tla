@@ -9,7 +9,7 @@
 (* Connect, Lose   BoundLease.opened, BoundLease.lost                        *)
 (* Close, Restart  the database, as KeptConnection.closedAmong sees it       *)
 (* Renew           Leases.renewAt                                            *)
-(* Look            Leases.look                                               *)
+(* Look            Leases.poll                                               *)
 (* Ask             ClosedConnections.poll, ClosedConnections.judge           *)
 (* BeginGrace      ClosedConnections.beginGrace                              *)
 (* End             Leases.endIfStill                                         *)

@@ -9,7 +9,7 @@
 (*                            Membership.workloadRead                        *)
 (* Campaign                   Membership.reconcile,                          *)
 (*                            PartitionElections.campaign                    *)
-(* Lead                       Candidacy.lookedWaiting                        *)
+(* Lead                       Candidacy.polledWaiting                        *)
 (* Resign                     PartitionElections.resign, Candidacy.resign    *)
 (* WorkReturns, DrainOverdue  Candidacy.workReturned, Candidacy.drainOverdue *)
 (* RemoveKey                  Candidacy.removed                              *)

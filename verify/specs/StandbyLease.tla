@@ -7,11 +7,11 @@
 (*                                                                           *)
 (* The actions stand for this code. Change them when it changes.             *)
 (*                                                                           *)
-(* SendRenewal, Lose    Leases.renewAt, Leases.lookAndRenew                  *)
+(* SendRenewal, Lose    Leases.renewAt, Leases.readAndRenew                  *)
 (* RenewWithoutWriting  Leases.renew                                         *)
 (* Apply                CasStore.compareAndSet                               *)
 (* Hear                 Leases.renewed                                       *)
-(* Look                 Leases.look                                          *)
+(* Look                 Leases.poll                                          *)
 (* End                  Leases.hasEnded                                      *)
 EXTENDS Integers, FiniteSets
 

@@ -374,7 +374,7 @@ class ElectionMoveTest {
         assertThatThrownBy(moved::join)
                 .cause()
                 .isInstanceOf(StoreException.class)
-                .hasMessageContainingAll("turn in shop", "PT20S");
+                .hasMessageContainingAll("waiting for shop", "PT20S");
         assertThat(term.remaining()).isPositive();
         assertThat(second.entries("shop/")).isEmpty();
     }

@@ -72,7 +72,7 @@ class JobsThatShouldRunTest {
     }
 
     @Test
-    void anOutageOfTheStoreIsNoReasonForATurn() {
+    void anOutageOfTheStoreIsNoReasonForAHandOver() {
         fleet.start(fleet.join("one", builder -> builder.ttl(Duration.ofSeconds(30))), "mail", SECONDLY);
         fleet.start(fleet.join("two", builder -> builder.ttl(Duration.ofSeconds(30))), "mail", SECONDLY);
         fleet.at(20, () -> fleet.store.goAway(Duration.ofSeconds(10)));
@@ -135,7 +135,7 @@ class JobsThatShouldRunTest {
     }
 
     @Test
-    void workForOneTermIsNotAskedToFinishForATurn() {
+    void workForOneTermIsNotAskedToFinishForAHandOverRequest() {
         Leadership migration = fleet.soon(fleet.join("migration").lead());
         fleet.start(fleet.join("worker", builder -> builder.weight(5)), "mail", SECONDLY);
         fleet.runUntil(100);
@@ -146,7 +146,7 @@ class JobsThatShouldRunTest {
     }
 
     @Test
-    void aCandidateThatResignsWhileItAsksForATurnAsksAgain() {
+    void aCandidateThatResignsWhileItRequestsAHandOverAsksAgain() {
         Election busy = fleet.join("busy");
         busy.schedule(Schedule.cron("1 0 0 * * *", ZoneOffset.UTC))
                 .name("report")

@@ -140,7 +140,7 @@ class LockMoveTest {
         assertThat(fleet.slotsOf("bill")).startsWith(VirtualFleet.seconds(1, 30).toArray(Long[]::new));
         assertThat(a.call(a.old, "payout")).isLessThan(first.revision());
         pass(40);
-        assertThatThrownBy(moved::join).hasMessageContainingAll("turn in export", "changed nothing");
+        assertThatThrownBy(moved::join).hasMessageContainingAll("waiting for export", "changed nothing");
         assertThat(a.call(a.old, "order/7")).isLessThan(first.revision());
     }
 

@@ -83,7 +83,7 @@ class PriorityAndWorkTest {
     }
 
     @Test
-    void aStandbyLeadsOnlyForTheTurnsOfItsRareJob() {
+    void aStandbyLeadsOnlyForTheRunsOfItsRareJob() {
         startStandbyWithOneMoreJob(Duration.ofMinutes(5));
         fleet.runUntil(700);
 
@@ -97,7 +97,7 @@ class PriorityAndWorkTest {
     }
 
     @Test
-    void aStandbyWhoseJobIsFrequentKeepsTheElectionAtItsSecondTurn() {
+    void aStandbyWhoseJobIsFrequentKeepsTheElectionAtItsSecondHandOver() {
         startStandbyWithOneMoreJob(Duration.ofSeconds(1));
         fleet.runUntil(700);
 

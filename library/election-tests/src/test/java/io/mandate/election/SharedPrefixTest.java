@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Elections ignore keys that only share the prefix of their names. */
 class SharedPrefixTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final VirtualTime time = new VirtualTime();
     private final SimulatedStore simulated = new SimulatedStore(time, 1);
@@ -47,7 +47,7 @@ class SharedPrefixTest {
 
     private <A> A answer(CompletionStage<A> asked) {
         CompletableFuture<A> answer = asked.toCompletableFuture();
-        assertThat(time.runUntil(answer::isDone, PATIENCE)).as("an answer").isTrue();
+        assertThat(time.runUntil(answer::isDone, TIMEOUT)).as("an answer").isTrue();
         return answer.join();
     }
 
@@ -70,14 +70,14 @@ class SharedPrefixTest {
 
             assertThat(answer(billing.leader())).isEmpty();
             assertThat(answer(billing.candidates())).isEmpty();
-            time.runFor(PATIENCE);
+            time.runFor(TIMEOUT);
             assertThat(observed).containsExactly(Optional.empty());
 
             Leadership second = lead("billing", "host-2");
             Leader leader = new Leader("host-2", second.term().token());
             assertThat(answer(billing.leader())).contains(leader);
             assertThat(answer(billing.candidates())).containsExactly("host-2");
-            time.runFor(PATIENCE);
+            time.runFor(TIMEOUT);
             assertThat(observed).containsExactly(Optional.empty(), Optional.of(leader));
             assertThat(observation).isNotNull();
         }
@@ -90,7 +90,7 @@ class SharedPrefixTest {
                 .executor(new VirtualExecutor(process))
                 .joinAsync(partition -> CompletableFuture.anyOf(
                         partition.drainRequested(), partition.term().ended()));
-        assertThat(time.runUntil(() -> membership.owned().size() == 150, PATIENCE))
+        assertThat(time.runUntil(() -> membership.owned().size() == 150, TIMEOUT))
                 .isTrue();
         Election orders = join("orders", "host-2");
 
@@ -125,7 +125,7 @@ class SharedPrefixTest {
 
         Election billing = join("billing", "host-1");
         CompletableFuture<Leadership> led = billing.lead();
-        time.runFor(PATIENCE);
+        time.runFor(TIMEOUT);
         assertThat(led).isNotDone();
         assertThat(answer(billing.leader())).contains(new Leader("a value", foreign.creation()));
         assertThat(answer(billing.candidates())).containsExactly("a value", "host-1");
@@ -146,7 +146,7 @@ class SharedPrefixTest {
         Election billing = join("billing", "host-1");
 
         for (CompletableFuture<?> asked : List.of(billing.leader(), billing.candidates())) {
-            assertThat(time.runUntil(asked::isDone, PATIENCE)).isTrue();
+            assertThat(time.runUntil(asked::isDone, TIMEOUT)).isTrue();
             assertThat(asked)
                     .failsWithin(Duration.ZERO)
                     .withThrowableThat()

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The library survives a store that throws exceptions, returns null or answers null. */
 class UnrulyStoreTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final VirtualTime time = new VirtualTime();
     private final SimulatedStore simulated = new SimulatedStore(time, 1);
@@ -65,17 +65,17 @@ class UnrulyStoreTest {
 
     private <A> A answer(CompletionStage<A> asked) {
         CompletableFuture<A> answer = asked.toCompletableFuture();
-        assertThat(time.runUntil(answer::isDone, PATIENCE)).as("an answer").isTrue();
+        assertThat(time.runUntil(answer::isDone, TIMEOUT)).as("an answer").isTrue();
         return answer.join();
     }
 
     private void await(String what, BooleanSupplier condition) {
-        assertThat(time.runUntil(condition, PATIENCE)).as(what).isTrue();
+        assertThat(time.runUntil(condition, TIMEOUT)).as(what).isTrue();
     }
 
     private void assertFails(String what, CompletionStage<?> asked) {
         CompletableFuture<?> answer = asked.toCompletableFuture();
-        assertThat(time.runUntil(answer::isDone, PATIENCE))
+        assertThat(time.runUntil(answer::isDone, TIMEOUT))
                 .as(what + " is answered")
                 .isTrue();
         assertThat(answer)
@@ -99,7 +99,7 @@ class UnrulyStoreTest {
         store.misbehave(fault);
         Election election = join("host-1");
         CompletableFuture<Leadership> led = election.lead();
-        time.runFor(PATIENCE);
+        time.runFor(TIMEOUT);
         assertThat(led).isNotDone();
         assertThat(election.health().storeFailure()).isNotEmpty();
 
@@ -128,7 +128,7 @@ class UnrulyStoreTest {
         store.misbehave(fault);
         List<Optional<Leader>> observed = new ArrayList<>();
         LeaderObservation early = join("observer").observe(observed::add);
-        time.runFor(PATIENCE);
+        time.runFor(TIMEOUT);
         assertThat(observed).isEmpty();
 
         store.misbehave(UnrulyStore.Fault.NONE);
@@ -137,7 +137,7 @@ class UnrulyStoreTest {
         await("observed by the slow poll", () -> observed.contains(Optional.of(leader)));
 
         LeaderObservation late = join("another observer").observe(seen -> {});
-        time.runFor(PATIENCE);
+        time.runFor(TIMEOUT);
         store.misbehave(fault);
         early.close();
         late.close();
@@ -168,7 +168,7 @@ class UnrulyStoreTest {
                 .joinAsync(partition -> CompletableFuture.anyOf(
                         partition.drainRequested(), partition.term().ended()));
         PartitionRouter router = orders("router").router();
-        time.runFor(PATIENCE);
+        time.runFor(TIMEOUT);
         assertThat(membership.joined()).isNotDone();
         assertThat(router.ready()).isNotDone();
         assertFails("refresh", router.refresh(1));
@@ -184,7 +184,7 @@ class UnrulyStoreTest {
         store.misbehave(fault);
         router.close();
         CompletableFuture<Void> closed = membership.closeAsync();
-        time.runFor(PATIENCE);
+        time.runFor(TIMEOUT);
         store.misbehave(UnrulyStore.Fault.NONE);
         answer(closed);
     }

@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.function.UnaryOperator;
 
 /**
- * Slots that a function computes: a cron expression, or {@linkplain io.mandate.election.spi.Frameworks#schedule that of
- * a framework}.
+ * A schedule whose next due time (slot) is computed from the previous one by a function: either a cron expression or
+ * {@linkplain io.mandate.election.spi.Frameworks#schedule a framework's trigger}.
  */
 record ComputedSchedule(UnaryOperator<Instant> slotAfter, String description) implements Schedule {
     @Override

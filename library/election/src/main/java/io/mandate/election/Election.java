@@ -170,8 +170,8 @@ public final class Election extends ElectionForwards implements AutoCloseable {
      * {@code election.schedule(Schedule.cron("0 3 * * *", zone)).start(work)}.
      *
      * <p>The candidate campaigns until the schedule is closed; {@link #resign} only moves it to the end of the queue.
-     * If a job is due that the leader does not have, a candidate that has the job asks for a turn, and the leader hands
-     * over when none of its runs is in progress.
+     * If a job is due that the leader does not have, a candidate that has the job requests a hand-over, and the leader
+     * hands over when none of its runs is in progress.
      */
     public ScheduleBuilder schedule(Schedule schedule) {
         return new ScheduleBuilder(schedules, schedule);

@@ -54,7 +54,7 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
     /**
      * Sets the name of the election, which is required: 1 to {@value ElectionOptions#NAME_BYTES_MAX} bytes of printable
      * UTF-8. The keys of the candidates in the store begin with this name. Slashes may divide the name into parts; a
-     * part must not be empty, and must not begin or end with a blank.
+     * part must not be empty, and must not begin or end with a space.
      */
     public ElectionBuilder name(String name) {
         this.name = Objects.requireNonNull(name, "name");
@@ -142,7 +142,7 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
      *
      * @param weight the whole weight, from 0 to {@value CandidacyOptions#WEIGHT_MAX}
      * @param essential the part of the weight, from 0 to {@code weight}, for work that runs nowhere unless this
-     *     candidate leads. A job is not essential, because its candidate asks for a turn when the job is due
+     *     candidate leads. A job is not essential, because its candidate requests a hand-over when the job is due
      */
     public ElectionBuilder weight(int weight, int essential) {
         this.weight = weight;

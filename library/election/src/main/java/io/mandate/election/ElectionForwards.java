@@ -6,11 +6,11 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The deprecated methods of {@link Election}.
+ * The deprecated aliases of methods of {@link Election}.
  *
- * <p>Their odd signatures leave every call that the present methods accept to these. Java considers a method with
- * varargs only if no other one applies. Kotlin would prefer the overload without a result, but does not turn a lambda
- * into a type variable.
+ * <p>Their unusual signatures make sure that a call resolves to a current method whenever one matches. The unused
+ * varargs do that for Java, which considers a varargs method only if no other applies. The type variable does it for
+ * Kotlin, which would prefer the overload without a result, but does not convert a lambda to a type variable.
  */
 abstract class ElectionForwards {
     abstract void runWhileLeading(TermAction work) throws InterruptedException;

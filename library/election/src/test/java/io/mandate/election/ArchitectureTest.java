@@ -22,7 +22,7 @@ import java.util.concurrent.Executor;
 @AnalyzeClasses(packages = "io.mandate.election", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     /** What a service begins with: these use the drivers, and nothing below uses them. */
-    @SuppressWarnings("deprecation") // The forwards have their layer too.
+    @SuppressWarnings("deprecation") // The deprecated aliases have their layer too.
     private static final DescribedPredicate<JavaClass> FACADES = belongToAnyOf(
             Election.class,
             ElectionBuilder.class,

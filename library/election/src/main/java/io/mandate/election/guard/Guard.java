@@ -109,8 +109,8 @@ public interface Guard<R> {
 
     /**
      * Checks that a string is valid as an operation id or a resource name for every guard. A valid name has 1 to
-     * {@value #NAME_CHARS_MAX} characters, no blanks at its ends, no control characters and no unpaired surrogates.
-     * Databases differ in how they compare trailing blanks and control characters, so two such names could be taken for
+     * {@value #NAME_CHARS_MAX} characters, no spaces at its ends, no control characters and no unpaired surrogates.
+     * Databases differ in how they compare trailing spaces and control characters, so two such names could be taken for
      * the same name.
      *
      * @param what a description of the name for the message, such as "operation id"
@@ -124,7 +124,7 @@ public interface Guard<R> {
         }
         if (!name.equals(name.strip()) || name.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException("the " + what + " '" + name
-                    + "' begins or ends with a blank or contains a control character: choose another one");
+                    + "' begins or ends with a space or contains a control character: choose another one");
         }
         requireWholeCharacters(what, name);
     }

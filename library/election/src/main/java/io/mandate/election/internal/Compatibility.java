@@ -5,8 +5,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The system property that gives a program the behaviour of earlier releases, where the release after each excludes it.
- * It lists releases, and none implies another: a program that names 0.0.2 may rely on what 0.0.4 has changed.
+ * Reads the system property {@code mandate.behave-like}, which lists releases. Naming a release restores the behaviour
+ * that the next release changed. The entries are independent: naming 0.0.2 does not imply 0.0.3, because the program
+ * may rely on the changes of 0.0.4.
  */
 public final class Compatibility {
     private static final String PROPERTY = "mandate.behave-like";

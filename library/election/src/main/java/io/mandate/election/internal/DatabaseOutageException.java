@@ -1,6 +1,10 @@
 package io.mandate.election.internal;
 
-/** A guarded job has failed for lack of its database, and not by a fault of its own. So its retries do not lapse. */
+/**
+ * Signals that a run of a guarded job failed because its database was unavailable, and not because of its own code. The
+ * retries of a failed run normally stop when the next slot is due. After this exception they continue, if the job
+ * catches up on missed runs.
+ */
 public final class DatabaseOutageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

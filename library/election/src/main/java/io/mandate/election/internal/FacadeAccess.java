@@ -5,11 +5,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way between a public class and what is behind it, for other packages of the library and for the test kit, without
- * a public method: the class installs two functions when it is initialised. Thread-safe.
+ * Lets other packages of the library, and the test kit, convert between a public class and its internal implementation
+ * without adding public methods to that class. The class registers the two conversions in its static initialiser, as
+ * with the JDK's shared secrets. Thread-safe.
  *
  * @param <F> the public class
- * @param <B> what is behind its objects
+ * @param <B> its internal implementation
  */
 public final class FacadeAccess<F, B> {
     private record Functions<F, B>(Function<B, F> create, Function<F, B> behind) {}

@@ -2,14 +2,14 @@ package io.mandate.election.internal;
 
 import java.time.Duration;
 
-/** Refusals that several of the library's guards have. */
+/** Checks of arguments and state that the file, object and database guards share. */
 public final class GuardRules {
     private static final Duration RETENTION_AGE_MIN = Duration.ofSeconds(1);
 
     private GuardRules() {}
 
     /**
-     * Refuses a change by a draft that the guard has taken.
+     * Throws if a draft is changed after its work has returned.
      *
      * @param resource what the draft changes, such as "file"
      */

@@ -6,7 +6,10 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import org.jspecify.annotations.Nullable;
 
-/** Proxies of JDBC's interfaces. Each equals only itself, and throws what its target throws. */
+/**
+ * Creates dynamic proxies for JDBC's interfaces. A proxy compares by identity, and a forwarded call throws the target's
+ * own exception instead of a reflection wrapper.
+ */
 public final class Proxies {
     /** Answers the calls of a proxy. */
     @FunctionalInterface

@@ -1,16 +1,16 @@
 package io.mandate.election.internal;
 
 /**
- * A guard has refused a write because of the term that made it.
+ * The details of a write that a guard has refused because of its term, for the log and the health report.
  *
- * @param largestToken the token that the resource has
- * @param writer who has written the resource, if the next term will be refused too; empty if a successor may simply
- *     have written
- * @param suspect whether the facts point to a changed store, rather than to a leader that was paused
- * @param thrown the class of what the guard throws
+ * @param largestToken the fencing token that the resource has
+ * @param writer a description of the resource's last writer, if this candidate's next term will be refused too; empty
+ *     if an ordinary successor may have written
+ * @param suspect whether the likely cause is a replaced or restored store, rather than a paused leader
+ * @param thrown the class of the exception that the guard throws
  */
 public record Refusal(String resource, long token, long largestToken, String writer, boolean suspect, Class<?> thrown) {
-    /** What ends a refusal that lasts. */
+    /** The advice for a refusal that would repeat in every term. */
     public static final String REMEDY = "move the election to the deployment that is to lead, by 'mandate move ELECTION"
             + " --name ANY --store NEW --from OLD' or mandate.move.*; if that was done, add --above-token";
 

@@ -3,7 +3,10 @@ package io.mandate.election.internal;
 import io.mandate.election.Term;
 import java.util.function.Function;
 
-/** Creates terms, and ends those that a guard has found to be stale. Thread-safe. */
+/**
+ * Gives the library access to the non-public side of a {@link Term}: it creates terms, returns their {@link TermState},
+ * and ends a term that a guard has found to be stale. Thread-safe.
+ */
 public final class TermAccess {
     private static final FacadeAccess<Term, TermState> TERMS = new FacadeAccess<>(Term.class);
 

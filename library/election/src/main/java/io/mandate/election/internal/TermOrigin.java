@@ -3,19 +3,20 @@ package io.mandate.election.internal;
 import java.util.List;
 
 /**
- * Where the token of a term comes from. Guards need that because two stores, or two histories of one store, can issue
- * the same token.
+ * Identifies where the fencing token of a term was issued. Guards need this because two stores, or one store before and
+ * after a restore, can issue the same token.
  *
- * <p>A <em>counter</em> is what issues the tokens of an election: its store, from the first term or the last move on.
+ * <p>A <em>counter</em> is one sequence of tokens, with an id. An election uses the counter of its store, and gets a
+ * new one whenever it is moved to another store or name.
  *
  * @param creation the version at which the term's key was created; the token, unless the election was moved
- * @param writer the id of the counter, and below it {@value #TERM_BITS} random bits of the term; 0 for a term that is
- *     in no store
- * @param since no token of the counter is smaller
+ * @param writer identifies the term: the counter's id, followed by {@value #TERM_BITS} random bits; 0 for a term that
+ *     is in no store
+ * @param since a lower bound of the counter's tokens
  * @param formerElections the names that the election has had, its present one included; empty if it was never moved
  */
 public record TermOrigin(long creation, long writer, long since, List<String> formerElections) {
-    /** Both parts of a writer have to fit into the version of a database's fence, which has no other room. */
+    /** The number of random bits in a writer. With the counter's id, they must fit a fence row's version column. */
     public static final int TERM_BITS = 25;
 
     /** The largest id of a counter. It has 14 bits; 0 stands for an unknown counter. */

@@ -1,7 +1,4 @@
-/**
- * What the parts of the library share and its users do not see: the way from a {@link io.mandate.election.Term} to what
- * is behind it.
- */
+/** Internal types that the library's packages share, mainly the state behind a {@link io.mandate.election.Term}. */
 @NullMarked
 package io.mandate.election.internal;
 

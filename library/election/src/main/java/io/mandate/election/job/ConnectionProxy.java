@@ -8,7 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reports the statements and the transactions of a connection to a {@link RunConnection}, to which it unwraps. */
+/**
+ * The JDBC proxy around a connection that is opened during a guarded job's run. It intercepts statements, commits and
+ * rollbacks, so that a {@link RunConnection} can check or refuse them. {@code unwrap(RunConnection.class)} returns that
+ * object.
+ */
 final class ConnectionProxy {
     final Connection proxy;
     private final Connection real;

@@ -11,9 +11,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether a thread works for a run. A write is refused only if that is as good as certain, because a mistake
- * would cost an unrelated request its write: a framework has handed the task over, the task stands in the job's own
- * method, or it belongs to the parallel stream in which the run is. On weaker evidence the write is only logged.
+ * Detects database writes that a guarded job makes on other threads, where they would escape its fenced transaction.
+ *
+ * <p>The detection is heuristic, and a false positive would fail an unrelated request. So a write is refused only on
+ * strong evidence: a framework has propagated the run to the task, the task is a lambda in the job's own method, or it
+ * belongs to a parallel stream that the job is executing. On weaker evidence the write is only logged.
  */
 final class OtherThreads {
     /**

@@ -18,7 +18,7 @@ public interface Pieces {
      * piece.
      *
      * @param name stands for the same work in each attempt, as a customer's id does and a position in a changing list
-     *     does not. It has 1 to {@value #NAME_CHARS_MAX} characters, no control character, and no blank at its ends
+     *     does not. It has 1 to {@value #NAME_CHARS_MAX} characters, no control character, and no space at its ends
      * @throws IllegalArgumentException if the name is invalid, or this run has used it before
      * @throws IllegalStateException within a piece or another transaction that may write, and after
      *     {@value #PIECES_MAX} pieces

@@ -12,10 +12,12 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a run may do on one connection. It may read anywhere, but write only in a fenced transaction, which
- * commits only if the fence still holds. In a run of pieces, the first statement of a transaction fences it.
+ * Enforces the rules of a guarded job on one JDBC connection. The job may always read, but may write only in a
+ * transaction whose fencing token has been checked, and the check is confirmed before the commit. In a job that commits
+ * in {@link Pieces}, the first statement of a transaction triggers the check.
  *
- * <p>This happens below all frameworks, so it also covers auto-commit, and what JPA flushes at the commit.
+ * <p>This works at the JDBC level, below any framework, so it also covers auto-commit and what JPA flushes at the
+ * commit.
  */
 final class RunConnection {
     private static final String OR_DECLARE =

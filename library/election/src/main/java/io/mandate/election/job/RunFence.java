@@ -12,7 +12,11 @@ import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** What the connections of one run share: the fence, which one of them holds at a time, and the first refusal. */
+/**
+ * The state that all connections of one guarded job run share, found through a thread-local. It tracks whether one of
+ * them has a fenced transaction open, which only one may at a time. It also remembers the first refused write, so that
+ * the run fails even if the job catches that exception.
+ */
 final class RunFence {
     private static final ThreadLocal<@Nullable RunFence> CURRENT = new ThreadLocal<>();
 
@@ -40,7 +44,7 @@ final class RunFence {
         this.inPieces = inPieces;
     }
 
-    /** Returns that of the run on this thread. */
+    /** Returns the state of the run on this thread; null if there is none. */
     static @Nullable RunFence current() {
         return CURRENT.get();
     }

@@ -11,7 +11,11 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The pieces of one run, each of which is an operation of the job's guard. Confined to the run's thread. */
+/**
+ * The implementation of {@link Pieces} for one run of a guarded job. Each piece is a transaction that the guard runs
+ * once for the slot and the piece's name, so a repeated run skips the pieces that have committed. Confined to the run's
+ * thread.
+ */
 final class RunPieces implements Pieces {
     @FunctionalInterface
     interface Operations {

@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lambda, method reference or anonymous class of the application that another thread has handed to this one. Java
- * does not tell which thread that was, but the task's name tells where it was written.
+ * A lambda, method reference or anonymous class of the application, found on a worker thread's stack.
+ * {@link OtherThreads} uses it to guess whether a guarded job has submitted that thread's work. Java does not record
+ * the submitting thread, but the generated names show in which class and method the code was written.
  *
  * @param type the class of the task
  * @param host the class in which it was written

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs what keeps a member from following the plan: once for each reason, not at every attempt. Confined to the
- * membership's loop.
+ * Logs the errors of a partitioned workload's member, such as a failed registration. A retry that fails with the same
+ * message is not logged again. Confined to the membership's loop.
  */
 final class MemberErrors {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionMembership.class);

@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A member's description in the store. As text, the fields are separated by tabs, which no field contains. */
+/**
+ * What a member of a partitioned workload publishes about itself in the store, such as its weight, capacity and zone.
+ * It is stored as tab-separated fields, none of which may contain a tab.
+ */
 record MemberRecord(int weight, int capacity, String zone, boolean draining, SortedMap<String, String> labels) {
     static final int WEIGHT_MAX = PlanMember.WEIGHT_MAX;
     static final int TEXT_BYTES_MAX = 100;

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Campaigns for partitions and runs their work, with or without a thread for each. Thread-safe. */
+/**
+ * The strategy by which a member campaigns for a partition and runs its work: {@link ThreadedCampaigns} for blocking
+ * work, or {@link TaskCampaigns} for asynchronous work. Thread-safe.
+ */
 interface PartitionCampaigns {
     /**
      * Campaigns in a partition's election, and runs the work in its terms.

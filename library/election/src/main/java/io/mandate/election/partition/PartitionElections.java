@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The elections of the partitions that a member campaigns for, and the work under their terms. Confined to the loop,
- * except {@link #owned}.
+ * Manages a member's elections, one for each partition that is assigned to it: joins them, resigns from them, and
+ * tracks which partitions the member currently owns. Confined to the loop, except {@link #owned}.
  */
 final class PartitionElections {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionMembership.class);

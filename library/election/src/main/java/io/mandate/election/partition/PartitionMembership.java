@@ -202,8 +202,7 @@ public final class PartitionMembership implements AutoCloseable {
         try {
             text = effect.plan().text();
         } catch (IllegalStateException tooLong) {
-            // No answer: the membership reads the workload again after the time it waits for one, and keeps its
-            // partitions.
+            // No answer: the membership reads the workload again after its timeout, and keeps its partitions.
             errors.log("plan-too-long", tooLong);
             return;
         }

@@ -10,7 +10,10 @@ import io.mandate.election.store.LeaseStore;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
-/** The settings of a member, checked, and what follows from them. */
+/**
+ * The validated settings of a member of a partitioned workload. The settings of its elections and of its state machine
+ * are derived from them.
+ */
 record PartitionMembershipOptions(
         WorkloadKeys keys,
         int partitions,

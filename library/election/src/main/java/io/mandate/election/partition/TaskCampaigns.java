@@ -10,7 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Runs work that needs no thread while it is idle. */
+/**
+ * Runs an asynchronous {@link PartitionTask} when the member wins a partition, and releases the partition when the
+ * task's stage completes. No thread is occupied in between.
+ */
 final class TaskCampaigns implements PartitionCampaigns {
     private final PartitionTask task;
 

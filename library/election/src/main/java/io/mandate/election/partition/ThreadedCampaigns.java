@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Runs work on a thread for each partition. */
+/** Runs a blocking {@link PartitionWork} on one thread for each partition that the member owns. */
 final class ThreadedCampaigns implements PartitionCampaigns {
     private final PartitionWork work;
 

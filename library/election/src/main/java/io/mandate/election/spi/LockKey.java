@@ -16,8 +16,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One acquisition's view of a lock in the store. {@link TimedKeys} describes the key. Each acquisition creates the key
- * anew, so its creation is a fencing token as that of a candidate (E1). Not thread-safe.
+ * The store operations of one acquisition of a {@link TimedLock}: it creates, extends and releases the lock's key,
+ * whose format is in {@link TimedKeys}. Each acquisition creates the key anew, so its creation version grows and serves
+ * as a fencing token (invariant E1). Not thread-safe.
  */
 final class LockKey {
     private static final int NAME_BYTES_MAX = 200;

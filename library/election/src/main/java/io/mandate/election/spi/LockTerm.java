@@ -12,7 +12,10 @@ import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The term of a lock: it lasts until the end of the lock, and then ends as {@link TermEnd#OVERDUE}. Thread-safe. */
+/**
+ * The {@link Term} of a {@link TimedLock}, with which the lock's holder can use guards. It has no lease: it ends as
+ * {@link TermEnd#OVERDUE} at the lock's expiry time, unless it has ended before. Thread-safe.
+ */
 final class LockTerm implements TermState {
     /** The end of a lock on both clocks; the earlier one counts. */
     record Expiry(InstantSource clock, Instant wallTime, long startNanos, Duration length) {
@@ -51,7 +54,7 @@ final class LockTerm implements TermState {
         return term;
     }
 
-    /** A term that is over stays so. */
+    /** Changes the expiry time. A term that has ended stays ended. */
     void moveTo(Expiry next) {
         expiry = next;
         restartTimer();
@@ -126,7 +129,7 @@ final class LockTerm implements TermState {
         return end.thenApplyAsync(why -> why);
     }
 
-    /** Nobody can ask for such a lock. */
+    /** Never completes, because a timed lock has no queue in which others could ask for it. */
     @Override
     public CompletableFuture<Void> resignRequested() {
         return new CompletableFuture<>();

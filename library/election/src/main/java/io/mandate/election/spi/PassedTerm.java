@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
-/** The term of another process, from its {@link TermText}. Only a guard's refusal ends it. Thread-safe. */
+/**
+ * A term that another process holds and has passed to this one as a {@link TermText}, for use with guards. Its real
+ * deadline is unknown here, so it counts as valid until a guard refuses its token. Thread-safe.
+ */
 final class PassedTerm implements TermState {
     /** Stands for the unknown rest of the term. */
     private static final Duration REMAINING = Duration.ofHours(1);
@@ -59,7 +62,9 @@ final class PassedTerm implements TermState {
         return end.isDone() ? Duration.ZERO : REMAINING;
     }
 
-    /** A guard that deletes fences dates a lock by its deadline less the rest, so that is when it was taken. */
+    /**
+     * For a lock, the deadline minus {@link #remaining} is the time of acquisition, which the expiry of fences needs.
+     */
     @Override
     public Instant deadline() {
         return (isOfLock() ? locked : Instant.now()).plus(remaining());

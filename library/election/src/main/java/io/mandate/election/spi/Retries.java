@@ -12,8 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Repeats an operation on the caller's thread while the store fails. The store's own timeout suits renewals, and is too
- * short for a job that has one chance. Thread-safe.
+ * Retries an operation of a {@link TimedLock} with backoff, on the caller's thread, while the store fails. The store's
+ * request timeout is tuned for lease renewals, and is too short for a scheduled job that would miss its run if the lock
+ * failed. Thread-safe.
  */
 final class Retries {
     static final Duration FIRST_PAUSE = Duration.ofMillis(50);

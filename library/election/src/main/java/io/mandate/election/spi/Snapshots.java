@@ -5,7 +5,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * Finds out whether a transaction reads the past.
+ * Finds out whether a JDBC transaction may be reading from a snapshot that it took earlier, and so may miss later
+ * commits.
  *
  * @since 0.1
  */

@@ -9,15 +9,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
-/** Releases in the background the locks that nobody uses and that the store may have. Thread-safe. */
+/**
+ * Releases orphaned {@link TimedLock}s in the background: those whose release has failed, or whose acquisition had an
+ * unknown outcome. They would otherwise block other processes until they expire. Thread-safe.
+ */
 final class Sweeps {
-    /** Further locks are left to expire. */
+    /** The limit of pending releases. Further locks are left to expire. */
     private static final int SWEEPS_MAX = 1_000;
 
-    /** Between two looks for a key whose creation may still be on its way. */
-    private static final Backoff LOOKS = Backoff.between(Retries.FIRST_PAUSE, Duration.ofMinutes(10));
+    /** Between two polls for a key whose creation may still be on its way. */
+    private static final Backoff POLLS = Backoff.between(Retries.FIRST_PAUSE, Duration.ofMinutes(10));
 
-    /** Failures count up to here, where their pauses stop growing: after a long outage the first look comes soon. */
+    /** Failures count up to here, where their pauses stop growing: after a long outage the first poll comes soon. */
     private static final int FAILURES_COUNTED = 6;
 
     private final LeaseStore store;
@@ -66,7 +69,7 @@ final class Sweeps {
                 if (isOver() || (rid && !mayAppear)) {
                     room.release();
                 } else if (rid) {
-                    tryAfter(LOOKS, doublings + 1);
+                    tryAfter(POLLS, doublings + 1);
                 } else {
                     tryAfter(Retries.PAUSES, Math.min(doublings + 1, FAILURES_COUNTED));
                 }

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A term whose holder does not know better: it is valid until a guard ends it, like that of a leader that was paused
- * after its last look at the deadline.
+ * after its last check of the deadline.
  */
 public final class FixedTerm implements TermState {
     private final String election;

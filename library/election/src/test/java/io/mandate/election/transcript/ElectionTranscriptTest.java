@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * NAME overdue             the drain timeout has passed
  * NAME pauses, resumes     the process stands still, or goes on
  * NAME is cut off, is back the network to the store is interrupted, or back
- * NAME loses REQUEST       the next Grant, Renew, Enter, Look, Remove or Revoke takes effect, but its answer is lost
+ * NAME loses REQUEST       the next Grant, Renew, Enter, Poll, Remove or Revoke takes effect, but its answer is lost
  * hide renewals            from now on, those that are answered in time
  * run MILLIS               time passes
  * </pre>

@@ -253,9 +253,9 @@ final class TranscriptHost {
         }
 
         @Override
-        public void look(CandidacyEffect.Look effect) {
-            ask("Look", effect.attempt(), () -> {
-                CandidacyEvent answer = new CandidacyEvent.Looked(effect.attempt(), store.list());
+        public void poll(CandidacyEffect.Poll effect) {
+            ask("Poll", effect.attempt(), () -> {
+                CandidacyEvent answer = new CandidacyEvent.Polled(effect.attempt(), store.list());
                 return () -> candidate(answer);
             });
         }

@@ -16,9 +16,9 @@ import net.bytebuddy.asm.Advice;
 
 /** Mistakes in the byte code of the election library, each with the simulation and the invariant that detect it. */
 public enum PlantedLibraryMistake {
-    /** A candidate that is told of a lease looks at the clock, which may end the lease before the others are told. */
+    /** A candidate that is told of a lease checks the clock, which may end the lease before the others are told. */
     SESSION_ENTERED_DURING_ITS_EFFECTS(
-            ElectionSimulation.class, "internal.candidate.Candidate", "leaseBegan", LooksAtTheClock.class, "Exception"),
+            ElectionSimulation.class, "internal.candidate.Candidate", "leaseBegan", ChecksTheClock.class, "Exception"),
     /** All campaigns are sent at once, and renewals wait behind them. */
     CAMPAIGNS_WITHOUT_A_BOUND(LoadSimulation.class, "internal.store.SendWindow", "room", Unbounded.class, "E11"),
     /** A caller that does not wait takes every lease for alive. */
@@ -32,7 +32,7 @@ public enum PlantedLibraryMistake {
     NO_TURN_IS_ASKED_FOR(
             ScheduleSimulation.class,
             "internal.jobmachine.JobState$Overdue",
-            "asksForTurn",
+            "requestsHandOver",
             Mistakes.AlwaysFalse.class,
             "J2"),
     SLOTS_ARE_SKIPPED_IN_SILENCE(
@@ -82,16 +82,18 @@ public enum PlantedLibraryMistake {
     TERMS_HAVE_NO_WRITER(ChangeSimulation.class, "internal.TermOrigin", "writer", Zero.class, "E12"),
     /** A fence tells equal tokens apart, and accepts every larger one. */
     ANY_COUNTER_COUNTS_UP(
-            ChangeSimulation.class, "internal.TermOrigin", "isForeignTo", Mistakes.AlwaysFalse.class, "Turns"),
+            ChangeSimulation.class, "internal.TermOrigin", "isForeignTo", Mistakes.AlwaysFalse.class, "Flapping"),
     /** A refused candidate campaigns again at once, as in 0.0.3. */
     REFUSED_LEADER_SPINS(ChangeSimulation.class, "internal.candidate.Refusals", "pauseNanos", Zero.class, "Back-off"),
-    /** A leader believes a record that went back, as in 0.0.3. */
+    /** A leader believes a record that was rolled back, as in 0.0.3. */
     LEADER_FORGETS_ITS_RUN(ChangeSimulation.class, "internal.jobmachine.OwnRun", "lostFrom", Empty.class, "Own slot"),
-    MOVE_LEAVES_THE_JOBS(ChangeSimulation.class, "internal.move.MoveAttempt", "copy", Done.class, "Slot lost"),
-    MOVE_LEAVES_THE_SOURCE_OPEN(ChangeSimulation.class, "internal.move.MoveAttempt", "close", Done.class, "Slot twice"),
+    MOVE_LEAVES_THE_JOBS(ChangeSimulation.class, "internal.move.NameMove", "copy", Done.class, "Slot lost"),
+    /** Without a departure the source never counts as drained, so no term begins in the target. */
+    MOVE_LEAVES_THE_SOURCE_OPEN(
+            ChangeSimulation.class, "internal.move.NameMove", "closeSource", Done.class, "Progress"),
     /** An instance of an earlier deployment undoes a later move. */
     MOVE_IS_MADE_AT_EVERY_START(
-            ChangeSimulation.class, "internal.origin.Origins", "wasMade", Mistakes.AlwaysFalse.class, "Turns");
+            ChangeSimulation.class, "internal.origin.Origins", "wasMade", Mistakes.AlwaysFalse.class, "Flapping");
 
     final String violated;
     private final Class<?> simulation;
@@ -158,8 +160,8 @@ public enum PlantedLibraryMistake {
     }
 
     /** Public, because its code runs in the library's package. */
-    public static final class LooksAtTheClock {
-        private LooksAtTheClock() {}
+    public static final class ChecksTheClock {
+        private ChecksTheClock() {}
 
         @Advice.OnMethodEnter
         static void entered(@Advice.FieldValue("loop") Object loop) throws Throwable {

@@ -12,16 +12,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An operation that was done.
+ * The id and result of a completed {@link FileGuard#once} call. It is stored in the file's later versions, so that a
+ * retry returns the same result instead of running the work again.
  *
- * @param at by the clock of the writer's machine, in whole milliseconds
- * @param retention that of the guard that did it
+ * @param at when it completed, by the clock of the writer's machine, in whole milliseconds
+ * @param retention the retention of the guard that ran the operation
  */
 record CompletedOperation(String id, String result, Instant at, Retention retention) {
-    /** Fits the head of a version. Only the operations of several retentions together can have more. */
+    /** The space for operations in a version's header. Only several retentions together can exceed it. */
     static final int BYTES_MAX = 7 << 20;
 
-    /** More than the numbers of an operation and of its retention take in the head. */
+    /** An upper bound of the header bytes that an operation needs besides its id and result. */
     private static final int OVERHEAD_BYTES = 96;
 
     /** For how long operations are remembered, and how many of those with this retention. */

@@ -14,16 +14,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Steps on the disk, by java.nio. */
+/** The low-level file operations of the file guard: writing with fsync, listing, and reading with a size limit. */
 final class Disk {
-    /** A step on the disk. */
+    /** A file operation that is safe to repeat. */
     interface Step {
         void run() throws IOException;
     }
 
     private Disk() {}
 
-    static void writeAndForce(FileChannel file, byte[] bytes) throws IOException {
+    static void writeAndFsync(FileChannel file, byte[] bytes) throws IOException {
         ByteBuffer buffer = ByteBuffer.wrap(bytes);
         while (buffer.hasRemaining()) {
             file.write(buffer);
@@ -31,8 +31,8 @@ final class Disk {
         file.force(true);
     }
 
-    /** Makes the names in a directory survive a loss of power: forcing a file does not do that for its name. */
-    static void forceDirectory(Path directory) throws IOException {
+    /** Fsyncs a directory. An fsync of a file alone does not make its name survive a power loss. */
+    static void fsyncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

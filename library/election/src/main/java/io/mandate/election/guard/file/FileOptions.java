@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * A guard's settings, checked.
+ * The validated settings of a {@link FileGuard}.
  *
  * @param versionsKept how many of the newest versions stay
  * @param steps called by the writing thread after each step
@@ -18,22 +18,22 @@ record FileOptions(
         boolean plainCopy,
         int versionsKept,
         Consumer<WriteStep> steps) {
-    /** A few to go back to by hand, and time for a slow reader to open the one that it has listed. */
+    /** Allows a manual rollback, and gives a slow reader time to open the version that it has listed. */
     static final int VERSIONS_KEPT = 8;
 
-    /** A weekend's outage, and the retry on the Monday after. */
+    /** Covers an outage over a weekend and the retry on Monday. */
     static final Duration RETENTION_AGE_DEFAULT = Duration.ofDays(7);
 
-    /** So many are kept whatever their age: more than a leader has under way at once. */
+    /** This many operations are kept whatever their age. It is more than a leader has in progress at once. */
     static final int RETENTION_COUNT_MIN = 16;
 
     /** A decade. */
     static final Duration RETENTION_AGE_MAX = Duration.ofDays(3_653);
 
-    /** Each is written again with every version: some kilobytes, as results usually are. */
+    /** Every write rewrites all retained operations, which takes a few kilobytes with typical results. */
     static final int RETENTION_COUNT_DEFAULT = 256;
 
-    /** With results of the largest size 5 MB a write. */
+    /** Amounts to 5 MB for each write if all results have the maximum size. */
     static final int RETENTION_COUNT_MAX = 1_024;
 
     static final FileOptions DEFAULT = new FileOptions(

@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Set;
 
-/** File systems that may answer a listing from a cache, which would admit a stale writer. */
+/**
+ * Refuses to guard a file on NFS, SMB and similar file systems. They may answer a directory listing from a cache, so a
+ * stale writer could miss a newer version and be accepted.
+ */
 final class NetworkFileSystems {
     private static final Set<String> TYPES = Set.of(
             "nfs",

@@ -22,7 +22,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The plain copy of a guarded file, whose successors get the attributes that others have given it. Thread-safe. */
+/**
+ * The ordinary file at the guarded path, which holds a copy of the newest version for other programs to read. Each
+ * write replaces it by renaming a new file, so this class carries its permissions, owner and other attributes over to
+ * that new file. Thread-safe.
+ */
 final class PlainFile {
     private static final Logger LOG = LoggerFactory.getLogger(PlainFile.class);
 
@@ -90,7 +94,7 @@ final class PlainFile {
         }
     }
 
-    /** The copy of a read-only file is read-only from the start, and so has refused them. */
+    /** Copies the extended attributes again, which the first copy cannot set if the file is read-only. */
     private void keepUserAttributes(Path successor) throws IOException {
         try {
             for (Map.Entry<String, Object> had :
@@ -109,7 +113,7 @@ final class PlainFile {
         }
     }
 
-    /** A copy that cannot keep the owner, as only root can, does not keep the group either. */
+    /** Restores the group, which a copy loses whenever it cannot keep the owner. Warns of what is lost. */
     private void keepOwners(PosixFileAttributeView successor, PosixFileAttributes had) throws IOException {
         PosixFileAttributes has = successor.readAttributes();
         if (!has.group().equals(had.group())) {

@@ -15,7 +15,10 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes versions, and removes old ones. {@link FileGuard} gives the reasons for the order of steps. Thread-safe. */
+/**
+ * The write path of the file guard: writes a new version to a temporary file, publishes it by a hard link, deletes old
+ * versions, and updates the plain copy. {@link FileGuard} explains the order of these steps. Thread-safe.
+ */
 final class Publication {
     private static final Logger LOG = LoggerFactory.getLogger(Publication.class);
 
@@ -72,7 +75,7 @@ final class Publication {
         return true;
     }
 
-    /** Writes the version under another name, and gives it its own. */
+    /** Writes the version to a temporary file, and links that to its final name. False if another writer won. */
     private boolean name(Term term, Revision next) throws IOException {
         Path unfinished = directory.temporary(VersionDirectory.Kind.UNFINISHED, next.version());
         try {
@@ -83,10 +86,10 @@ final class Publication {
                 if (!directory.isNewest(next.version() - 1)) {
                     return false;
                 }
-                passed(WriteStep.LOOKED);
-                Disk.writeAndForce(file, next.encoded());
+                passed(WriteStep.CHECKED);
+                Disk.writeAndFsync(file, next.encoded());
             }
-            passed(WriteStep.FORCED);
+            passed(WriteStep.FSYNCED);
             term.requireValid(Duration.ZERO);
             return link(directory.path(next.version()), unfinished);
         } finally {
@@ -111,7 +114,7 @@ final class Publication {
         return true;
     }
 
-    /** After a link that reported a failure, which an I/O error may do although the name was made. */
+    /** Checks whether a link that reported a failure was created anyway, as can happen with an I/O error. */
     private boolean isLinked(Path version, Path unfinished, Exception refused) {
         try {
             // In this order: the unfinished file is deleted before a version that was linked to it is pruned.
@@ -164,7 +167,7 @@ final class Publication {
         passed(WriteStep.OVERTAKEN);
     }
 
-    /** The older first: if a version exists, no later one was deleted. */
+    /** Deletes the oldest versions first, so that if a version exists, no later one has been deleted. */
     private void prune(long upTo) throws IOException {
         for (VersionDirectory.Member version : directory.members(VersionDirectory.Kind.VERSION)) {
             if (version.version() <= upTo) {
@@ -181,9 +184,9 @@ final class Publication {
             if (!directory.isNewest(newest.version())) {
                 return;
             }
-            passed(WriteStep.COPY_LOOKED);
-            Disk.writeAndForce(file, newest.content().bytes());
-            passed(WriteStep.COPY_FORCED);
+            passed(WriteStep.COPY_CHECKED);
+            Disk.writeAndFsync(file, newest.content().bytes());
+            passed(WriteStep.COPY_FSYNCED);
             Files.move(copy, directory.plain(), StandardCopyOption.ATOMIC_MOVE);
             passed(WriteStep.COPIED);
         } catch (NoSuchFileException overtaken) {

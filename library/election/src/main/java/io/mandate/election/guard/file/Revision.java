@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A version with everything that changes in the same step. On the disk: a head of lines, an empty line, and the content
- * as it is.
+ * One version of a guarded file as it is stored: the content, the fence and the completed operations, which all change
+ * atomically. The file consists of header lines, an empty line, and the unchanged content.
  *
  * <pre>
  * mandate-file 1
@@ -52,13 +52,13 @@ record Revision(long version, Fence fence, List<CompletedOperation> operations, 
         operations = List.copyOf(operations);
     }
 
-    /** Null before the first write. */
+    /** Returns this version as the public API shows it; null before the first write. */
     @Nullable
     FileVersion shown() {
         return version == 0 ? null : asVersion();
     }
 
-    /** From the first write on. */
+    /** As {@link #shown}, for a file that has been written. */
     FileVersion asVersion() {
         return new FileVersion(version, fence.token(), content);
     }
@@ -131,7 +131,7 @@ record Revision(long version, Fence fence, List<CompletedOperation> operations, 
 
     /** Reads from the front to the back. Damage is an {@link IllegalArgumentException}. */
     private static final class Decoder {
-        /** Of a 64-bit number. */
+        /** The most digits that a 64-bit number has. */
         private static final int NUMBER_DIGITS_MAX = 19;
 
         private final byte[] file;

@@ -24,7 +24,11 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The directory of a file's versions. {@link FileGuard} gives the reasons for its steps. Thread-safe. */
+/**
+ * The directory {@code <file>.versions}, which holds one immutable file for each version of a guarded file. This class
+ * creates the directory, names its files and finds the newest version. {@link FileGuard} explains the algorithm.
+ * Thread-safe.
+ */
 final class VersionDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(VersionDirectory.class);
 
@@ -48,12 +52,12 @@ final class VersionDirectory {
     record Member(long version, Path file) {}
 
     /**
-     * A version that was listed may be pruned before it is opened, and the search begins again. Chance does not explain
-     * that for so long.
+     * The timeout of the search for the newest version, which restarts if a listed version is deleted before it is
+     * opened.
      */
-    private static final long LOOK_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+    private static final long SEARCH_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
-    private static final long LOOK_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long SEARCH_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final Path plain;
     private final Path directory;
@@ -163,20 +167,20 @@ final class VersionDirectory {
     }
 
     private void pause(long beganNanos) throws IOException {
-        if (System.nanoTime() - beganNanos > LOOK_NANOS_MAX) {
+        if (System.nanoTime() - beganNanos > SEARCH_NANOS_MAX) {
             throw new FileSystemException(
                     directory.toString(),
                     null,
-                    "no version was found for " + TimeUnit.NANOSECONDS.toSeconds(LOOK_NANOS_MAX)
+                    "no version was found for " + TimeUnit.NANOSECONDS.toSeconds(SEARCH_NANOS_MAX)
                             + " s: if they were removed, restore them from a backup; if the directory was never used,"
                             + " remove it; if others write all the time, let them write less often");
         }
-        LockSupport.parkNanos(LOOK_PAUSE_NANOS);
+        LockSupport.parkNanos(SEARCH_PAUSE_NANOS);
     }
 
     void makeDurable(long version) throws IOException {
         if (version > durable.get()) {
-            Disk.forceDirectory(directory);
+            Disk.fsyncDirectory(directory);
             durable.accumulateAndGet(version, Math::max);
         }
     }
@@ -203,7 +207,7 @@ final class VersionDirectory {
                 discard(file);
             }
         }
-        Disk.forceDirectory(parent);
+        Disk.fsyncDirectory(parent);
         prepared = true;
     }
 
@@ -216,9 +220,9 @@ final class VersionDirectory {
         try {
             Path first = fresh.resolve(path(0).getFileName());
             try (FileChannel file = FileChannel.open(first, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-                Disk.writeAndForce(file, Revision.NONE.encoded());
+                Disk.writeAndFsync(file, Revision.NONE.encoded());
             }
-            Disk.forceDirectory(fresh);
+            Disk.fsyncDirectory(fresh);
             Files.move(fresh, directory, StandardCopyOption.ATOMIC_MOVE);
         } catch (FileSystemException failed) {
             if (Files.notExists(directory)) {

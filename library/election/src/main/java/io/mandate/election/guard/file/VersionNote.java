@@ -11,17 +11,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The writer of a version, and the retentions of its operations. The released readers refuse any line that they do not
- * know, so these travel as the first operation, under an id that no caller can use. Its result has lines whose fields
- * are separated by tabs; unknown lines are skipped.
+ * Stores two extra fields in a version of a guarded file: the id of the term that wrote it, and the retentions of its
+ * operations. Older releases reject unknown header lines, so these fields are encoded as a dummy first operation, the
+ * note, under an id that no caller can use. The note's result consists of lines with tab-separated fields; unknown
+ * lines are skipped.
  *
  * <pre>
  * writer     42  33554439                       the version that the note was written with, and its writer
  * retention  34560000000  1024  invoice-7  …    milliseconds, count, ids; none for the default retention
  * </pre>
  *
- * <p>A release copies the note into its own versions, whose numbers show that the writer is not theirs. It never drops
- * the note for its age, and drops it before any operation for their count.
+ * <p>An older release copies the note unchanged into the versions that it writes; the version number in the note then
+ * shows that the writer is outdated. Such a release never expires the note by age, and drops it first when there are
+ * too many operations.
  */
 final class VersionNote {
     private static final String ID = "\tmandate";

@@ -1,6 +1,6 @@
 package io.mandate.election.guard.file;
 
-/** The steps of a write, in their order. Tests stop a writer after one of them. */
+/** The steps of a write to a guarded file, in order. Tests use them to pause or kill a writer after a chosen step. */
 enum WriteStep {
     /**
      * The directory was listed to find the newest version. Readers do so too, and writers again after
@@ -12,9 +12,9 @@ enum WriteStep {
     /** An unfinished file exists whose name says which version it will become. */
     ANNOUNCED,
     /** The version before is still the newest. */
-    LOOKED,
+    CHECKED,
     /** The unfinished file is complete, and on the disk. */
-    FORCED,
+    FSYNCED,
     /** The file has its name: the write has taken effect. */
     LINKED,
     /** The name is on the disk: the write may be acknowledged. */
@@ -26,9 +26,9 @@ enum WriteStep {
     /** An unfinished copy exists whose name says of which version it is. */
     COPY_ANNOUNCED,
     /** That version is still the newest. */
-    COPY_LOOKED,
+    COPY_CHECKED,
     /** The copy is complete, and on the disk. */
-    COPY_FORCED,
+    COPY_FSYNCED,
     /** The plain file is a copy of this version. */
     COPIED
 }

@@ -12,12 +12,13 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * What an object has besides its content and the guard's metadata. A PUT replaces all of it, so each write sends it
- * again. Header names are in lower case.
+ * The attributes of a stored object besides its content and the guard's metadata, such as cache headers, tags and the
+ * ACL. A PUT replaces them all, so each write must send them again. Header names are in lower case.
  *
- * @param headers of a PUT that restore it
- * @param obstacles what cannot be kept, with the remedy, by the header with which the signer can decide the matter
- * @param unread the parts that a further request must fetch before the write
+ * @param headers the PUT headers that preserve the attributes
+ * @param obstacles a message for each attribute that cannot be preserved, by header. The write is refused unless the
+ *     {@link RequestSigner} sets that header itself
+ * @param unread the attributes that must still be fetched by separate requests before the write
  */
 record Attributes(Map<String, String> headers, Map<String, String> obstacles, List<Part> unread) {
     static final Attributes NONE = new Attributes(Map.of(), Map.of(), List.of());
@@ -93,7 +94,7 @@ record Attributes(Map<String, String> headers, Map<String, String> obstacles, Li
                 : "";
     }
 
-    /** Servers refuse a retention that ends in their past. */
+    /** Omits an object lock that has expired, because servers reject a retention date in the past. */
     private static void dropIfOver(Map<String, String> headers, HttpHeaders answer, String until, String mode) {
         String end = headers.get(until);
         try {

@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Reads what a server says of buckets. A missing bucket and a missing object both have the status 404, but a reader
- * that takes a mistyped bucket for an empty checkpoint begins all work again.
+ * Inspects the responses of an object store to distinguish a missing bucket, a missing object and a bucket listing. The
+ * first two both have status 404, but an application that mistook a mistyped bucket for a missing checkpoint would redo
+ * all its work.
  */
 final class BucketPages {
     /** Of S3 and those with its interface, such as Google Cloud Storage; and of Azure's blobs, data lakes and files. */

@@ -7,7 +7,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The content codings of some bytes, in the order in which they were applied (RFC 9110, section 8.4).
+ * The parsed {@code Content-Encoding} of an object: its codings, such as gzip, in the order in which they were applied
+ * (RFC 9110, section 8.4).
  *
  * @param names in lower case
  */
@@ -17,7 +18,7 @@ record Codings(List<String> names) {
 
     private static final String GZIP = "gzip";
 
-    /** Uploaders leave these in the header, though they say nothing of the stored bytes. Beside gzip they do harm. */
+    /** Values that uploaders put into the header although they are no encoding. Combined with gzip, they do harm. */
     private static final Set<String> NO_CODINGS = Set.of("", "identity", "aws-chunked", "utf-8", "utf8");
 
     Codings {
@@ -46,7 +47,7 @@ record Codings(List<String> names) {
         return new Codings(Stream.concat(names.stream(), Stream.of(GZIP)).toList());
     }
 
-    /** Whether bytes show if they have these codings. Of other codings than gzip, only their writer knows. */
+    /** Whether these codings can be detected from the bytes alone, which holds only for gzip or no coding. */
     boolean areRecognizable() {
         return unpacked().equals(NONE);
     }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The operations that an object remembers, the latest last. They are kept in the header of its gzip, and so are written
- * in the same step as its content.
+ * The ids and results of the latest {@link ObjectGuard#once} calls on an object, oldest first, by which a retry is
+ * recognised. The object is stored as gzip with this list in the gzip header, so both are written atomically.
  */
 record DoneOperations(List<Operation> all) {
     /** An operation and its first result. */
@@ -19,7 +19,7 @@ record DoneOperations(List<Operation> all) {
 
     static final DoneOperations NONE = new DoneOperations(List.of());
 
-    /** Some kilobytes with every write. */
+    /** Every write carries the whole list, which takes a few kilobytes at this length. */
     static final int COUNT_MAX = 256;
 
     /** The extra field of gzip has 65,535 bytes, four of which name its content (RFC 1952, section 2.3.1.1). */

@@ -13,19 +13,19 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
 /**
- * The ids of an object's last writes, the latest first. They are kept in its metadata, and tell a writer whose answer
- * was lost whether its write took effect, even if others have written since. If its id is here, it did. If the version
- * that it was conditional on is here and its own id is not, it did not and never will.
+ * The ids of an object's latest writes, newest first, which are kept in its metadata. They tell a writer whose response
+ * was lost whether its write took effect, even if others have written since. If the list has its id, it did. If the
+ * list has the version that it meant to replace but not its id, it did not and never will.
  *
- * <p>The id of a guarded write ends with the {@linkplain Fence#writer writer}. So a server needs to keep no further
- * header, and the writer is gone when a release, whose ids are shorter, has written.
+ * <p>An id ends with the {@linkplain Fence#writer writer}, which saves a separate header. Older releases write shorter
+ * ids, and the writer is then unknown.
  *
  * @param ids 1 to {@value #LENGTH_MAX}
  */
 record Lineage(List<String> ids) {
     /**
-     * 32 ids of 20 characters leave most of the 2 KB that S3 allows for metadata, and are more writes than pass while
-     * one answer is looked for.
+     * 32 ids of 20 characters leave most of the 2 KB that S3 allows for metadata. Fewer writes than that happen while a
+     * writer checks an unknown outcome.
      */
     static final int LENGTH_MAX = 32;
 
@@ -43,13 +43,13 @@ record Lineage(List<String> ids) {
         ids = List.copyOf(ids);
     }
 
-    /** Of a version that no guard has written. */
+    /** Returns the lineage of a version that no guard has written, with one id derived from its ETag. */
     static Lineage foreign(String etag) {
         byte[] digest = digest("SHA-256", etag.getBytes(StandardCharsets.UTF_8));
         return new Lineage(List.of(id(Arrays.copyOf(digest, ID_BYTES))));
     }
 
-    /** Empty if the text is none. */
+    /** Parses the header's value; empty if it is malformed. */
     static Optional<Lineage> parse(String text) {
         return FORM.matcher(text).matches() ? Optional.of(new Lineage(List.of(text.split("\\.")))) : Optional.empty();
     }

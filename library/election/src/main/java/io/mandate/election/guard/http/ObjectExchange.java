@@ -8,7 +8,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Executes an operation: sends its requests, waits, and passes it the replies. Thread-safe. */
+/**
+ * Performs the I/O of an {@link ObjectOperation}, blocking or asynchronously: sends each HTTP request that the
+ * operation asks for, and passes the reply back until the operation is done. Thread-safe.
+ */
 final class ObjectExchange {
     private final ObjectWire wire;
     private final Executor executor;
@@ -18,7 +21,7 @@ final class ObjectExchange {
         this.executor = executor;
     }
 
-    /** On the calling thread; only the exchange itself is on the client's. */
+    /** Runs the operation on the calling thread, and blocks until it is done. */
     <R> R run(ObjectOperation<R> operation) throws InterruptedException {
         Step<R> step = operation.begin(System.nanoTime());
         while (step instanceof Step.Send<R> send) {

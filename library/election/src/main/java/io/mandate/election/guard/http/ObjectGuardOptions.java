@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The settings of a guard, checked.
+ * The validated settings of an {@link ObjectGuard}.
  *
  * @param metadataPrefix of the headers that the server keeps with an object
  * @param contentBytesMax of what is read or written; 1 to {@value #CONTENT_BYTES_LIMIT}
@@ -27,7 +27,7 @@ record ObjectGuardOptions(
     /** S3 allows 2 KB for all metadata. */
     static final int METADATA_PREFIX_LENGTH_MAX = 64;
 
-    /** A leader rewrites manifests and checkpoints as a whole, not data. */
+    /** Enough for manifests and checkpoints. The guard is not meant for bulk data. */
     static final int CONTENT_BYTES_DEFAULT = 8 << 20;
 
     /** An object is held in memory two to three times while it is written. */
@@ -41,7 +41,7 @@ record ObjectGuardOptions(
     /** Longer than any term lasts without a renewal. */
     static final Duration TIMEOUT_LIMIT = Duration.ofHours(1);
 
-    /** With random pauses between them, 100 lost races are more than dozens of writers at once cause. */
+    /** The limit of conflicts in one write. With jittered backoff, even dozens of concurrent writers stay below it. */
     static final int CONFLICTS_MAX = 100;
 
     /** After more lost answers in one operation the server counts as unreachable. */

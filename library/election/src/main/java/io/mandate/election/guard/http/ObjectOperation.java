@@ -4,8 +4,9 @@ import io.mandate.election.guard.OutcomeUnknownException;
 import java.util.Optional;
 
 /**
- * Decides what to ask the server, and what its answers mean; {@link ObjectExchange} sends and waits. Throws a failure.
- * Confined to one thread at a time.
+ * A read or write of a guarded object, as a state machine without I/O. Given the last reply, it returns the next
+ * request or the result, or throws if the operation has failed. {@link ObjectExchange} sends the requests. Confined to
+ * one thread at a time.
  */
 interface ObjectOperation<R> {
     Step<R> begin(long nowNanos);

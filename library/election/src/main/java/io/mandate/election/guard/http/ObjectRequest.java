@@ -6,7 +6,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to ask the server.
+ * A request to an object store, before it is translated to HTTP: a read of the object, a read of one {@link Part} such
+ * as its tags, or a conditional write.
  *
  * @param upload what to write; null to read
  * @param part what to read in the place of the object; or null

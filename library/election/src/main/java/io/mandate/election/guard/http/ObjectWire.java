@@ -20,7 +20,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
-/** Translates requests into HTTP, and responses into replies. Thread-safe. */
+/**
+ * The HTTP layer of the object guard: signs and sends an {@link ObjectRequest}, and classifies the response or failure
+ * as a {@link Reply}. Thread-safe.
+ */
 final class ObjectWire {
     /** Enough of an error page to see what it is about. */
     private static final int ERROR_CHARACTERS_MAX = 200;
@@ -49,8 +52,7 @@ final class ObjectWire {
         try {
             sent = client.sendAsync(http(request), head -> new BoundedBody(options.storedBytesMax()));
         } catch (RuntimeException problem) {
-            // The signer threw, or the client refuses the URI. An earlier copy of a write may be on its way all the
-            // same.
+            // The signer threw, or the client refuses the URI. An earlier copy of a write may still arrive.
             return CompletableFuture.completedFuture(new Reply.Refused(problem));
         }
         // The request's own timeout ends with the head of the answer; a body may trickle for ever.
@@ -102,7 +104,7 @@ final class ObjectWire {
 
     private Reply lost(ObjectRequest request, Throwable failure) {
         Throwable cause = Causes.unwrap(failure);
-        // A write stays in doubt: this may be the connection to where a redirect led.
+        // A write's outcome stays unknown: this may be the connection to where a redirect led.
         if (request.upload() == null && isPlainServer(cause)) {
             return new Reply.Refused(new GuardException(
                     "the server of " + ObjectRequest.name(request.uri())

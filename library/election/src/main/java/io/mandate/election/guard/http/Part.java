@@ -3,11 +3,14 @@ package io.mandate.election.guard.http;
 import java.net.URI;
 import java.net.http.HttpRequest;
 
-/** What an object shows only to a request of its own, and loses in a PUT that does not set it. */
+/**
+ * An attribute of a stored object that a plain GET does not return: its tags, ACL or access tier. A PUT resets the
+ * attribute unless it sets it again, so the guard fetches it by a separate request before a write.
+ */
 enum Part {
     S3_TAGS("tagging", "x-amz-tagging", "tags", "s3:GetObjectTagging and s3:PutObjectTagging"),
 
-    /** S3 counts an object's tags only for those who may read them, so that it may have some without a count. */
+    /** Tags that may exist although the GET had no tag count, which S3 sends only to callers that may read tags. */
     S3_UNCOUNTED_TAGS(S3_TAGS.query, S3_TAGS.header, S3_TAGS.noun, S3_TAGS.permissions),
 
     S3_ACL("acl", "x-amz-acl", "ACL", "s3:GetObjectAcl and s3:PutObjectAcl"),

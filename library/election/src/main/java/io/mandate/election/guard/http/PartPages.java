@@ -20,7 +20,10 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 import org.xml.sax.helpers.DefaultHandler;
 
-/** Translates the answers in which servers show the parts of an object into the headers that set them in a PUT. */
+/**
+ * Converts a response with an object's tags, ACL or access tier (a {@link Part}) into the PUT headers that set the same
+ * values again.
+ */
 final class PartPages {
     private static final String EVERYBODY = "uri=\"http://acs.amazonaws.com/groups/global/AllUsers\"";
     private static final String FULL_CONTROL = "x-amz-grant-full-control";

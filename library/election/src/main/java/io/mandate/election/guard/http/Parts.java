@@ -12,11 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which {@linkplain Part parts} of an object to read before a write, and what follows if the server refuses.
+ * Decides which extra requests a write needs in order to preserve an object's tags, ACL and access tier (its
+ * {@linkplain Part parts}), and what happens if the server denies one of them.
  *
- * <p>A part that is known to exist must be read, or the write is refused. Whether an object of S3 has an ACL, or tags
- * that this process may not read, shows only on request. If the first such request is refused, the guard warns, and
- * asks no more, so that the permissions to get and put suffice for plain objects. Thread-safe.
+ * <p>If a part is known to exist and cannot be read, the write is refused. But a GET on S3 does not reveal an ACL, or
+ * tags that the caller may not read, so the guard has to ask. If its first such request is denied, it logs a warning
+ * and stops asking, so that permission to get and put is enough for plain objects. Thread-safe.
  */
 final class Parts {
     private static final Logger LOG = LoggerFactory.getLogger(Parts.class);

@@ -5,14 +5,15 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Random pauses that grow, so that writers which collided do not collide again, and a server in trouble is left alone.
+ * The object guard's exponential backoff with jitter. It keeps conflicting writers from colliding again, and reduces
+ * the load on a failing server.
  */
 final class Pauses {
     private static final Backoff CONFLICTS = Backoff.between(Duration.ofMillis(2), Duration.ofMillis(100));
 
     /**
-     * The first is short, because the longer a writer waits in doubt, the more others write meanwhile; eight of them
-     * are more than two seconds on average.
+     * The backoff after a lost response. It starts short, because the writes of others can hide the outcome in the
+     * meantime. Eight pauses add up to more than two seconds on average.
      */
     private static final Backoff LOSSES = Backoff.between(Duration.ofMillis(4), Duration.ofSeconds(1));
 
@@ -29,8 +30,9 @@ final class Pauses {
     }
 
     /**
-     * Of writers that collide one succeeds, but provers can all spoil each other's rounds. So these pauses are measured
-     * in the time of the round that has failed: they must leave room for a whole one, however slow the server is.
+     * Returns the pause after another process has disturbed a round of {@link PreconditionProof}. Concurrent rounds can
+     * all fail, so the pause scales with the duration of the failed round, to leave time for a complete one however
+     * slow the server is.
      */
     static long afterSpoiledRound(int rounds, long roundNanos, RandomGenerator random) {
         long unitNanos = Math.min(roundNanos, ROUND_NANOS_MAX);

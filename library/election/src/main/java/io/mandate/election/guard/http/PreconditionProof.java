@@ -12,18 +12,18 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tests whether a server can be trusted with guarded writes. Several processes may test on one probe at once: a write
- * that had to fail and did not proves the server unsafe, and one that failed for another reason only begins a new
- * round.
+ * Tests whether a server really enforces {@code If-Match} and {@code If-None-Match}, by conditional writes to a probe
+ * object. The server is unsafe if it accepts a write that it must reject. Several processes may use the same probe at
+ * once, so a write that is unexpectedly rejected only restarts the test.
  */
 final class PreconditionProof {
-    /** More provers than 20 at once on one probe are not expected. */
+    /** Enough for about 20 processes that test with the same probe at once. */
     static final int ROUNDS_MAX = 20;
 
-    /** A server that compares first and writes then mostly admits two of so many. */
+    /** With this many concurrent writes, a server that does not compare and write atomically usually accepts two. */
     private static final int RACERS = 8;
 
-    /** A server that creates in two steps wins about every second race by luck. */
+    /** A server that does not create objects atomically passes about every second race by luck. */
     private static final int CREATIONS = 3;
 
     /** MinIO closes a connection after a 412 without saying so, which may cost the next request its answer. */
@@ -68,7 +68,7 @@ final class PreconditionProof {
                 null);
     }
 
-    /** False if others wrote meanwhile. */
+    /** Runs one round of the test. Returns false if another process wrote to the probe meanwhile. */
     private boolean prove() throws InterruptedException {
         Reply before = ask(ObjectRequest.read(probe));
         if (before instanceof Reply.Missing && race(probe, null)) {
@@ -102,7 +102,7 @@ final class PreconditionProof {
         return race(probe, two.object().etag());
     }
 
-    /** The probe stays, because others may use it. So this takes objects beside it, if it can delete them again. */
+    /** Tests conditions on missing objects. Others may be using the probe, so this uses temporary objects. */
     private Verdict proveOnMissingObjects() throws InterruptedException {
         URI missing = besideProbe();
         if (!delete(missing)) {
@@ -221,7 +221,7 @@ final class PreconditionProof {
         return new ObjectRequest.Upload(CONTENT, DoneOperations.NONE, FENCE, lineage, etag);
     }
 
-    /** A write that its own first copy makes fail only spoils a round. */
+    /** Retries after a lost response. If the first attempt took effect, the retry fails and the round restarts. */
     private Reply send(ObjectRequest request) throws InterruptedException {
         Reply reply = ObjectExchange.await(wire.send(request));
         for (int losses = 1; reply instanceof Reply.Lost && losses <= LOSSES_MAX; losses++) {

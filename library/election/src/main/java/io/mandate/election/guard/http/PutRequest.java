@@ -14,12 +14,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Makes the PUT of an upload: the guard's headers, those that the object has had, and those of the signer. */
+/**
+ * Builds the signed HTTP PUT of a guarded write. It combines the guard's metadata and precondition, the headers that
+ * preserve the object's attributes, and the headers of the {@link RequestSigner}.
+ */
 final class PutRequest {
     /** What S3 allows for the names and values of all metadata. */
     private static final int S3_METADATA_BYTES_MAX = 2_048;
 
-    /** The same of Azure and Google. */
+    /** The corresponding limit of Azure and Google Cloud Storage. */
     private static final int OTHER_METADATA_BYTES_MAX = 8_192;
 
     private final URI uri;
@@ -107,7 +110,7 @@ final class PutRequest {
         return http.build();
     }
 
-    /** Returns the guard's own metadata, whose list of writes takes only the room that the object's leaves. */
+    /** Returns the guard's metadata. Its list of writes is shortened to fit beside the object's own metadata. */
     private Map<String, String> metadata() {
         Map<String, String> own = new HashMap<>();
         own.put(options.tokenHeader(), Long.toString(upload.fence().token()));

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Reads an object; an answer that was lost is asked for again. */
+/** The state machine of one read of a guarded object. It retries with backoff if a response is lost. */
 final class ReadOperation
         implements ObjectOperation<Optional<StoredObject>>, Reply.Handler<Step<Optional<StoredObject>>> {
     private final URI uri;

@@ -2,7 +2,10 @@ package io.mandate.election.guard.http;
 
 import org.jspecify.annotations.Nullable;
 
-/** The outcome of a request. */
+/**
+ * The outcome of one HTTP request to an object store, reduced to the cases that an {@link ObjectOperation}
+ * distinguishes.
+ */
 sealed interface Reply {
     <R> R handle(Handler<R> handler);
 

@@ -14,15 +14,16 @@ import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Content as gzip (RFC 1952) with the id of its write in the header's comment, so that no two writes store the same
- * bytes and a hash of them names one write. Operations are in the header's extra field. Readers of gzip skip both.
+ * Wraps an object's content in gzip (RFC 1952), with the unique id of the write in the header's comment. No two writes
+ * then store the same bytes, so the ETag changes even on servers that derive it from the content. The header's extra
+ * field holds the {@link DoneOperations}. Ordinary gzip readers ignore both fields.
  */
 final class Stamp {
     private static final int FLAG_EXTRA = 0x04;
     private static final int FLAG_COMMENT = 0x10;
     private static final int FLAGS_AT = 3;
 
-    /** Before the extra field. */
+    /** The length of the gzip header before its extra field. */
     private static final int FIXED_BYTES = 10;
 
     /** Of the extra field: its length, the two letters of our subfield, and the length of that. */

@@ -1,10 +1,10 @@
 package io.mandate.election.guard.http;
 
-/** The next step of an operation. */
+/** What an {@link ObjectOperation} asks its caller to do next: send a request, or return the result. */
 sealed interface Step<R> {
-    /** Wait so long, then ask the server. */
+    /** Send this request after the pause. */
     record Send<R>(ObjectRequest request, long pauseNanos) implements Step<R> {}
 
-    /** It is over. */
+    /** The operation has finished with this result. */
     record Done<R>(R result) implements Step<R> {}
 }

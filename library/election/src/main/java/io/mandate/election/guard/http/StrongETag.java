@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The entity tags that may stand in a condition: RFC 9110, section 8.8.3. A weak one never matches there, and {@code *}
- * and lists would match too much.
+ * Checks that an ETag is a single strong entity tag (RFC 9110, section 8.8.3), as a conditional write needs. In
+ * {@code If-Match}, a weak tag never matches, and {@code *} or a list would match more than one version.
  */
 final class StrongETag {
     private static final Pattern FORM = Pattern.compile("\"[\\x21\\x23-\\x7e\\x80-\\xff]*\"");

@@ -3,9 +3,10 @@ package io.mandate.election.guard.http;
 import io.mandate.election.guard.Fence;
 
 /**
- * An object as it was read, with what only the guard needs to know.
+ * One version of a guarded object as it was read: the public {@link StoredObject}, plus the metadata that the guard
+ * needs to check and prepare the next write.
  *
- * @param codings of the content as the work sees it
+ * @param codings the content encodings that remain after the guard has removed its own gzip
  */
 record Version(
         StoredObject object,

@@ -11,7 +11,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads the version of an object from the answer to its GET. Thread-safe. */
+/**
+ * Parses and validates the response to the GET of a guarded object, and returns it as a {@link Version}. Thread-safe.
+ */
 final class Versions {
     private final ObjectGuardOptions options;
 
@@ -70,7 +72,7 @@ final class Versions {
                 Attributes.of(headers, options, unread));
     }
 
-    /** A server that unpacks gzip would have the guard forget them, and do operations twice. */
+    /** Reads the completed operations and checks their count. A server that unpacks gzip would lose them. */
     private DoneOperations operations(String name, HttpHeaders headers, byte[] stored, boolean stamped) {
         String count = metadata(name, headers, options.operationsHeader()).orElse("0");
         DoneOperations operations = DoneOperations.NONE;

@@ -15,7 +15,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One fenced write.
+ * The state machine of one guarded write to an object: it reads the object, checks the fencing token, and sends a PUT
+ * that is conditional on the version read. If the response is lost, the outcome is unknown ("unsettled" below) until a
+ * retry or the object's list of recent writes, its {@link Lineage}, settles it.
  *
  * <pre>
  * phase      reply              next
@@ -25,15 +27,15 @@ import org.jspecify.annotations.Nullable;
  * COMPLETING part               the next part, or SENDING
  * SENDING    stored             written; LEARNING if the server did not say the ETag
  * SENDING    condition failed   CHECKING
- * SENDING    lost               the same write again, in doubt (1)
+ * SENDING    lost               the same write again, unsettled (1)
  * CHECKING   object, none       our write is in its lineage: written
- *                               not in doubt: as READING
- *                               in doubt, our condition still holds: the same write again (1)
- *                               in doubt, the version we were conditional on is in the lineage: as READING, because
+ *                               settled: as READING
+ *                               unsettled, our condition still holds: the same write again (1)
+ *                               unsettled, the version we were conditional on is in the lineage: as READING, because
  *                               the write never took effect (2)
- *                               in doubt otherwise: unknown
+ *                               unsettled otherwise: unknown
  * LEARNING   any                written
- * any        refused            fails; in doubt, first CHECKING, then unknown
+ * any        refused            fails; unsettled, first CHECKING, then unknown
  * </pre>
  *
  * <p>(1) Sending a write again is harmless, because whichever copy arrives first makes the condition of the others
@@ -80,8 +82,8 @@ final class WriteOperation
 
     private Phase phase = Phase.READING;
     private @Nullable Attempt attempt;
-    /** A copy of the attempt may have taken effect, or may yet. */
-    private boolean inDoubt;
+    /** Whether a request of the current attempt may have taken effect, or still may. */
+    private boolean outcomeUnknown;
 
     private @Nullable Throwable trouble;
     private int tries;
@@ -124,7 +126,7 @@ final class WriteOperation
     @Override
     public Optional<OutcomeUnknownException> givenUp() {
         // While LEARNING the write is done, so that "nothing was written" would be false.
-        return inDoubt || phase == Phase.SENDING || phase == Phase.LEARNING
+        return outcomeUnknown || phase == Phase.SENDING || phase == Phase.LEARNING
                 ? Optional.of(unknown("the writer was interrupted before the answer came"))
                 : Optional.empty();
     }
@@ -169,7 +171,7 @@ final class WriteOperation
         Lineage longer = lineage.then(Lineage.id(fence, ids));
         ObjectRequest.Upload upload = new ObjectRequest.Upload(next.content(), next.operations(), fence, longer, etag);
         attempt = new Attempt(lineage, version == null ? upload : upload.keeping(version));
-        inDoubt = false;
+        outcomeUnknown = false;
         return complete(0);
     }
 
@@ -197,7 +199,7 @@ final class WriteOperation
         if (lineage.contains(made.id())) {
             return written(version);
         }
-        if (!inDoubt) {
+        if (!outcomeUnknown) {
             return decide(version, lineage);
         }
         String base = made.base().latest();
@@ -205,7 +207,7 @@ final class WriteOperation
             return sendAgain("it has not taken effect yet, but may still be on its way");
         }
         if (lineage.contains(base)) {
-            inDoubt = false;
+            outcomeUnknown = false;
             return decide(version, lineage);
         }
         throw unknown("the object was written so often since that its metadata no longer show it");
@@ -226,7 +228,7 @@ final class WriteOperation
                 new GuardedWrite.Written<>(new StoredObject(made().upload().content(), etag, term.token())));
     }
 
-    /** Random, so that no version has it. */
+    /** Returns a random placeholder for an unknown ETag, which matches no version. */
     private String unknownETag() {
         return "\"unknown-" + Lineage.id(Lineage.randomBytes(ids)) + "\"";
     }
@@ -251,7 +253,7 @@ final class WriteOperation
         if (phase == Phase.LEARNING) {
             return done(unknownETag());
         }
-        if (!inDoubt) {
+        if (!outcomeUnknown) {
             throw problem;
         }
         trouble = problem;
@@ -268,7 +270,7 @@ final class WriteOperation
         }
         trouble = lost.cause();
         if (phase == Phase.SENDING) {
-            inDoubt |= lost.maybeApplied();
+            outcomeUnknown |= lost.maybeApplied();
             return sendAgain(lost.why());
         }
         losses++;
@@ -285,11 +287,11 @@ final class WriteOperation
      */
     private Step<GuardedWrite<StoredObject>> sendAgain(String why) {
         losses++;
-        boolean looked = phase == Phase.CHECKING;
+        boolean checked = phase == Phase.CHECKING;
         if (losses <= ObjectGuardOptions.LOSSES_MAX && mayStillSend()) {
             return send(Pauses.afterLoss(losses, random));
         }
-        if (looked || !inDoubt) {
+        if (checked || !outcomeUnknown) {
             throw failure(Pauses.givenUp(why, losses), trouble);
         }
         return read(Phase.CHECKING, 0);
@@ -300,7 +302,7 @@ final class WriteOperation
             term.requireValid(Duration.ZERO);
             return true;
         } catch (TermEndedException over) {
-            if (!inDoubt) {
+            if (!outcomeUnknown) {
                 throw over;
             }
             trouble = over;
@@ -331,7 +333,7 @@ final class WriteOperation
     }
 
     private RuntimeException failure(String why, @Nullable Throwable cause) {
-        return inDoubt ? unknown(why) : GuardException.nothingWritten(ObjectRequest.name(uri), why, cause);
+        return outcomeUnknown ? unknown(why) : GuardException.nothingWritten(ObjectRequest.name(uri), why, cause);
     }
 
     private OutcomeUnknownException unknown(String why) {

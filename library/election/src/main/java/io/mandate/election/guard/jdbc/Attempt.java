@@ -17,7 +17,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One try of a write in the guard's own transaction, and the verdict on it. Confined to its thread.
+ * One attempt of a guarded write in a transaction that the guard manages: it passes the fence, runs the work and
+ * commits. A temporary mark in the fence row proves that the database has not rolled the transaction back in between.
+ * Confined to its thread. The outcome is classified as follows:
  *
  * <pre>
  * written       the fence still had this transaction's mark after the work, and the commit returned
@@ -127,7 +129,7 @@ final class Attempt {
                 : failure;
     }
 
-    /** With the cause, so that the write runs again if the work has caught a deadlock. */
+    /** Keeps the caught error as the cause, so that the write is retried if that was a deadlock. */
     private static SQLException rolledBack(@Nullable SQLException caught) {
         return new SQLException(
                 "the database aborted the transaction after an error that the work caught"

@@ -10,23 +10,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statements of {@link Enforcement}. Each is one DO block, which looks at the catalogue when it runs, so a call and
- * a migration do the same.
+ * Generates the PostgreSQL triggers by which an {@link Enforcement} rejects unguarded writes to a table. Each statement
+ * is one DO block that inspects the catalogue when it runs, so it works the same from Java and in a migration script.
  *
- * <p>A guard writes its resource's row of the fence table in every transaction, and only if the fence admits the term.
- * A trigger on that table notes "TAB transaction id, blank, resource, TAB" in a transaction-local setting, which a
- * rollback undoes with the row's lock. Triggers on the user's table look for that note. So no guard needs to know of
- * them, in whichever release or language. The id voids a value that someone has set for a whole session. Each fence
- * table has its own setting.
+ * <p>A guarded transaction always writes its resource's row of the fence table, and only if its term is accepted. A
+ * trigger on that table records "TAB transaction id, space, resource, TAB" in a transaction-local setting, and triggers
+ * on the user's table require that entry. So guards of any release or language work without knowing about the triggers.
+ * A rollback undoes the entry together with the row lock, and the transaction id invalidates a value that someone has
+ * set for the whole session. Each fence table has its own setting.
  *
  * <p>A statement trigger costs nothing for each row, and is the only kind that sees TRUNCATE. But it fires only on the
  * table that a statement names, and also for a foreign key's cascade that finds no row. So tables with a parent,
  * partitioned tables and targets of cascades get row triggers too. PostgreSQL copies those to later partitions.
  *
- * <p>The triggers of one call form a <em>family</em>, named by a hash of all that defines them. A repeated call finds
- * its triggers by name, and then needs neither locks nor rights. A family is a table's own unless a parent has it too.
+ * <p>The triggers of one call form a <em>family</em>, named by a hash of their definition. A repeated call finds them
+ * by name, and then needs neither locks nor rights. A family counts as inherited if a parent table has it too.
  *
- * <p>The two functions are never replaced, because releases share them. Changed ones need new names.
+ * <p>The two trigger functions are never replaced, because several releases share them. A changed function needs a new
+ * name.
  */
 final class EnforcementSql {
     /** The SQLState of the warning that a trigger was left to a later call. */

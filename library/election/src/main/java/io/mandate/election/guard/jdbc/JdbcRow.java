@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * <h2>Names</h2>
  *
  * Names of tables, schemas and columns have 1 to 256 characters. They are quoted in the statement, so reserved words
- * and names with blanks are allowed.
+ * and names with spaces are allowed.
  *
  * <p>A name is first looked up exactly as written. If it does not exist, it is folded as the database folds unquoted
  * names: {@code job} finds {@code JOB} on H2 and Oracle, and {@code Job} finds {@code job} on PostgreSQL. If neither

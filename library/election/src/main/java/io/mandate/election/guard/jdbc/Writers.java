@@ -7,27 +7,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Queues for the writes of one guard. The fence's row would make writers wait anyway; here they wait without a
- * connection each, and do not fail each other's snapshots. Thread-safe.
+ * In-process FIFO queues that serialize the writes of one {@link JdbcGuard}. The lock on the fence row would serialize
+ * them anyway, but here they wait without holding a connection, and cause no serialization failures for each other.
+ * Thread-safe.
  */
 final class Writers {
     private static final class Queue {
-        final ReentrantLock turn = new ReentrantLock(true);
+        final ReentrantLock lock = new ReentrantLock(true);
         int writers;
     }
 
     private final Map<Long, Queue> queues = new HashMap<>();
 
     synchronized boolean isCurrentThreadWriting() {
-        return queues.values().stream().anyMatch(queue -> queue.turn.isHeldByCurrentThread());
+        return queues.values().stream().anyMatch(queue -> queue.lock.isHeldByCurrentThread());
     }
 
     /** Waits for the writers that came to this queue before. Unless it returns false, {@link #leave} must follow. */
     boolean enter(long queue, Duration timeout) throws InterruptedException {
-        ReentrantLock turn = join(queue);
+        ReentrantLock lock = join(queue);
         boolean entered = false;
         try {
-            entered = turn.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            entered = lock.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS);
             return entered;
         } finally {
             if (!entered) {
@@ -39,13 +40,13 @@ final class Writers {
     private synchronized ReentrantLock join(long queue) {
         Queue joined = queues.computeIfAbsent(queue, first -> new Queue());
         joined.writers++;
-        return joined.turn;
+        return joined.lock;
     }
 
     synchronized void leave(long queue) {
         queues.computeIfPresent(queue, (same, left) -> {
-            if (left.turn.isHeldByCurrentThread()) {
-                left.turn.unlock();
+            if (left.lock.isHeldByCurrentThread()) {
+                left.lock.unlock();
             }
             return --left.writers == 0 ? null : left;
         });

@@ -1,7 +1,7 @@
 package io.mandate.election.internal.candidacy;
 
 import io.mandate.election.TermEnd;
-import io.mandate.election.internal.candidacy.CandidacyEffect.Look.Purpose;
+import io.mandate.election.internal.candidacy.CandidacyEffect.Poll.Purpose;
 import io.mandate.election.internal.queue.CandidateKeys;
 import io.mandate.election.internal.session.HeldLease;
 import io.mandate.election.internal.time.Moment;
@@ -16,8 +16,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a candidate to the head of an election's queue and out of it again. Pure: events in, effects out, no clock,
- * thread or store of its own. Confined to one thread at a time.
+ * The state machine of one candidate: it joins an election's queue, waits until it is first, leads, and leaves. Pure:
+ * events in, effects out, no clock, thread or store of its own. Confined to one thread at a time.
  *
  * <p>Each candidate has a key in the store, on its process' lease. The candidate whose key was created first leads, and
  * the version at which the key was created is the fencing token. Each of the others waits for the one before it, so
@@ -31,26 +31,26 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>Out</td><td>campaign</td><td>again</td><td></td></tr>
  *   <tr><td>Absent</td><td>lease began</td><td>Entering</td><td>enter</td></tr>
  *   <tr><td>Absent</td><td>resign</td><td>Out</td><td>left</td></tr>
- *   <tr><td>Entering</td><td>entered</td><td>Waiting, or Leaving if resigned meanwhile</td><td>look</td></tr>
+ *   <tr><td>Entering</td><td>entered</td><td>Waiting, or Leaving if resigned meanwhile</td><td>poll</td></tr>
  *   <tr><td>Entering</td><td>resign, after one request</td><td>Entering</td><td>withdraw</td></tr>
  *   <tr><td>Entering</td><td>withdrawn, or resign before any request</td><td>again</td><td></td></tr>
- *   <tr><td>Waiting</td><td>looked: first</td><td>Leading</td><td>begin term; watch own key, or all if the
+ *   <tr><td>Waiting</td><td>polled: first</td><td>Leading</td><td>begin term; watch own key, or all if the
  *   campaign is endless</td></tr>
- *   <tr><td>Waiting</td><td>looked: first, one with {@link Precedence} waits</td><td>Leaving</td><td>remove</td></tr>
- *   <tr><td>Waiting</td><td>looked: the key does not say whether it asks for a turn</td><td>Leaving</td>
+ *   <tr><td>Waiting</td><td>polled: first, one with {@link Precedence} waits</td><td>Leaving</td><td>remove</td></tr>
+ *   <tr><td>Waiting</td><td>polled: the key's hand-over request is outdated</td><td>Leaving</td>
  *   <td>remove</td></tr>
- *   <tr><td>Waiting</td><td>looked: not first</td><td>Waiting, or Leaving if it is not to wait</td><td>watch the one
+ *   <tr><td>Waiting</td><td>polled: not first</td><td>Waiting, or Leaving if it is not to wait</td><td>watch the one
  *   before, or remove</td></tr>
- *   <tr><td>Waiting</td><td>looked: not there</td><td>again</td><td></td></tr>
- *   <tr><td>Waiting</td><td>looked: there, on no lease</td><td>Leaving, after a poll interval</td><td>remove</td></tr>
+ *   <tr><td>Waiting</td><td>polled: not there</td><td>again</td><td></td></tr>
+ *   <tr><td>Waiting</td><td>polled: there, on no lease</td><td>Leaving, after a poll interval</td><td>remove</td></tr>
  *   <tr><td>Waiting</td><td>resign, or hold off</td><td>Leaving</td><td>remove</td></tr>
- *   <tr><td>Leading</td><td>resign, or looked: a candidate of higher priority waits</td><td>Finishing</td><td>ask to
+ *   <tr><td>Leading</td><td>resign, or polled: a candidate of higher priority waits</td><td>Finishing</td><td>ask to
  *   finish</td></tr>
- *   <tr><td>Leading</td><td>looked: a turn is asked for, or a better rank waits</td><td>Leading</td>
+ *   <tr><td>Leading</td><td>polled: a hand-over is requested, or a better rank waits</td><td>Leading</td>
  *   <td>outranked</td></tr>
  *   <tr><td>Leading, Finishing</td><td>work returned</td><td>Leaving</td><td>end term: resigned; remove</td></tr>
  *   <tr><td>Leading, Finishing</td><td>lease ended</td><td>Draining</td><td>end term</td></tr>
- *   <tr><td>Leading, Finishing</td><td>looked: not there</td><td>Draining</td><td>end term: superseded</td></tr>
+ *   <tr><td>Leading, Finishing</td><td>polled: not there</td><td>Draining</td><td>end term: superseded</td></tr>
  *   <tr><td>Leading, Finishing</td><td>term over</td><td>Draining, with the key</td><td>end term</td></tr>
  *   <tr><td>Draining</td><td>work returned</td><td>Leaving if the key may be there, else again</td><td></td></tr>
  *   <tr><td>Finishing</td><td>drain overdue</td><td>Yielding</td><td>end term: overdue; remove</td></tr>
@@ -63,16 +63,17 @@ import org.jspecify.annotations.Nullable;
  *
  * Other events change nothing. Failed requests are sent again: each can be repeated without harm.
  *
- * <p>One look is enough to lead: keys that were created earlier and are deleted never come back, and the candidate's
- * own key stays while the lease lives. So an old answer still holds if the lease does, and the session knows that
- * without a request. A key that a failover brings back has no candidate, and the store removes it again.
+ * <p>One poll of the queue that finds the candidate first is enough to lead: keys that were created earlier and are
+ * deleted never come back, and the candidate's own key stays while the lease lives. So an old answer still holds if the
+ * lease does, and the session knows that without a request. A key that a failover brings back has no candidate, and the
+ * store removes it again.
  *
  * <p>A new term of this candidate never begins before the work of the last one has returned, even if it ignores its
  * interruption. A term of another candidate may begin earlier, when the drain is overdue.
  *
  * <p>A late request could create a key after the candidate has left, and this key would stay in the queue as long as
- * the process' lease lives. So if a key was requested more than once, the candidate looks once more after it has left,
- * and every look removes keys of its own that it does not know.
+ * the process' lease lives. So if a key was requested more than once, the candidate polls once more after it has left,
+ * and every poll removes keys of its own that it does not know.
  */
 public final class Candidacy {
     private sealed interface State {
@@ -171,13 +172,13 @@ public final class Candidacy {
         return step.effects;
     }
 
-    /** To a state that sends no request. */
+    /** Enters a state that sends no request. */
     private void rest(State next) {
         transition(next);
         requests.stop();
     }
 
-    /** To a state that sends a request, first at this moment. */
+    /** Enters a state that sends a request, and schedules the first one for this moment. */
     private void ask(State next, Moment first) {
         transition(next);
         requests.restart(first);
@@ -241,8 +242,8 @@ public final class Candidacy {
         }
 
         @Override
-        public void askForTurn(CandidacyEvent.AskForTurn event) {
-            precedence.askForTurn(event.asks());
+        public void requestHandOver(CandidacyEvent.RequestHandOver event) {
+            precedence.requestHandOver(event.asks());
             if (state instanceof State.Waiting) {
                 requests.changed(now);
             }
@@ -299,7 +300,7 @@ public final class Candidacy {
         }
 
         @Override
-        public void looked(CandidacyEvent.Looked event) {
+        public void polled(CandidacyEvent.Polled event) {
             if (!requests.counts(event.attempt())) {
                 return;
             }
@@ -310,13 +311,13 @@ public final class Candidacy {
             List<Entry> candidates = CandidateKeys.among(options.election(), event.candidates());
             removeStrayKeys(event.candidates());
             if (state instanceof State.Waiting waiting) {
-                lookedWaiting(waiting.entry, event.candidates(), candidates);
+                polledWaiting(waiting.entry, event.candidates(), candidates);
             } else {
-                ledEntry().ifPresent(led -> lookedLeading(led, candidates));
+                ledEntry().ifPresent(led -> polledLeading(led, candidates));
             }
         }
 
-        private void lookedWaiting(QueueEntry entry, List<Entry> listed, List<Entry> candidates) {
+        private void polledWaiting(QueueEntry entry, List<Entry> listed, List<Entry> candidates) {
             int index = entry.indexIn(candidates);
             precedence.waitsAmong(candidates);
             if (entry.isWithoutLeaseIn(listed)) {
@@ -347,7 +348,7 @@ public final class Candidacy {
             weighClaims(entry, candidates);
         }
 
-        private void lookedLeading(QueueEntry entry, List<Entry> candidates) {
+        private void polledLeading(QueueEntry entry, List<Entry> candidates) {
             if (entry.indexIn(candidates) < 0) {
                 endTerm(entry, TermEnd.SUPERSEDED, Optional.empty());
             } else if (state instanceof State.Leading) {
@@ -359,7 +360,7 @@ public final class Candidacy {
             Precedence.Claim claim = precedence.strongestClaim(entry, candidates);
             if (claim == Precedence.Claim.URGENT) {
                 finish(entry);
-            } else if (outranked != (claim == Precedence.Claim.PATIENT)) {
+            } else if (outranked != (claim == Precedence.Claim.WHEN_IDLE)) {
                 outranked = !outranked;
                 effects.add(new CandidacyEffect.Outranked(outranked));
             }
@@ -447,18 +448,18 @@ public final class Candidacy {
                 againWithoutKey();
             } else if (state instanceof State.Yielding) {
                 rest(new State.Draining(Optional.empty()));
-                lookForStrayKeys();
+                pollForStrayKeys();
             }
         }
 
         private void againWithoutKey() {
             again();
             if (state instanceof State.Out) {
-                lookForStrayKeys();
+                pollForStrayKeys();
             }
         }
 
-        private void lookForStrayKeys() {
+        private void pollForStrayKeys() {
             if (enterRequests > 1) {
                 requests.at(now.plusNanos(options.pollNanos()));
             }
@@ -469,7 +470,7 @@ public final class Candidacy {
             if (event.attempt() != CandidacyEffect.STRAY_ATTEMPT) {
                 requests.failed(event.attempt(), now);
             } else if (state instanceof State.Out || state instanceof State.Draining) {
-                // Without polls in these states, one more look is needed.
+                // Without polls in these states, one more poll is needed.
                 requests.at(requests.nextPoll(now));
             }
         }
@@ -512,7 +513,7 @@ public final class Candidacy {
             ask(new State.Entering(options.key(on.id(), entries, precedence.rank()), on), first);
         }
 
-        /** Also says when the next request is due. */
+        /** Emits the request that is due now, if any, and a wake-up for the next one. */
         void sendDueRequest() {
             requests.takeDue(now).ifPresent(attempt -> effects.add(request(attempt)));
             requests.due().ifPresent(when -> effects.add(new CandidacyEffect.WakeAt(when)));
@@ -527,9 +528,9 @@ public final class Candidacy {
             } else if (state instanceof State.Yielding yielding) {
                 return new CandidacyEffect.Remove(attempt, yielding.entry.key(), yielding.entry.creation());
             } else if (state instanceof State.Waiting) {
-                return new CandidacyEffect.Look(attempt, waits ? Purpose.WAIT : Purpose.TRY);
+                return new CandidacyEffect.Poll(attempt, waits ? Purpose.WAIT : Purpose.TRY);
             }
-            return new CandidacyEffect.Look(attempt, Purpose.CHECK);
+            return new CandidacyEffect.Poll(attempt, Purpose.CHECK);
         }
     }
 }

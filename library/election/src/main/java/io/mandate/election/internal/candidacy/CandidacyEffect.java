@@ -4,7 +4,10 @@ import io.mandate.election.TermEnd;
 import io.mandate.election.internal.session.HeldLease;
 import io.mandate.election.internal.time.Moment;
 
-/** An output of a candidacy, to be executed in order. */
+/**
+ * An action that the {@link Candidacy} state machine asks its driver to perform, such as sending a request to the store
+ * or beginning a term. Effects must be executed in order.
+ */
 public sealed interface CandidacyEffect {
     /** The attempt of removals of stray keys, whose answers are not awaited. */
     long STRAY_ATTEMPT = 0;
@@ -16,7 +19,7 @@ public sealed interface CandidacyEffect {
     interface Handler {
         void enter(Enter effect);
 
-        void look(Look effect);
+        void poll(Poll effect);
 
         void remove(Remove effect);
 
@@ -48,12 +51,12 @@ public sealed interface CandidacyEffect {
     }
 
     /** List the election's keys. */
-    record Look(long attempt, Purpose purpose) implements CandidacyEffect {
+    record Poll(long attempt, Purpose purpose) implements CandidacyEffect {
         /** What depends on the answer. */
         public enum Purpose {
             /** Whether a candidate that waits leads now. */
             WAIT,
-            /** Whether a candidate that does not wait leads: there is no second look, so no dead leader may count. */
+            /** Whether a candidate that does not wait leads: there is no second poll, so no dead leader may count. */
             TRY,
             /** Whether all is as it was: the request may yield to others. */
             CHECK
@@ -61,11 +64,11 @@ public sealed interface CandidacyEffect {
 
         @Override
         public void accept(Handler handler) {
-            handler.look(this);
+            handler.poll(this);
         }
     }
 
-    /** Delete this key if it was created so. */
+    /** Delete this key if it still has this creation version. */
     record Remove(long attempt, String key, long creation) implements CandidacyEffect {
         @Override
         public void accept(Handler handler) {
@@ -113,7 +116,7 @@ public sealed interface CandidacyEffect {
         }
     }
 
-    /** Another candidate has begun, or ceased, to wait until the leader's jobs are at rest. */
+    /** Another candidate has begun, or ceased, to wait for a hand-over once the leader's jobs are idle. */
     record Outranked(boolean outranked) implements CandidacyEffect {
         @Override
         public void accept(Handler handler) {

@@ -5,7 +5,10 @@ import io.mandate.election.internal.session.HeldLease;
 import io.mandate.election.store.Entry;
 import java.util.List;
 
-/** An input of a candidacy. */
+/**
+ * An input of the {@link Candidacy} state machine: a call of the application, an answer of the store, a change of the
+ * lease, or a timer.
+ */
 public sealed interface CandidacyEvent {
     /** Calls the handler's method of this event. */
     void accept(Handler handler);
@@ -14,7 +17,7 @@ public sealed interface CandidacyEvent {
     interface Handler {
         void campaign(Campaign event);
 
-        void askForTurn(AskForTurn event);
+        void requestHandOver(RequestHandOver event);
 
         void resign(Resign event);
 
@@ -24,7 +27,7 @@ public sealed interface CandidacyEvent {
 
         void entered(Entered event);
 
-        void looked(Looked event);
+        void polled(Polled event);
 
         void removed(Removed event);
 
@@ -59,11 +62,11 @@ public sealed interface CandidacyEvent {
         }
     }
 
-    /** The candidate has begun, or ceased, to have overdue work that the leader does not have. */
-    record AskForTurn(boolean asks) implements CandidacyEvent {
+    /** The candidate makes or withdraws a hand-over request, for overdue work that the leader does not run. */
+    record RequestHandOver(boolean asks) implements CandidacyEvent {
         @Override
         public void accept(Handler handler) {
-            handler.askForTurn(this);
+            handler.requestHandOver(this);
         }
     }
 
@@ -107,17 +110,17 @@ public sealed interface CandidacyEvent {
     /**
      * The keys that begin with the election's name and a slash.
      *
-     * @param attempt of the {@link CandidacyEffect.Look} that this answers
-     * @param candidates those created first first; others among them are left out here
+     * @param attempt of the {@link CandidacyEffect.Poll} that this answers
+     * @param candidates in the order of creation; the candidacy ignores keys that belong to no candidate
      */
-    record Looked(long attempt, List<Entry> candidates) implements CandidacyEvent {
-        public Looked {
+    record Polled(long attempt, List<Entry> candidates) implements CandidacyEvent {
+        public Polled {
             candidates = List.copyOf(candidates);
         }
 
         @Override
         public void accept(Handler handler) {
-            handler.looked(this);
+            handler.polled(this);
         }
     }
 
@@ -136,7 +139,7 @@ public sealed interface CandidacyEvent {
     /**
      * A request failed; whether it took effect is unknown.
      *
-     * @param attempt of the {@link CandidacyEffect.Enter}, {@link CandidacyEffect.Look} or
+     * @param attempt of the {@link CandidacyEffect.Enter}, {@link CandidacyEffect.Poll} or
      *     {@link CandidacyEffect.Remove}
      */
     record Failed(long attempt) implements CandidacyEvent {

@@ -4,14 +4,16 @@ import io.mandate.election.internal.queue.CandidateKeys;
 import java.util.OptionalInt;
 
 /**
- * The settings of a candidacy.
+ * The settings of the {@link Candidacy} state machine, from which it also builds the candidate's keys in the store.
  *
  * @param election the election's name; its keys begin with it and a slash
  * @param candidacyId distinguishes the candidates of one process and lease; never used again in this process
  * @param priority 0 to {@value #PRIORITY_MAX}: a leader hands over to a waiting candidate with a higher one
- * @param essentialWeight the part of the weight that counts before the priority; empty for all of it
- * @param pollNanos how often to look without a notification: the longest delay after a lost one
- * @param processMark by which a successor on this host recognises the keys; empty for none
+ * @param essentialWeight the part of the weight that takes precedence over the priority (see {@link Ranking}); empty
+ *     for all of it
+ * @param pollNanos how often to poll without a notification: the longest delay after a lost one
+ * @param processMark identifies this process in its keys, so that after a crash the next process on this host can
+ *     revoke their lease; empty for none
  */
 public record CandidacyOptions(
         String election,

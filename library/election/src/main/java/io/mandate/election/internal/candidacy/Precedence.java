@@ -10,36 +10,39 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether another candidate should lead instead of this one. Confined to its {@link Candidacy}.
+ * Decides whether this candidate should give way to another one in the queue. Confined to its {@link Candidacy}.
  *
- * <p>A campaign for one term goes by priorities alone. An endless campaign goes by turns, and then by the
- * {@link Ranking}. Some candidate always leads: the first one that asks for a turn does, and otherwise the endless
- * campaign with the best rank, or if there is none, the highest priority.
+ * <p>A candidate that wants a single term gives way only to a higher priority. A candidate that campaigns again after
+ * each term, as one with scheduled jobs does, is <em>endless</em>. It gives way first to a hand-over request, which a
+ * follower makes for an overdue job that the leader does not run, and then according to the {@link Ranking}.
+ *
+ * <p>Candidates never all give way. The first one that requests a hand-over leads; otherwise the endless candidate with
+ * the best rank does, or if there is none, the candidate with the highest priority.
  */
 final class Precedence {
     /** How strongly another candidate claims the election. */
     enum Claim {
         NONE,
-        /** The leader hands over when its jobs are at rest. */
-        PATIENT,
+        /** The leader hands over once none of its jobs is running. */
+        WHEN_IDLE,
         /** The leader asks its work to finish. */
         URGENT
     }
 
-    /** A candidate that needs its next turn sooner keeps the election, or leaders would change all the time. */
-    private static final Duration BETWEEN_TURNS_MIN = Duration.ofMinutes(3);
+    /** A candidate that needs another hand-over within this time keeps the lead, to avoid constant leader changes. */
+    private static final Duration BETWEEN_HAND_OVERS_MIN = Duration.ofMinutes(3);
 
     private final CandidacyOptions options;
-    /** The leases of the candidates that did not run the work for which this one asks, or has got, its turn. */
+    /** The leases of the candidates that did not run the job for which this one has requested the hand-over. */
     private final Set<Long> passed = new HashSet<>();
 
     private boolean endless;
     private int weight;
-    /** Outlasts a campaign: the jobs that ask do not know of its end. */
-    private boolean turnWanted;
+    /** Is kept from one campaign to the next, because the requesting jobs do not learn that a campaign has ended. */
+    private boolean handOverWanted;
 
-    private @Nullable Moment lastTurn;
-    /** Whether a higher priority gets the election back after the present turn. */
+    private @Nullable Moment lastHandOver;
+    /** Whether a candidate with a higher priority gets the lead back after the requested term. */
     private boolean handsBack;
 
     Precedence(CandidacyOptions options) {
@@ -55,45 +58,45 @@ final class Precedence {
         return endless;
     }
 
-    void askForTurn(boolean asks) {
-        turnWanted = asks;
+    void requestHandOver(boolean asks) {
+        handOverWanted = asks;
     }
 
-    private boolean asksForTurn() {
-        return turnWanted && endless;
+    private boolean requestsHandOver() {
+        return handOverWanted && endless;
     }
 
     /** The rank in the next key. */
     Rank rank() {
-        if (!asksForTurn()) {
+        if (!requestsHandOver()) {
             passed.clear();
         }
-        return new Rank(options.priority(), weight, options.essentialWeight(), asksForTurn());
+        return new Rank(options.priority(), weight, options.essentialWeight(), requestsHandOver());
     }
 
-    /** Whether this candidate has to enter again, because it has begun or ceased to ask for a turn. */
+    /** Whether this candidate has to enter again, because it has begun or ceased to request a hand-over. */
     boolean isOutdated(QueueEntry own) {
-        return Rank.of(own.key()).turn() != asksForTurn();
+        return Rank.of(own.key()).requestsHandOver() != requestsHandOver();
     }
 
     /** The candidate waits among these. */
     void waitsAmong(List<Entry> candidates) {
-        if (asksForTurn() && passed.size() < LeaseStore.LIST_MAX) {
+        if (requestsHandOver() && passed.size() < LeaseStore.LIST_MAX) {
             candidates.forEach(candidate -> passed.add(candidate.leaseId()));
         }
     }
 
     /** A term of this entry begins. */
     void leads(QueueEntry own, Moment now) {
-        if (Rank.of(own.key()).turn()) {
-            handsBack = lastTurn == null || now.nanosSince(lastTurn) >= BETWEEN_TURNS_MIN.toNanos();
-            lastTurn = now;
+        if (Rank.of(own.key()).requestsHandOver()) {
+            handsBack = lastHandOver == null || now.nanosSince(lastHandOver) >= BETWEEN_HAND_OVERS_MIN.toNanos();
+            lastHandOver = now;
         }
     }
 
     /** Whether the candidate, which is first in the queue, enters again behind the others instead of leading. */
     boolean givesWay(QueueEntry own, List<Entry> candidates) {
-        return !Rank.of(own.key()).turn() && strongestClaim(own, candidates) != Claim.NONE;
+        return !Rank.of(own.key()).requestsHandOver() && strongestClaim(own, candidates) != Claim.NONE;
     }
 
     Claim strongestClaim(QueueEntry own, List<Entry> candidates) {
@@ -115,14 +118,14 @@ final class Precedence {
             return hasPriority ? Claim.URGENT : Claim.NONE;
         }
         boolean before = ranking.isBefore(other, mine);
-        if (mine.turn()) {
+        if (mine.requestsHandOver()) {
             boolean getsItBack = handsBack && hasPriority && ranking.hasTheWork(other);
             boolean outranks = before && (getsItBack || !passed.contains(candidate.leaseId()));
-            return other.turn() || outranks ? Claim.PATIENT : Claim.NONE;
+            return other.requestsHandOver() || outranks ? Claim.WHEN_IDLE : Claim.NONE;
         }
-        if (before && hasPriority && other.weight() == mine.weight() && !other.turn()) {
+        if (before && hasPriority && other.weight() == mine.weight() && !other.requestsHandOver()) {
             return Claim.URGENT;
         }
-        return before || other.turn() ? Claim.PATIENT : Claim.NONE;
+        return before || other.requestsHandOver() ? Claim.WHEN_IDLE : Claim.NONE;
     }
 }

@@ -7,8 +7,8 @@ import java.util.List;
 /**
  * This candidate's key in the queue of an election.
  *
- * @param creation version at which it was created: the fencing token
- * @param lease that the key is on: a term by this entry lasts no longer
+ * @param creation the store version at which the key was created, which determines the fencing token
+ * @param lease the lease that the key is attached to; a term ends with it at the latest
  */
 record QueueEntry(String key, long creation, HeldLease lease) {
     /** The index among entries in the order of creation; -1 if it is not among them. */

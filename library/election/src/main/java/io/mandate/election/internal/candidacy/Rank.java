@@ -6,17 +6,19 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the key of a candidate says about its claim to lead. The key ends with {@code -w} and the weight, unless that is
- * 0; and then with {@code -p} and the priority, unless that is 0. A candidate that asks for a turn has {@code -t}, its
- * priority and {@code -p100} instead, so that a leader of an earlier release hands over too. Before the weight there
- * may be {@code -n} and its essential part, which earlier releases skip.
+ * A candidate's priority, weight and hand-over request. They are encoded in the suffix of its key, so that listing the
+ * queue shows who should lead. The weight measures how much work the candidate has.
+ *
+ * <p>The suffix is {@code -n<essential>-w<weight>-p<priority>}, where a weight or priority of 0 is omitted. Older
+ * releases ignore the optional {@code -n}. A candidate that requests a hand-over ends its key with
+ * {@code -t<priority>-p100}, which a leader of an older release reads as the highest priority.
  *
  * @param priority 0 to {@value CandidacyOptions#PRIORITY_MAX}
  * @param weight 0 to {@value CandidacyOptions#WEIGHT_MAX}
  * @param essential the part of the weight that counts before the priority; empty if the candidate does not say
- * @param turn whether it has overdue work that the leader does not have
+ * @param requestsHandOver whether it asks to lead, because it has overdue work that the leader does not run
  */
-public record Rank(int priority, int weight, OptionalInt essential, boolean turn) {
+public record Rank(int priority, int weight, OptionalInt essential, boolean requestsHandOver) {
     private static final Rank NONE = new Rank(0, 0, OptionalInt.empty(), false);
     private static final Pattern SUFFIX =
             Pattern.compile("(?:-n(\\d{1,7}))?(?:-w(\\d{1,7}))?(?:-t(\\d{1,3}))?(?:-p(\\d{1,3}))?$");
@@ -31,12 +33,12 @@ public record Rank(int priority, int weight, OptionalInt essential, boolean turn
         if (!found.find()) {
             return NONE;
         }
-        boolean turn = found.group(3) != null;
+        boolean requestsHandOver = found.group(3) != null;
         return new Rank(
-                number(found.group(turn ? 3 : 4), CandidacyOptions.PRIORITY_MAX),
+                number(found.group(requestsHandOver ? 3 : 4), CandidacyOptions.PRIORITY_MAX),
                 number(found.group(2), CandidacyOptions.WEIGHT_MAX),
                 found.group(1) == null ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(found.group(1))),
-                turn);
+                requestsHandOver);
     }
 
     private static int number(@Nullable String digits, int most) {
@@ -46,7 +48,7 @@ public record Rank(int priority, int weight, OptionalInt essential, boolean turn
     String suffix() {
         String ofEssential = essential.isPresent() ? "-n" + essential.getAsInt() : "";
         String ofWeight = weight == 0 ? "" : ofEssential + "-w" + weight;
-        if (turn) {
+        if (requestsHandOver) {
             return ofWeight + "-t" + priority + "-p" + CandidacyOptions.PRIORITY_MAX;
         }
         return ofWeight + (priority == 0 ? "" : "-p" + priority);

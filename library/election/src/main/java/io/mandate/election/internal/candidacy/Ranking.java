@@ -4,12 +4,17 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The order of the endless campaigns in one queue. A candidate <em>has the work</em> if the essential part of its
- * weight is as large as that of the heaviest candidate. Those that have the work come first, by priority and then by
- * weight. The others follow, by weight and then by priority. So with equal priorities the heaviest candidate leads.
+ * Orders the candidates of one election by who should run its scheduled jobs. Candidates may have different jobs, as
+ * during a rollout. A candidate's weight measures how much work it has, and its essential weight is the part that
+ * matters more than priority.
  *
- * <p>No candidate has the work while any key has a weight without an essential part. That key may be of 0.0.3, which
- * goes by weights first, and two candidates with different orders could give way to each other for ever.
+ * <p>A candidate <em>has the work</em> if its essential weight is at least that of the heaviest candidate. Those
+ * candidates come first, by priority and then by weight. The others follow, by weight and then by priority. So with
+ * equal priorities the heaviest candidate leads.
+ *
+ * <p>If any key has a weight but no essential weight, all candidates are ordered by weight first. That key may belong
+ * to release 0.0.3, which uses this order, and two candidates with different orders could give way to each other for
+ * ever.
  */
 final class Ranking {
     private static final Comparator<Rank> BY_PRIORITY =

@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * When the next request of a candidacy is due, and which answers still count. One request is under way at a time. The
- * driver answers or fails each one; a failed one is sent again after a pause. Confined to its candidacy.
+ * Times the store requests of a {@link Candidacy}: its regular polls, and retries with backoff. It also numbers the
+ * requests, so that late answers from an earlier state are ignored. One request is in flight at a time, and the driver
+ * reports an answer or a failure for each. Confined to its candidacy.
  */
 final class RequestClock {
     private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(20), Duration.ofMillis(1_280));
@@ -124,7 +125,7 @@ final class RequestClock {
         return when.plusNanos(-Math.floorMod(when.monotonicNanos(), stepNanos));
     }
 
-    /** By a quarter to either side, so that many processes do not ask at the same moment. */
+    /** Adds a jitter of 25% in either direction, so that processes do not all poll at the same moment. */
     private long spread(long nanos) {
         return (long) (nanos * random.nextDouble(0.75, 1.25));
     }

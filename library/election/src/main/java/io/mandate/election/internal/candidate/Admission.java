@@ -20,8 +20,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last step of a candidate that is first in the queue: it reads where the election's tokens come from, and acts on
- * its {@link Clearance}. Runs on the loop.
+ * The final check before a candidate that is first in the queue begins its term. The election may have been moved to or
+ * from another store, so this class reads the records of moves and asks {@link Clearance} whether to begin, wait or
+ * leave. It also computes the term's fencing token, which a move offsets. Runs on the loop.
  */
 final class Admission {
     private final StoreLoop loop;
@@ -49,14 +50,14 @@ final class Admission {
         waits = waitsInQueue;
     }
 
-    /** Passes the look on to the candidacy if a term may begin, and otherwise the reason why none may. */
-    void decide(Entry own, CandidacyEvent.Looked looked, Consumer<CandidacyEvent> candidacy) {
-        Campaign asking = Objects.requireNonNull(campaign, "only a campaign looks for its turn");
+    /** Passes the poll's result on to the candidacy if a term may begin, and otherwise an event that prevents it. */
+    void decide(Entry own, CandidacyEvent.Polled polled, Consumer<CandidacyEvent> candidacy) {
+        Campaign asking = Objects.requireNonNull(campaign, "only a campaign polls the queue");
         CompletableFuture<Optional<Clearance.Verdict>> decided =
                 verdict(asking, own).toCompletableFuture();
         Runnable pass = () -> candidacy.accept(decided.join()
-                .map(verdict -> actOn(verdict, asking, own, looked))
-                .orElseGet(() -> new CandidacyEvent.Failed(looked.attempt())));
+                .map(verdict -> actOn(verdict, asking, own, polled))
+                .orElseGet(() -> new CandidacyEvent.Failed(polled.attempt())));
         if (decided.isDone()) {
             pass.run();
         } else {
@@ -80,16 +81,16 @@ final class Admission {
                                 .handle((verdict, failure) -> Optional.ofNullable(verdict)));
     }
 
-    private CandidacyEvent actOn(Clearance.Verdict verdict, Campaign asking, Entry own, CandidacyEvent.Looked looked) {
+    private CandidacyEvent actOn(Clearance.Verdict verdict, Campaign asking, Entry own, CandidacyEvent.Polled polled) {
         if (verdict instanceof Clearance.Begin begin) {
             origin = begin.origin();
-            return refusals.isUsed(origin.token(own.creation())) ? new CandidacyEvent.HoldOff(0) : looked;
+            return refusals.isUsed(origin.token(own.creation())) ? new CandidacyEvent.HoldOff(0) : polled;
         }
         if (verdict instanceof Clearance.Wait wait) {
             long pauseNanos = refusals.heldInFormerStore(wait.why(), loop.random());
-            // A lock keeps its place and looks again. An election leaves the queue, where a move may need a turn.
+            // A lock keeps its place and polls again. An election leaves the queue, where a move may need to lead.
             return ofLock && waits
-                    ? new CandidacyEvent.Failed(looked.attempt())
+                    ? new CandidacyEvent.Failed(polled.attempt())
                     : new CandidacyEvent.HoldOff(pauseNanos);
         }
         Clearance.Elsewhere elsewhere = (Clearance.Elsewhere) verdict;

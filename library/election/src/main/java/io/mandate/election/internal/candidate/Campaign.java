@@ -6,8 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * What a candidate does in its next term. The {@link Candidate} calls the methods on the loop, so they must not run
- * users' code.
+ * One attempt of a candidate to lead, from joining the queue until leaving it, which may span several terms. Subclasses
+ * define what happens in a term: running work, running scheduled jobs, or giving the caller a handle. The
+ * {@link Candidate} calls the methods on the event loop, so they must not run users' code.
  */
 public abstract class Campaign {
     private final CompletableFuture<Void> left;
@@ -19,7 +20,7 @@ public abstract class Campaign {
     /** A term has begun. Must call {@link Candidate#workReturned} when nothing is done under it any more. */
     protected abstract void began(HeldTerm term);
 
-    /** Whether it goes on after each term, and so takes turns with others. From any thread. */
+    /** Whether it campaigns again after each term, and so honours weights and hand-over requests. From any thread. */
     protected boolean isEndless() {
         return false;
     }

@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drives one {@link Candidacy}: executes its effects and sends it the events that follow. Everything runs on the loop
- * unless it says otherwise.
+ * Connects the pure {@link Candidacy} state machine to the outside. It executes the machine's effects by sending
+ * requests to the store, beginning and ending terms and notifying listeners, and feeds the results back as events.
+ * Methods run on the event loop unless they say otherwise.
  */
 public final class Candidate implements LeaseListener {
     private static final Logger LOG = LoggerFactory.getLogger(Candidate.class);
@@ -140,9 +141,9 @@ public final class Candidate implements LeaseListener {
         });
     }
 
-    /** Begins, or ceases, to ask the leader for a turn. */
-    public void askForTurn(boolean asks) {
-        on(new CandidacyEvent.AskForTurn(asks));
+    /** Makes or withdraws a hand-over request to the leader. */
+    public void requestHandOver(boolean asks) {
+        on(new CandidacyEvent.RequestHandOver(asks));
     }
 
     /** Ends the term although its holder has not released it. */
@@ -208,8 +209,8 @@ public final class Candidate implements LeaseListener {
         }
 
         @Override
-        public void look(CandidacyEffect.Look effect) {
-            requests.look(effect);
+        public void poll(CandidacyEffect.Poll effect) {
+            requests.poll(effect);
         }
 
         @Override
@@ -326,7 +327,7 @@ public final class Candidate implements LeaseListener {
         @Override
         public void left(CandidacyEffect.Left effect) {
             state = ElectionHealth.State.NOT_CAMPAIGNING;
-            // The timer of the last poll would keep this candidate in memory. A later look plans its own.
+            // The timer of the last poll would keep this candidate in memory. A later poll plans its own.
             driver.stop();
             if (closing != null) {
                 closing.cancel();

@@ -23,7 +23,10 @@ import org.slf4j.LoggerFactory;
 /** Sends the requests of one candidacy to the store, and turns the answers into its events. Runs on the loop. */
 final class CandidateRequests {
     private static final Logger LOG = LoggerFactory.getLogger(CandidateRequests.class);
-    /** On a store without leases a watch begins with two reads, and most locks are released before this time. */
+    /**
+     * Delays the watch of the candidate's own key. With emulated leases a watch costs two reads, and most locks are
+     * released sooner.
+     */
     private static final long OWN_WATCH_DELAY_NANOS = 250_000_000;
 
     private final StoreLoop loop;
@@ -72,29 +75,29 @@ final class CandidateRequests {
         });
     }
 
-    void look(CandidacyEffect.Look effect) {
+    void poll(CandidacyEffect.Poll effect) {
         String prefix = CandidateKeys.prefix(options.name());
         CompletionStage<List<Entry>> entries = switch (effect.purpose()) {
             case WAIT -> store.list(prefix, LeaseStore.LIST_MAX);
             case TRY -> ElectionQueue.keysWithLivingLeader(store, options.name());
             case CHECK -> loop.lanes().polls().list(prefix, LeaseStore.LIST_MAX);
         };
-        send(effect.attempt(), entries, found -> looked(effect, found));
+        send(effect.attempt(), entries, found -> polled(effect, found));
     }
 
-    private void looked(CandidacyEffect.Look effect, List<Entry> found) {
+    private void polled(CandidacyEffect.Poll effect, List<Entry> found) {
         warnIfCrowded(found);
         if (loop.predecessors().revokeAmong(options.name(), found)) {
-            // After a failure the candidacy looks again soon.
+            // After a failure the candidacy polls again soon.
             candidacy.accept(new CandidacyEvent.Failed(effect.attempt()));
             return;
         }
-        CandidacyEvent.Looked looked = new CandidacyEvent.Looked(effect.attempt(), found);
+        CandidacyEvent.Polled polled = new CandidacyEvent.Polled(effect.attempt(), found);
         found.stream()
                 .filter(entry -> CandidateKeys.isCandidate(options.name(), entry))
                 .findFirst()
-                .filter(first -> first.key().equals(ownKey) && effect.purpose() != CandidacyEffect.Look.Purpose.CHECK)
-                .ifPresentOrElse(own -> admission.decide(own, looked, candidacy), () -> candidacy.accept(looked));
+                .filter(first -> first.key().equals(ownKey) && effect.purpose() != CandidacyEffect.Poll.Purpose.CHECK)
+                .ifPresentOrElse(own -> admission.decide(own, polled, candidacy), () -> candidacy.accept(polled));
     }
 
     private void warnIfCrowded(List<Entry> entries) {

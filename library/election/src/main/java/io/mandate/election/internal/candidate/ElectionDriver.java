@@ -36,8 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One candidate of an election, with its campaigns, observers and history. Shares the loop of its store with others.
- * Thread-safe.
+ * The implementation behind a public {@code Election}. It assembles one {@link Candidate} with its term history and
+ * leader observers, starts its campaigns, and closes them all. Candidates with the same store and lease settings share
+ * one {@link StoreLoop}. Thread-safe.
  */
 public final class ElectionDriver {
     private static final AtomicLong CANDIDACIES = new AtomicLong();
@@ -172,7 +173,7 @@ public final class ElectionDriver {
         closeWork = work;
     }
 
-    /** Unless the caller has taken charge of the end of the JVM. */
+    /** Keeps the JVM alive until the future completes, unless the application has turned off the shutdown hook. */
     public void keepJvmAliveUntil(CompletableFuture<?> end) {
         if (options.leavesAtShutdown() && !Compatibility.isEarlier()) {
             runtime.keepJvmAliveUntil(end);
@@ -359,8 +360,8 @@ public final class ElectionDriver {
     }
 
     /**
-     * Not on the loop, because users' code may depend on this future. Until then the runtime waits for this candidate,
-     * if that is closed meanwhile or the JVM shuts down.
+     * Completes the future of closing on a worker thread, because users' code may depend on it. Until then, closing the
+     * runtime or shutting down the JVM waits for this candidate.
      */
     private void complete(CompletableFuture<Void> closing) {
         if (!closing.isDone()) {

@@ -9,7 +9,10 @@ import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreGuarantees;
 import java.time.Duration;
 
-/** Everything that a builder described, validated. */
+/**
+ * Everything that is needed to open a candidate, as collected and validated by an {@code ElectionBuilder}: the store,
+ * the lease and candidate options, the executor, the listener and the runtime.
+ */
 public record ElectionSettings(
         LeaseStore store,
         SessionOptions session,
@@ -24,7 +27,7 @@ public record ElectionSettings(
                 store, session, options.withoutHistory(), workers, listener, runtime, ElectionMonitor.Kind.LOCK);
     }
 
-    /** The same candidate as it holds an election during a move: in any store, ahead of all others, and unrecorded. */
+    /** Returns the settings with which a move holds an election: the highest priority, no history and no listener. */
     public ElectionSettings ofMove(LeaseStore in, String election) {
         return new ElectionSettings(
                 in, sessionIn(in), options.ofMove(election), workers, new TermListener() {}, runtime, kind);

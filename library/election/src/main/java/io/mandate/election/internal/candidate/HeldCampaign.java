@@ -16,11 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A campaign for a term that the caller holds by a handle, which a future delivers.
+ * A campaign that runs no work itself, but completes a future with a handle of the term, as {@code Election.lead} and
+ * locks need. The caller ends the term by closing the handle.
  *
- * <p>The caller may stop waiting just when the term begins. Then only the future has the handle. So the future records
- * whether the handle was taken out of it. A term whose handle was not taken is released when the candidate resigns or
- * is closed, or when the future is cancelled. Taking and withdrawing exclude each other.
+ * <p>The caller may stop waiting just as the term begins, and nobody would close the handle. So the future records
+ * whether the caller has retrieved it. If not, the term is released when the candidate resigns or is closed, or when
+ * the future is cancelled. An atomic state decides the race between retrieving and releasing.
  *
  * @param <H> the handle of the term
  */
@@ -110,7 +111,7 @@ public final class HeldCampaign<H> extends Campaign {
         return custody.get() == Custody.CALLER;
     }
 
-    /** False if it was withdrawn before. */
+    /** Gives the term to the caller. Returns false if it was withdrawn before. */
     private boolean take() {
         return custody.compareAndSet(Custody.FUTURE, Custody.CALLER) || custody.get() == Custody.CALLER;
     }
@@ -203,7 +204,7 @@ public final class HeldCampaign<H> extends Campaign {
             unfollowed(() -> whenComplete((delivered, failure) -> action.run()));
         }
 
-        /** Adds a stage that takes nothing out. */
+        /** Attaches an internal stage, which does not count as retrieving the handle. */
         private synchronized void unfollowed(Runnable addition) {
             following = Thread.currentThread();
             addition.run();

@@ -20,9 +20,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A term of this process. Every check reads the clocks, because the loop may be late. */
+/**
+ * The implementation of a {@link Term} that this process has won in an election. It is valid at most until the deadline
+ * of its lease. Every validity check reads the clocks itself, because the event loop that ends the term may be delayed.
+ */
 public final class HeldTerm implements TermState {
-    /** A free thread takes less, also on a busy machine; and work that is asked to finish has seconds for that. */
+    /** How long the user's executor gets to signal the work before a thread of the library does it. */
     private static final long EXECUTOR_NANOS_MAX = 100_000_000;
 
     private final String election;

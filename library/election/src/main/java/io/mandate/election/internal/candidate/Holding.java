@@ -5,7 +5,10 @@ import io.mandate.election.TermEnd;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** A term that belongs to the caller of the campaign until it is released. Thread-safe. */
+/**
+ * The implementation behind a {@code Leadership} or {@code LockHandle}: a term that the application holds, and the
+ * action that releases it. Thread-safe.
+ */
 public final class Holding {
     private final HeldTerm term;
     private final Runnable taken;

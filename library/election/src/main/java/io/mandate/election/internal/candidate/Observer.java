@@ -59,7 +59,7 @@ public final class Observer implements AutoCloseable {
     /** Ignores the keys of other elections whose names begin with this one's. */
     private void changed(Optional<String> key) {
         if (key.isEmpty() || CandidateKeys.canBeCandidate(election, key.get())) {
-            look();
+            readLeader();
         }
     }
 
@@ -77,12 +77,12 @@ public final class Observer implements AutoCloseable {
 
     private void poll() {
         if (!closed) {
-            look();
+            readLeader();
             loop.scheduler().schedule(pollNanos, this::poll);
         }
     }
 
-    private void look() {
+    private void readLeader() {
         if (closed) {
             return;
         }
@@ -91,7 +91,7 @@ public final class Observer implements AutoCloseable {
             return;
         }
         asking = true;
-        // Later looks need not wait for a dead leader's lease: the watch observes it.
+        // Later polls need not wait for a dead leader's lease: the watch observes it.
         CompletionStage<Optional<Entry>> leader = reported.isEmpty()
                 ? ElectionQueue.livingLeader(loop.store(), election)
                 : ElectionQueue.first(loop.store(), election);
@@ -115,7 +115,7 @@ public final class Observer implements AutoCloseable {
         asking = false;
         if (askAgain) {
             askAgain = false;
-            look();
+            readLeader();
         }
     }
 

@@ -13,10 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers that guards refuse the terms of one candidate, or that its election has moved away. It logs that, shows it
- * in the candidate's health, and says how long the candidate stays out of the queue. Thread-safe.
+ * Tracks why a candidate cannot usefully lead: guards keep refusing its fencing tokens, or its election has moved to
+ * another store. It logs the reason, supplies it for the health report, and computes the backoff before the candidate
+ * campaigns again. Thread-safe.
  *
- * <p>One refusal is ordinary: a paused leader has woken after its successor's write. It costs no pause.
+ * <p>A single refusal causes no backoff, because it is normal when a paused leader wakes after its successor has
+ * written.
  */
 final class Refusals {
     private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
@@ -26,13 +28,13 @@ final class Refusals {
 
     private static final Backoff PAUSES_AFTER_ARRIVAL = Backoff.between(Duration.ofMillis(100), Duration.ofSeconds(2));
 
-    /** So many tries take about ten seconds. A shorter wait for the former store is part of every move. */
+    /** The number of tries, about ten seconds, after which waiting for the former store is logged. */
     private static final int ORDINARY_ENTRIES = 14;
 
-    /** So many tries take about half a minute. */
+    /** The number of tries, about half a minute, after which staying behind in an expected move is logged. */
     private static final int EXPECTED_ENTRIES = 8;
 
-    /** A candidate that follows since its refusal cannot learn that the resource would accept it now. */
+    /** How long health shows a refusal. It must expire, because a follower never learns that the cause is fixed. */
     private static final long SHOWN_NANOS = Duration.ofMinutes(10).toNanos();
 
     private final ElectionOptions options;
@@ -40,7 +42,7 @@ final class Refusals {
     private final Seldom warningsOfMove = new Seldom();
     private final Seldom warningsOfOtherStore = new Seldom();
 
-    /** Null once that resource has accepted a term. */
+    /** The last refusal; null once its resource has accepted a term. */
     private volatile @Nullable Refusal last;
 
     private Moment lastAt;
@@ -117,7 +119,7 @@ final class Refusals {
     }
 
     /**
-     * The election is elsewhere now. Returns the pause until the candidate looks whether it has come back.
+     * The election is elsewhere now. Returns the pause until the candidate checks whether it has come back.
      *
      * @param expected whether this process follows a move, so that only a candidate that stays here is worth a warning
      */

@@ -8,7 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A campaign for a term in which work runs. If the term ends before the work returns, the campaign goes on.
+ * A campaign that runs the application's work on a worker thread once the candidate leads, as
+ * {@code Election.whileLeading} does. If the term ends first, the work is interrupted, and runs again in the
+ * candidate's next term.
  *
  * @param <T> the result of the work
  */

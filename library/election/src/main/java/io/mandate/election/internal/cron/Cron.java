@@ -27,7 +27,7 @@ public record Cron(CronFields fields, ZoneId zone) implements UnaryOperator<Inst
         LocalDateTime from = LocalDateTime.ofEpochSecond(0, 0, ZoneOffset.UTC);
         if (fields.firstFrom(from, from.plusYears(YEARS_MAX)).isEmpty()) {
             throw new IllegalArgumentException("no day matches the cron expression '" + expression + "' within "
-                    + YEARS_MAX + " years: look at the day of the month and the month");
+                    + YEARS_MAX + " years: check the day of the month and the month");
         }
         return new Cron(fields, Objects.requireNonNull(zone, "zone"));
     }

@@ -5,9 +5,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * One position of a cron expression, and the numbers that its text names.
+ * One field of a cron expression, such as the minute or the month. It parses lists, ranges and steps into the set of
+ * matching values.
  *
- * @param names stand for the numbers from 1 on
+ * @param names the names that may replace the numbers from 1 on, such as {@code jan}
  */
 record CronField(String what, int min, int max, List<String> names) {
     static final CronField SECOND = new CronField("second", 0, 59, List.of());

@@ -7,12 +7,14 @@ import io.mandate.election.internal.sql.Sql;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a term writes into the row of a fence.
+ * A term's planned update of a resource's fence row, which records the last term that has written. A claim first
+ * assumes that the row already belongs to the term. If that fails, the row is read, and {@link #judge} either refuses
+ * the term or returns a claim that fits the row.
  *
- * @param mayHaveSnapshot as {@link FenceLock#mayHaveSnapshot}
- * @param version for the row
- * @param found the row that has {@linkplain #judge admitted} the term; null if it is missing, or was not read
- * @param takes whether that row is missing, or another term's
+ * @param mayHaveSnapshot see {@link FenceLock#mayHaveSnapshot}
+ * @param version the value to write into the row's version column
+ * @param found the row that was read and admits the term; null if it is missing, or was not read
+ * @param takes whether the term creates the row or takes it over from another term
  */
 record Claim(
         Term term,
@@ -22,7 +24,7 @@ record Claim(
         FenceVersion version,
         @Nullable FenceRow found,
         boolean takes) {
-    /** What a write does about a mark of its term that the row has. */
+    /** What the update does if the row already has a {@link Mark} of the same term. */
     enum Marking {
         /** Keeps it, and sets none. */
         NONE,

@@ -17,17 +17,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 
 /**
- * How a successor ends the transactions of its predecessors, which would hold the fence's row for as long as they are
- * frozen. A guarded transaction carries a tag with its term, which ends with the transaction. Only sessions with the
- * tag of a predecessor are ended. Safety does not depend on any of this: the row decides.
+ * The constants, rules and logging that {@link PostgresEviction} and {@link MySqlEviction} share.
  *
- * <p>This class has what the ways of all databases share. Thread-safe.
+ * <p>Eviction means that a new leader terminates the database session of a frozen former leader, whose open transaction
+ * would otherwise keep the fence row locked. Each guarded transaction carries a tag that shows its term to other
+ * sessions, and only sessions with the tag of an earlier term are terminated. This only speeds up a failover; safety
+ * comes from the token in the row. Thread-safe.
  */
 public final class Eviction {
-    /** A predecessor that is merely late has so long to commit. */
+    /** How long a former leader's transaction gets to commit before its session is terminated. */
     public static final Duration GRACE = Duration.ofMillis(50);
 
-    /** The pause between two looks at a predecessor. */
+    /** The interval of the checks whether that transaction has ended. */
     static final Duration POLL = Duration.ofMillis(5);
 
     private static final Logger LOG = GuardLog.of("Eviction");
@@ -72,8 +73,8 @@ public final class Eviction {
                 session);
     }
 
-    /** The write does not depend on a look, and reports a failing database itself. */
-    static void logFailedLook(FenceTable table, Exception failure) {
+    /** Logs only at DEBUG, because the write goes on without the check and reports database failures itself. */
+    static void logFailedCheck(FenceTable table, Exception failure) {
         LOG.debug(
                 "stale-transaction-look-failed resource=\"{}\" cause=\"{}\"",
                 LogText.escaped(table.resource()),

@@ -4,9 +4,12 @@ import io.mandate.election.internal.fence.OperationTable.Found;
 import io.mandate.election.internal.sql.Sql;
 
 /**
- * The operations of one {@link Retention} that are past it.
+ * The condition that selects which recorded {@code once} operations may be deleted: those with a given
+ * {@link Retention} that are too old, or are followed by too many newer ones.
  *
- * @param base {@link Retention#base} of these operations
+ * @param base the {@link Retention#base} that identifies the retention
+ * @param numberMax operations up to this sequence number exceed the retained count
+ * @param beforeMillis operations recorded before this time exceed the retained age
  */
 record Expired(long base, long numberMax, long beforeMillis) {
     /** Returns those that are past a retention once the next operation is recorded. */

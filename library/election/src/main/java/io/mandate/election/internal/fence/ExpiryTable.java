@@ -15,9 +15,12 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The rows of {@link FenceExpiry}, within one transaction. They are in the fences' table, because an application may
- * lack the right to add a table or an index. Their names begin with a blank, as that of no resource does, so earlier
- * releases never read them.
+ * Reads and writes the bookkeeping rows of {@link FenceExpiry} within one transaction. A "due" row says when an unused
+ * fence may be deleted. The "horizon" row holds a time; terms that date from before it are refused, because the fence
+ * that would refuse them may be gone.
+ *
+ * <p>The rows are kept in the fence table, because an application may lack the right to add a table or an index. Their
+ * names begin with a space, which no resource name does, so older releases never read them.
  *
  * <pre>
  * resource                   election       token            version

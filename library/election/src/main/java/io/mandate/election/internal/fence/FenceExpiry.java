@@ -14,8 +14,9 @@ import java.util.WeakHashMap;
 import javax.sql.DataSource;
 
 /**
- * Lets the fences of keyed locks expire, of which there can be millions. The write that creates such a fence adds an
- * {@link ExpiryTable.Entry}, and {@link FencePurge} deletes the fence if nobody has written for the entry's life.
+ * Lets the fence rows of per-key locks, such as {@code order/4711}, expire, because there can be millions of them. The
+ * write that creates such a row also adds an {@link ExpiryTable.Entry} with a lifetime ("life" below).
+ * {@link FencePurge} deletes the row if nobody has written to it for that long.
  *
  * <h2>Why a missing fence admits no stale term</h2>
  *
@@ -28,8 +29,8 @@ import javax.sql.DataSource;
  *       is longer than a TTL, so A's own clocks refuse it. Earlier releases make this check before they commit, in the
  *       transactions of a guard and of the starter.
  *   <li>A's clocks may have stood still with its machine. Its deadline is then still a wall time before about t.
- *   <li>A may be of another store, and valid. If the resource had accepted it before B (E12), then A's first write is a
- *       wall time before t.
+ *   <li>A may be of another store, and valid. If the resource had accepted it before B (invariant E12), then A's first
+ *       write is a wall time before t.
  * </ol>
  *
  * <p>Before it deletes, a purge raises the <em>horizon</em> to t + life / 2. A term whose deadline or first write lies
@@ -42,7 +43,7 @@ import javax.sql.DataSource;
 final class FenceExpiry {
     static final Duration LIFE_MIN = Duration.ofMinutes(1);
 
-    /** By the term's own wall clock. A term that is no longer used is forgotten. */
+    /** When each term first wrote, by its own wall clock. The keys are weak. */
     private static final Map<Term, Instant> FIRST_WRITES = Collections.synchronizedMap(new WeakHashMap<>());
 
     private final DataSource dataSource;

@@ -7,7 +7,10 @@ import java.sql.SQLException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** A database's way to lock the row of a fence and to write a term into it. Thread-safe. */
+/**
+ * The database-specific strategy for locking a resource's fence row and writing a term's fencing token into it.
+ * Thread-safe.
+ */
 interface FenceLock {
     /**
      * Tries once. One statement suffices if the row is the term's already. Otherwise the row is read and judged, and
@@ -18,7 +21,7 @@ interface FenceLock {
     @Nullable
     Claim lock(FenceTable table, Claim claim) throws SQLException;
 
-    /** Whether a successor ends the transactions of its predecessors. */
+    /** Whether a new leader terminates the sessions of former leaders; see {@link Eviction}. */
     boolean evicts();
 
     /**

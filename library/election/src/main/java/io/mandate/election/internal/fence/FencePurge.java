@@ -32,10 +32,10 @@ public final class FencePurge {
     private static final int BATCH_MAX = 100;
     private static final Duration PAUSE = Duration.ofSeconds(30);
 
-    /** A process that ends within the pause must purge too, so one of so many new fences does not wait for it. */
+    /** One in this many new fences starts the first purge at once, so that short-lived processes purge too. */
     private static final int FENCES_PER_EARLY_START = 1_000;
 
-    /** Tables whose pace is remembered; if there are more, all begin anew. */
+    /** The limit of tables whose purge timing is remembered; the map is cleared beyond it. */
     private static final int PACES_MAX = 1_024;
 
     private static final Map<Table, Pace> PACES = new ConcurrentHashMap<>();
@@ -69,7 +69,7 @@ public final class FencePurge {
     private final JdbcGuardOptions options;
     private final GuardSchema schema;
 
-    /** Null for the connection's own. */
+    /** The isolation level of the purge; null for the connection's own. */
     private @Nullable Integer isolation;
 
     public FencePurge(DataSource dataSource, JdbcGuardOptions options, GuardSchema schema) {

@@ -6,7 +6,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 
 /**
- * A resource's row of {@link FenceTable}, as it was read.
+ * A resource's row of the {@link FenceTable} as it was read: the election and fencing token of the last term that has
+ * written to the resource.
  *
  * @param token 0 in a row that was made only to be locked, which admits every term
  * @param version the bits of a {@link FenceVersion}

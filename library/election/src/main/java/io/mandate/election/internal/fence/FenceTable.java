@@ -12,7 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statements on one resource's row of {@value #NAME}, on one connection. A {@link FenceLock} puts them in order.
+ * The SQL statements that read and update one resource's row of {@value #NAME}, on one connection. The row holds the
+ * largest fencing token that has written to the resource. A {@link FenceLock} decides which statements to run.
  *
  * <p>The comparison of tokens is part of an UPDATE, which sees the row as last committed, or fails with a serialization
  * failure if its snapshot is older. A SELECT alone would be answered from the snapshot, and admit a stale writer (Yuzu

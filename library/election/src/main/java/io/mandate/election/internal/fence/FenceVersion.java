@@ -7,8 +7,9 @@ import io.mandate.election.internal.sql.Sql;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The column {@code mandate_fence.version}. Its bits hold the {@linkplain Fence#writer writer}, because an application
- * may lack the right to add a column. No other class knows the layout.
+ * Encodes and decodes the column {@code mandate_fence.version}. It packs the {@linkplain Fence#writer id of the writing
+ * term}, a stamp that changes with each write, and the {@link Mark} of an open transaction into one number, because an
+ * application may lack the right to add columns. No other class knows the bit layout:
  *
  * <pre>
  * 62      set; otherwise only releases up to 0.0.3 have written

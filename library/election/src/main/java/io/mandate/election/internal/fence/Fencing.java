@@ -16,9 +16,13 @@ import java.time.Duration;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** Lets transactions pass the {@link Fence} of one resource. Thread-safe. */
+/**
+ * Performs the fencing check of a JDBC transaction for one resource: it locks the resource's {@link Fence} row, refuses
+ * a stale term, and otherwise stores the term's token. This is called passing the fence. The statements come from the
+ * {@link FenceLock} for the connected database. Thread-safe.
+ */
 public final class Fencing {
-    /** A round fails only if the row has passed to another term meanwhile, or if the snapshot is old. */
+    /** The limit of attempts to lock the row. One fails only if another term took the row, or the snapshot is old. */
     private static final int ROUNDS_MAX = 4;
 
     /** MariaDB's error under {@code innodb_snapshot_isolation}, which has the state of a general error. */
@@ -47,7 +51,7 @@ public final class Fencing {
         return known != null && known.evicts();
     }
 
-    /** Asks the database now what the first write would ask it, and tells the SQL functions of Pgpool-II. */
+    /** Detects the database ahead of the first write, and records for the SQL functions whether Pgpool-II is in use. */
     public void prepare() throws SQLException {
         try (Transaction transaction = Transaction.begin(dataSource, null)) {
             FenceTable table = FenceTable.of(transaction.connection(), schema, options);

@@ -8,9 +8,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Lets only one writer of a term wait in InnoDB for a fence that may not be committed yet. If its creator rolls back,
- * each waiter inherits a lock on the gap, and two of them then deadlock on their inserts. The victim would lose its
- * whole transaction. The writers of a term are in one process, so the others wait here. Thread-safe.
+ * Avoids an InnoDB deadlock between the first concurrent writes of a term. If the transaction that inserted a fence row
+ * rolls back, each transaction waiting for the row inherits a gap lock, and two of them then deadlock on their own
+ * inserts. So until the row is known to be committed, only one writer waits in the database. The others queue here,
+ * which works because all writers of a term are in one process. Thread-safe.
  */
 final class FirstWriters {
     private record Key(String database, String table, String resource, String election, long token) {}
@@ -26,8 +27,8 @@ final class FirstWriters {
 
     private FirstWriters() {}
 
-    /** A writer's turn to wait for the row. */
-    final class Turn implements AutoCloseable {
+    /** A writer's place at the head of the queue. Closing it lets the next writer proceed. */
+    final class Place implements AutoCloseable {
         /** Called when the writer has the row. A row that a new transaction or another thread finds is committed. */
         void locked(Claim claim) {
             if (claim.creates()) {
@@ -47,7 +48,7 @@ final class FirstWriters {
     }
 
     /** Returns after the lock timeout at the latest. The writer then waits in the database, which has the last word. */
-    static Turn await(FenceTable table, Term term) throws SQLException {
+    static Place await(FenceTable table, Term term) throws SQLException {
         Key key = new Key(
                 MySqlSession.database(table.connection()),
                 table.name(),
@@ -62,7 +63,7 @@ final class FirstWriters {
                 Thread.currentThread().interrupt();
             }
         }
-        return writers.new Turn();
+        return writers.new Place();
     }
 
     private boolean isCreator() {

@@ -8,10 +8,10 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the guard's own tables are. Thread-safe.
+ * Qualifies the names of the JDBC guard's tables with the configured schema, if there is one. Thread-safe.
  *
- * <p>Their names and those of their columns are plain words. Except for {@link Dialect#resource}, they stand in
- * statements without quotes, and so mean the same in the jar's SQL files, in a migration and here.
+ * <p>Only the schema is quoted. Table and column names, except for {@link Dialect#resource}, are unquoted, so the
+ * database resolves them in the same way here, in the shipped SQL files and in a migration.
  */
 public final class GuardSchema {
     private final @Nullable SqlName name;

@@ -7,9 +7,12 @@ import io.mandate.election.internal.sql.Sql;
 import java.util.HexFormat;
 
 /**
- * A second row of a resource on MySQL and MariaDB, which says who holds the fence. Its name begins with a space, as
- * that of no resource does, so it is locked before the fence's row. The statement that locks both writes the term and
- * the id of its connection into this row, also if the fence refuses the term: InnoDB keeps that lock too.
+ * An extra row of the fence table on MySQL and MariaDB, which records the term and connection that have locked a
+ * resource's fence row. A new leader reads it to find the session of a frozen former leader.
+ *
+ * <p>Its name begins with a space, which no resource name does, so it is locked before the fence row. One statement
+ * locks both rows and fills in this one, even if the term is then refused, because InnoDB keeps the lock in that case
+ * too.
  *
  * <pre>
  * version:   48..61 the term's counter   16..47 the connection   0..15 counts writes

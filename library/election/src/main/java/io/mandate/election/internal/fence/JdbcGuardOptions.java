@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A guard's settings, checked.
+ * The validated settings of a {@code JdbcGuard}.
  *
  * @param schema null for the connection's own
  * @param isolation a level of {@link java.sql.Connection}; null for the connection's own
@@ -29,13 +29,13 @@ public record JdbcGuardOptions(
     private static final Duration IDLE_TIMEOUT_MIN = Duration.ofMillis(100);
     private static final Duration IDLE_TIMEOUT_MAX = Duration.ofDays(1);
 
-    /** A weekend's outage, and the retry on the Monday after. */
+    /** Covers an outage over a weekend and the retry on Monday. */
     public static final Duration RETENTION_AGE_DEFAULT = Duration.ofDays(7);
 
     /** A decade. */
     static final Duration RETENTION_AGE_MAX = Duration.ofDays(3_653);
 
-    /** With results of the largest size 400 MB for a resource; with usual ones some megabytes. */
+    /** Amounts to a few megabytes for each resource with typical results, and to 400 MB at most. */
     public static final int RETENTION_COUNT_DEFAULT = 100_000;
 
     static final int RETENTION_COUNT_MAX = 100_000_000;

@@ -1,7 +1,8 @@
 package io.mandate.election.internal.fence;
 
 /**
- * Proves that a transaction is still the one that passed the fence.
+ * A temporary value in the version column of the fence row. It proves before the commit that the transaction is still
+ * the one whose fencing token was checked.
  *
  * <p>A database may roll a transaction back and run the next statement in a new one, as MySQL does after a deadlock. So
  * a transaction puts a mark into the row's version, and takes it out before it commits. If the mark is gone, so are the

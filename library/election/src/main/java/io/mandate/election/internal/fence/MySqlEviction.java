@@ -22,13 +22,14 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when, and on which connection, a successor takes a {@link MySqlLook}. A transaction cannot change its
- * isolation, so the look needs a connection without one:
+ * Lets a new leader on MySQL or MariaDB kill the session of a frozen former leader that keeps the fence row locked.
+ * {@link MySqlHolderCheck} finds and kills the session; this class decides when, and on which connection. The check
+ * changes the isolation level, so it needs a connection without an open transaction:
  *
  * <ol>
- *   <li>Before a term's first transaction of the guard's own, the writer uses its connection. The pool may have no
- *       other.
- *   <li>When a write has waited for the grace, a thread borrows a connection.
+ *   <li>Before the first transaction that the guard begins in a term, the writer's own connection is used. The pool may
+ *       have no other.
+ *   <li>When a write has waited for {@link Eviction#GRACE}, a background thread borrows a connection.
  *   <li>A data source that routes by thread may give that thread another server. The writer then borrows a connection
  *       when it has timed out, which helps its next write.
  * </ol>
@@ -39,19 +40,19 @@ final class MySqlEviction {
     private static final long NO_TOKEN = -1;
     private static final int KILL_DENIED = 1095;
 
-    /** The longest pause between looks, which a write reaches while it waits for others of its own term. */
+    /** The longest pause between checks, which a write reaches while it waits for others of its own term. */
     private static final Duration POLL_MAX = Duration.ofMillis(200);
 
-    /** How long a writer looks itself; a large transaction takes longer to roll back. */
-    private static final Duration OWN_LOOK_MAX = Duration.ofSeconds(1);
+    /** How long a writer polls on its own connection. A large transaction may take longer to roll back. */
+    private static final Duration OWN_CHECK_MAX = Duration.ofSeconds(1);
 
     private static final Executor CHECKS =
             CompletableFuture.delayedExecutor(Eviction.GRACE.toNanos() / 2, TimeUnit.NANOSECONDS, Runnable::run);
 
-    /** The writers of one term in one database, for which one thread looks. */
+    /** The writers of one term in one database, for which one thread checks. */
     private record Place(String url, String database, long token) {}
 
-    /** A write within the statement that locks the rows. Nobody else can use its connection meanwhile. */
+    /** A write that is waiting for the row locks. Nobody else can use its connection meanwhile. */
     private record Waiter(FenceTable table, Term term, Place place, long sinceNanos, AtomicBoolean isOutOfReach) {}
 
     private final DataSource dataSource;
@@ -59,7 +60,7 @@ final class MySqlEviction {
     private final Set<Place> watched = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean checkScheduled = new AtomicBoolean();
 
-    private volatile long lookedFor = NO_TOKEN;
+    private volatile long checkedToken = NO_TOKEN;
     private volatile @Nullable HolderRow lastEnded;
 
     private MySqlEviction(DataSource dataSource) {
@@ -80,13 +81,13 @@ final class MySqlEviction {
     }
 
     void beforeTransaction(FenceTable table, Term term) throws SQLException {
-        if (lookedFor == term.token()) {
+        if (checkedToken == term.token()) {
             return;
         }
-        lookedFor = term.token();
+        checkedToken = term.token();
         table.connection().setAutoCommit(true);
         if (!isFree(table)) {
-            lookUntilFree(table, term);
+            pollUntilFree(table, term);
         }
         table.connection().setAutoCommit(false);
     }
@@ -102,7 +103,7 @@ final class MySqlEviction {
             return locking.write(connection, table.timeout());
         } catch (SQLException failure) {
             if (waiter.isOutOfReach().get() && SqlFailures.isTimeout(failure)) {
-                lookOnThisThread(waiter);
+                checkOnThisThread(waiter);
             }
             throw failure;
         } finally {
@@ -110,7 +111,7 @@ final class MySqlEviction {
         }
     }
 
-    /** With auto-commit, so that the lock ends with the statement. MySQL 5.7 has no NOWAIT, and always gets a look. */
+    /** With auto-commit, so that the lock ends with the statement. MySQL 5.7 has no NOWAIT, and always gets a check. */
     private static boolean isFree(FenceTable table) {
         try {
             FenceRow unused = table.of(HolderRow.name(table.resource())).read(" FOR UPDATE NOWAIT");
@@ -120,15 +121,15 @@ final class MySqlEviction {
         }
     }
 
-    private void lookUntilFree(FenceTable table, Term term) {
+    private void pollUntilFree(FenceTable table, Term term) {
         long startNanos = System.nanoTime();
-        try (MySqlLook look = new MySqlLook(table, term)) {
-            for (HolderRow stale = look.predecessor(); stale != null; stale = look.predecessor()) {
+        try (MySqlHolderCheck check = new MySqlHolderCheck(table, term)) {
+            for (HolderRow stale = check.predecessor(); stale != null; stale = check.predecessor()) {
                 long waitedNanos = System.nanoTime() - startNanos;
                 if (waitedNanos >= Eviction.GRACE.toNanos()) {
-                    end(look, stale);
+                    end(check, stale);
                 }
-                if (waitedNanos >= OWN_LOOK_MAX.toNanos()) {
+                if (waitedNanos >= OWN_CHECK_MAX.toNanos()) {
                     return;
                 }
                 LockSupport.parkNanos(Eviction.POLL.toNanos());
@@ -138,9 +139,9 @@ final class MySqlEviction {
         }
     }
 
-    private void lookOnThisThread(Waiter waiter) {
+    private void checkOnThisThread(Waiter waiter) {
         try {
-            lookOnOtherConnection(waiter);
+            checkOnOtherConnection(waiter);
         } catch (SQLException | RuntimeException failure) {
             report(waiter.table(), waiter.place().url(), failure);
         }
@@ -165,14 +166,14 @@ final class MySqlEviction {
         }
     }
 
-    /** If the pool is exhausted, the look comes after the write has given up, and helps the next write. */
+    /** If the pool is exhausted, the check comes after the write has given up, and helps the next write. */
     private void watch(Waiter waiter) {
         long pauseNanos = Eviction.POLL.toNanos();
         try {
             do {
                 boolean hasFound = false;
                 try {
-                    hasFound = lookOnOtherConnection(waiter);
+                    hasFound = checkOnOtherConnection(waiter);
                 } catch (SQLException | RuntimeException failure) {
                     waiter.isOutOfReach().set(true);
                     report(waiter.table(), waiter.place().url(), failure);
@@ -186,7 +187,7 @@ final class MySqlEviction {
     }
 
     /** Ends a predecessor, and returns whether there was one. */
-    private boolean lookOnOtherConnection(Waiter waiter) throws SQLException {
+    private boolean checkOnOtherConnection(Waiter waiter) throws SQLException {
         Connection other = dataSource.getConnection();
         if (other == waiter.table().connection()) {
             // The data source has a single connection, whose transaction must not be touched.
@@ -199,10 +200,10 @@ final class MySqlEviction {
             if (!other.getAutoCommit() && Objects.equals(MySqlSession.of(other).isInTransaction(), true)) {
                 return false;
             }
-            try (MySqlLook look = new MySqlLook(tableOn(other, waiter), waiter.term())) {
-                HolderRow stale = look.predecessor();
+            try (MySqlHolderCheck check = new MySqlHolderCheck(tableOn(other, waiter), waiter.term())) {
+                HolderRow stale = check.predecessor();
                 if (stale != null) {
-                    end(look, stale);
+                    end(check, stale);
                 }
                 return stale != null;
             }
@@ -219,8 +220,8 @@ final class MySqlEviction {
         return new FenceTable(other, Dialect.MYSQL, name, table.resource(), table.timeout());
     }
 
-    private void end(MySqlLook look, HolderRow predecessor) throws SQLException {
-        if (!predecessor.equals(lastEnded) && look.end(predecessor)) {
+    private void end(MySqlHolderCheck check, HolderRow predecessor) throws SQLException {
+        if (!predecessor.equals(lastEnded) && check.end(predecessor)) {
             lastEnded = predecessor;
         }
     }
@@ -248,7 +249,7 @@ final class MySqlEviction {
                             + " CONNECTION_ADMIN also lets unguarded writes pass read_only, so grant it only where"
                             + " switchovers set super_read_only; until then a frozen leader blocks its successor");
         } else {
-            Eviction.logFailedLook(table, failure);
+            Eviction.logFailedCheck(table, failure);
         }
     }
 }

@@ -10,8 +10,10 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Looks for a {@link SecondFence} on MySQL and MariaDB. These have no anonymous blocks, and a guard may lack the right
- * to create a procedure, so a call looks from here, and a printed script by a procedure. Confined to its connection.
+ * Detects on MySQL and MariaDB that another database of the server has a fence table for the same data;
+ * {@link SecondFence} explains the problem. The check exists twice. Calls run it from Java, because the user may lack
+ * the right to create procedures. Generated migration scripts run it as a temporary procedure, because MySQL has no
+ * anonymous blocks. Confined to its connection.
  */
 public final class MySqlHome {
     /** Another database's table may be locked for long, and is then passed over. */

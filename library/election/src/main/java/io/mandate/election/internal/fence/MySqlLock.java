@@ -32,9 +32,9 @@ final class MySqlLock implements FenceLock {
     public @Nullable Claim lock(FenceTable table, Claim given) throws SQLException {
         // Below a leftover mark, versions repeat after 16 writes, and would hide those from a SnapshotCheck.
         Claim claim = given.mayHaveSnapshot() ? given : given.asFirst();
-        try (FirstWriters.Turn turn = FirstWriters.await(table, claim.term())) {
+        try (FirstWriters.Place place = FirstWriters.await(table, claim.term())) {
             if (lockAndRenew(table, claim)) {
-                turn.locked(claim);
+                place.locked(claim);
                 return claim;
             }
             FenceRow row = table.read(" FOR UPDATE");
@@ -42,7 +42,7 @@ final class MySqlLock implements FenceLock {
                 return null;
             }
             Claim judged = claim.judge(table.resource(), row);
-            turn.locked(judged);
+            place.locked(judged);
             if (claim.mayHaveSnapshot()) {
                 SnapshotCheck.requireEarlierTerms(table, claim.term(), row);
             }

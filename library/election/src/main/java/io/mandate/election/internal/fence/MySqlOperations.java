@@ -9,13 +9,14 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Reads and deletes operations on MySQL and MariaDB, without locking a gap that another resource writes to.
+ * Reads and deletes the records of completed {@code once} operations on MySQL and MariaDB, without taking gap locks
+ * that would block other resources.
  *
- * <p>Only a locking read sees past an old snapshot, and at SERIALIZABLE every read locks. InnoDB then also locks the
- * gaps before and after the rows, which at both ends of a resource are shared with its neighbours. So two temporary
- * rows <em>bracket</em> the resource's numbers, and all reads stay between them. They are deleted at once, but stay in
- * the index until the transaction ends. The lower one has the operation's id, so its insertion tells whether that is
- * new.
+ * <p>Only a locking read sees rows that are newer than the snapshot, and at SERIALIZABLE every read locks. InnoDB then
+ * also locks the index gaps around the rows, and a resource shares its first and last gap with its neighbours. So two
+ * temporary rows, the <em>brackets</em>, are inserted below and above the resource's operation numbers, and all reads
+ * stay between them. They are deleted at once, but stay in the index until the transaction ends. The lower bracket has
+ * the operation's id, so inserting it also shows whether the operation is new.
  */
 record MySqlOperations(OperationTable table, boolean brackets) {
     /** The id of the upper bracket. No operation's id begins with a space. */

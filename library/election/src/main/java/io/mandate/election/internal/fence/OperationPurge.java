@@ -13,7 +13,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Deletes operations that are past their {@link Retention}. Thread-safe. */
+/**
+ * Deletes the records of completed {@code once} operations that have exceeded their {@link Retention}. It deletes small
+ * batches within the transactions that record new operations. Thread-safe.
+ */
 final class OperationPurge {
     /**
      * How many rows one operation deletes at most: more than the one it adds, so that a backlog shrinks, and few enough
@@ -21,7 +24,7 @@ final class OperationPurge {
      */
     private static final int ROWS_MAX = 100;
 
-    /** A purge waits until the rows exceed the retention's count by this part, so that few calls pay for one. */
+    /** A purge waits until the retained count is exceeded by a thousandth, so that few calls pay for one. */
     private static final int SLACK = 1_000;
 
     /** Scatters consecutive numbers: 2^64 divided by the golden ratio (Knuth, TAOCP 6.4). */
@@ -121,7 +124,7 @@ final class OperationPurge {
             throws SQLException {
         Connection connection = table.connection();
         long to = Math.min(from + ROWS_MAX - 1, before.last());
-        // On PostgreSQL a refusal aborts the transaction. A savepoint costs requests, so it is set only while in doubt.
+        // On PostgreSQL a refusal aborts the transaction, so set a savepoint until a purge has succeeded.
         boolean aborts = table.dialect() == Dialect.POSTGRESQL;
         Savepoint undo = aborts && !hasDeleted ? connection.setSavepoint() : null;
         try {
@@ -149,9 +152,7 @@ final class OperationPurge {
         }
     }
 
-    /**
-     * On PostgreSQL the rows are found in order, for the reason that {@link OperationTable} gives, and then by place.
-     */
+    /** Selects a range of operations. On PostgreSQL it uses ORDER BY to get the right index, and deletes by ctid. */
     private static Sql numbered(OperationTable table, long from, long to) throws SQLException {
         Sql rows = table.rows().plus(" AND operation_number BETWEEN ? AND ?", from, to);
         if (!PostgresServer.has(table.fence())) {

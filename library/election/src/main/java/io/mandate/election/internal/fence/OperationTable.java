@@ -11,8 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statements on one resource's rows of {@value #NAME}, on one connection. Operations are numbered for each resource
- * in their order. The transaction holds the resource's fence, so no two transactions see the same last number.
+ * The SQL statements on one resource's rows of {@value #NAME}, on one connection. The table records the id and result
+ * of each completed {@code once} operation, numbered consecutively for each resource. The transaction has locked the
+ * resource's fence row, so no two transactions assign the same number.
  *
  * @param name of the table, as it stands in a statement
  */
@@ -76,7 +77,7 @@ record OperationTable(FenceTable fence, String name) {
                 .plus(dialect() == Dialect.H2 ? "COALESCE(?, CHR(0)))" : "?)", result);
     }
 
-    /** Reads the columns {@code operation_id, result, resource}. Returns null if they are. */
+    /** Reads the result from the columns {@code operation_id, result, resource}; null if no operation was found. */
     @Nullable
     String result(ResultSet row, int column, String operationId) throws SQLException {
         String foundId = row.getString(column);

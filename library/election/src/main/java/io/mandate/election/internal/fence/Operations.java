@@ -14,11 +14,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
-/** Runs each operation of one resource once, in transactions that have passed its fence. Thread-safe. */
+/**
+ * Implements {@code JdbcGuard.once} for one resource: returns the recorded result if the operation id is known, and
+ * otherwise runs the work and records its result in the same transaction. The transaction must already have locked the
+ * resource's fence row. Thread-safe.
+ */
 public final class Operations {
     /**
-     * Counts what this process records, by the hash of the resource. It shows without a request that an operation has
-     * run none within it, by whichever guard.
+     * Counts the operations that this process records, by the hash of the resource. If the count is unchanged after the
+     * work, no nested operation has run, and the table need not be read again.
      */
     private static final AtomicLongArray RECORDED = new AtomicLongArray(1_024);
 

@@ -3,7 +3,8 @@ package io.mandate.election.internal.fence;
 import io.mandate.election.Term;
 
 /**
- * A transaction's passage through a fence.
+ * The result of a successful fencing check by {@link Fencing}. The transaction keeps it in order to record operations,
+ * and to verify its {@link Mark} before the commit.
  *
  * @param isGuardsOwn whether the guard has begun the transaction, and not its caller
  * @param mayHaveSnapshot whether the transaction may read from a snapshot that is older than its lock, and so miss what

@@ -4,7 +4,10 @@ import io.mandate.election.internal.sql.Dialect;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/** Locks a fence in standard SQL. A successor waits for its predecessor. */
+/**
+ * Locks a fence row with standard SQL, for databases that have no {@link FenceLock} of their own. It terminates no
+ * sessions, so a new leader waits until a former leader's open transaction ends.
+ */
 final class PlainLock implements FenceLock {
     @Override
     public @Nullable Claim lock(FenceTable table, Claim claim) throws SQLException {

@@ -13,11 +13,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 
 /**
- * Eviction on PostgreSQL, within the successor's own transaction, so that it needs no second connection. A transaction
- * takes a {@link PostgresTag} before it locks the row. {@code pg_locks} shows the tag with the database, and beside the
- * lock on the fence's table, which tells schemas apart.
+ * Lets a new leader on PostgreSQL terminate the session of a frozen former leader that keeps the fence row locked. This
+ * runs within the new leader's transaction, so it needs no second connection.
  *
- * <p>If it is off, transactions have no tags either, so that no other guard ends them. Thread-safe.
+ * <p>Before it locks the row, each transaction takes advisory locks that encode its term, a {@link PostgresTag}. The
+ * new leader finds them in {@code pg_locks}. It considers only transactions in the same database that also have a lock
+ * on the same fence table, so other schemas are unaffected.
+ *
+ * <p>If eviction is turned off, transactions take no tags, so that no other guard terminates them. Thread-safe.
  */
 final class PostgresEviction {
     /** A tagged transaction, by its virtual id, which no later transaction of the backend has. */
@@ -25,13 +28,16 @@ final class PostgresEviction {
 
     private record Sighting(long transaction, boolean hasOthers) {}
 
-    /** The shortest lock timeout, so that the write after one that has timed out always looks. */
-    private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
+    /**
+     * The interval of searches for stale transactions. It equals the shortest lock timeout, so the write after a
+     * timeout always searches.
+     */
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private final PostgresTag tag;
     private final TagBudget budget;
     private final boolean isOn;
-    private volatile long nextLookNanos = System.nanoTime();
+    private volatile long nextCheckNanos = System.nanoTime();
 
     private PostgresEviction(String resource, TagBudget budget, boolean isOn) {
         this.tag = PostgresTag.ofResource(resource);
@@ -44,7 +50,7 @@ final class PostgresEviction {
         if (isWanted && !isOffered) {
             String cause = switch (server.route()) {
                 case FAILS_OVER -> "Pgpool-II would take an ended session for a shutdown, and detach the primary";
-                case UNKNOWN -> "the connection does not unwrap to PostgreSQL's driver, which can look for Pgpool-II";
+                case UNKNOWN -> "the connection does not unwrap to PostgreSQL's driver, which can check for Pgpool-II";
                 case UNAFFECTED -> "this role may not take advisory locks, or not read pg_locks";
             };
             Eviction.warnOnce(table, cause, Eviction.WAITING_REMEDY + "the guard's idleTransactionTimeout");
@@ -102,7 +108,7 @@ final class PostgresEviction {
                 Sql.of("SELECT txid_current(), ").plus(affordableTag(term)).number(table.connection()),
                 table.resource(),
                 term);
-        if (!claim.takes() && !isLookDue()) {
+        if (!claim.takes() && !isCheckDue()) {
             return List.of();
         }
         List<Tagged> stale = predecessors(table, term);
@@ -133,15 +139,15 @@ final class PostgresEviction {
     }
 
     /**
-     * A row that is the term's already is nearly always held by another writer of the term, and a look reads all locks
+     * A row that is the term's already is nearly always held by another writer of the term, and a check reads all locks
      * of the server. The rare exception is a writer that was refused after its wait, and has frozen since.
      */
-    private boolean isLookDue() {
+    private boolean isCheckDue() {
         long nowNanos = System.nanoTime();
-        if (nowNanos - nextLookNanos < 0) {
+        if (nowNanos - nextCheckNanos < 0) {
             return false;
         }
-        nextLookNanos = nowNanos + LOOK_INTERVAL.toNanos();
+        nextCheckNanos = nowNanos + CHECK_INTERVAL.toNanos();
         return true;
     }
 
@@ -150,7 +156,7 @@ final class PostgresEviction {
     }
 
     private List<Tagged> predecessors(FenceTable table, Term term) throws SQLException {
-        Sql look = Sql.of("WITH held AS (SELECT * FROM pg_catalog.pg_locks WHERE pid <> pg_backend_pid() AND database"
+        Sql query = Sql.of("WITH held AS (SELECT * FROM pg_catalog.pg_locks WHERE pid <> pg_backend_pid() AND database"
                         + " = (SELECT oid FROM pg_catalog.pg_database WHERE datname = current_database())) ")
                 .plus(holders(table, tag))
                 .plus(" UNION ALL ")
@@ -160,7 +166,7 @@ final class PostgresEviction {
                 row.getLong(2),
                 PostgresTag.fenceOf((row.getLong(3) << 32) | row.getLong(4), row.getLong(5), term),
                 row.getLong(2) != tag.lowKey());
-        return look.rows(table.connection(), table.timeout(), reader).stream()
+        return query.rows(table.connection(), table.timeout(), reader).stream()
                 .filter(other -> Eviction.precedes(other.fence(), term))
                 .toList();
     }
@@ -178,7 +184,7 @@ final class PostgresEviction {
 
     /**
      * One statement finds the transaction again and ends its backend, because a pool may have lent the backend to
-     * another client since the look. The savepoint keeps a refusal from aborting this transaction.
+     * another client since the check. The savepoint keeps a refusal from aborting this transaction.
      */
     private static void end(FenceTable table, Term term, Tagged predecessor) throws SQLException {
         long staleToken = predecessor.fence().token();

@@ -7,8 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The PL/pgSQL that finds the schema of the guard's tables, and looks for a {@link SecondFence}. Calls and printed
- * migrations run the same text. It sets the variable {@code home regnamespace} of the block around it.
+ * Generates the PL/pgSQL that finds the schema of the guard's tables, creates them if asked to, and detects a
+ * conflicting fence table in another schema (see {@link SecondFence}). The library and generated migration scripts run
+ * the same code. It leaves the schema in the variable {@code home regnamespace} of the enclosing block.
  */
 public final class PostgresHome {
     /** The SQLState of the warning of a second fence. */

@@ -10,8 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks a fence on PostgreSQL. The first statements never wait for the row. So only a write that finds the row held
- * pays for a look at {@code pg_locks}, and for a timeout that the server keeps itself.
+ * Locks a resource's fence row on PostgreSQL. It first tries with {@code SKIP LOCKED}, which never waits. Only a write
+ * that finds the row locked pays for the slow path, which searches {@code pg_locks} for a frozen former leader, sets
+ * {@code lock_timeout}, and waits.
  */
 final class PostgresLock implements FenceLock {
     private final PostgresEviction eviction;
@@ -60,7 +61,7 @@ final class PostgresLock implements FenceLock {
                         .plus(" FOR NO KEY UPDATE SKIP LOCKED)"));
     }
 
-    /** No statement skips a row that another transaction is inserting, so the tags have to tell of one. */
+    /** Inserts the row. SKIP LOCKED does not cover a concurrent insert, so that is detected by its tag. */
     private boolean create(FenceTable table, Claim claim) throws SQLException {
         if (!eviction.tagAndFindOthers(table, claim.term())) {
             return table.take(claim);

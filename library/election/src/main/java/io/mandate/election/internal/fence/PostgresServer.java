@@ -14,7 +14,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is behind a URL whose driver reports PostgreSQL. It is asked once for each user.
+ * What the guard has detected about a server that the driver reports as PostgreSQL: whether it really is PostgreSQL,
+ * and whether stale sessions can be found and safely terminated. The result is cached for each URL and user.
  *
  * @param isPostgres false for another product that speaks its protocol
  * @param showsLocks whether the user may take advisory locks and read {@code pg_locks}
@@ -26,7 +27,7 @@ record PostgresServer(boolean isPostgres, boolean showsLocks, Route route, TagBu
      */
     static final String PGPOOL_ROW = " pgpool";
 
-    /** What ending a session does to the way between the application and the server. */
+    /** How a proxy between the application and the server reacts when a session is terminated. */
     enum Route {
         UNAFFECTED,
         /** Pgpool-II takes an ended session for a shutdown of the server, and detaches the primary. */

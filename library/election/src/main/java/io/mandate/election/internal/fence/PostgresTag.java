@@ -9,9 +9,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Four shared advisory locks of a transaction, which show its term to every role in {@code pg_locks}. The upper half of
- * each key is a part of the hash of a name. The lower halves are the token's upper half, its lower half, the counter
- * with a hash of the election, and 0. Release 0.0.4 takes and reads the first three.
+ * Labels a transaction with its resource and term, so that a new leader can find the transactions of former leaders.
+ * The label consists of four shared advisory locks, which every role can see in {@code pg_locks} and which end with the
+ * transaction.
+ *
+ * <p>The upper 32 bits of each lock key come from a hash of the resource's name. The lower 32 bits hold, in order: the
+ * upper half of the fencing token; its lower half; a hash of the election with the id of the token's issuer; and 0.
+ * Release 0.0.4 takes and reads only the first three locks.
  */
 record PostgresTag(long highKey, long lowKey, long originKey) {
     static final long HALF = 0xFFFF_FFFFL;

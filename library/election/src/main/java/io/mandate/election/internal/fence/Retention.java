@@ -7,11 +7,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 
 /**
- * How long an operation is kept. Each operation carries the retention of the guard that recorded it, so that no guard
- * with a shorter one deletes it.
+ * How long, and up to what count, the records of completed {@code once} operations are kept. Each record carries the
+ * retention of the guard that wrote it, so that a guard with a shorter retention does not delete it.
  *
- * <p>The table has no column for it, so it stands above the time in {@code recorded_millis}. Earlier releases take such
- * a time for the far future. Their own rows have 0 there.
+ * <p>The table has no column for it, so it is stored in the high bits of {@code recorded_millis}. Earlier releases take
+ * such a time for the far future. Their own rows have 0 there.
  *
  * <pre>
  * 51..62  the age, as an index of {@link #AGES_MILLIS}

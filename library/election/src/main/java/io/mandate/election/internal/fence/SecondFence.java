@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Notices that writers of the same data may use two tables {@code mandate_fence}, neither of which refuses the stale
- * terms of the other.
+ * Detects a dangerous misconfiguration: writers of the same data use {@code mandate_fence} tables in two different
+ * schemas, so neither table refuses the stale leaders of the other.
  *
  * <p>The guard's tables are in the named schema, or else where the connection finds them. So one writer that names a
  * schema and one that does not can miss each other. But a schema for each tenant looks much the same, so the evidence
@@ -28,16 +28,17 @@ import org.slf4j.Logger;
  *
  * <ul>
  *   <li>Setting up tables in a named schema leaves a <em>note</em> there: a row {@code " serves SCHEMA"} with the
- *       default schema of its connection. No resource begins with a blank, so earlier releases never read the row.
- *   <li>Functions and enforcements that name no schema do not create tables in a schema that a note names. Nor do they
- *       in PostgreSQL's {@code public}, which nobody has chosen, beside tables that do not look like a tenant's.
+ *       default schema of its connection. No resource begins with a space, so earlier releases never read the row.
+ *   <li>Installing {@code GuardFunctions} or an {@code Enforcement} without a schema fails if it would create tables in
+ *       a schema that a note names. It also fails if it would create them in PostgreSQL's default {@code public} while
+ *       another schema has guard tables that do not seem to be a tenant's.
  *   <li>Everything else is a warning: tables that exist may be in use, and a guard cannot tell which data they protect.
  * </ul>
  */
 public final class SecondFence {
     static final String NOTE = " serves ";
 
-    /** Other fences that are searched for a note. More are those of tenants, each of which would read all others. */
+    /** The limit of other fence tables to search for a note. With a schema for each tenant, there can be very many. */
     static final int TABLES_MAX = 100;
 
     /** A format for Java and PostgreSQL alike, of this schema and the other one. */

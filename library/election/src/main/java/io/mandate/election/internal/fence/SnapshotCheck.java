@@ -16,9 +16,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 
 /**
- * Keeps E14 on MySQL and MariaDB. At REPEATABLE READ, a transaction locks the current row of the fence, and goes on
- * reading from the snapshot of its first read. Every guarded write changes that row, so the snapshot's copy shows which
- * writes the snapshot has.
+ * Makes sure on MySQL and MariaDB that a guarded transaction sees everything that earlier terms have written (invariant
+ * E14), and fails it with SQLState 40001 otherwise. At REPEATABLE READ, a transaction locks the current row of the
+ * fence, and goes on reading from the snapshot of its first read. Every guarded write changes that row, so the
+ * snapshot's copy shows which writes the snapshot has.
  *
  * <p>The snapshot must have the last write of the earlier terms. Once a term has taken the fence, the fence no longer
  * shows that write. So the term notes it in the resource's <em>hand-over row</em>:
@@ -28,12 +29,13 @@ import org.slf4j.Logger;
  * " handover HASH"    the token before         the term's     the version before
  * </pre>
  *
- * <p>Keyed locks note nothing, so that their resources expire whole. Their snapshots must have a write of the term
- * itself then. Stamps repeat after 32,767 writes of a process, so an older copy of the same term passes by that chance.
+ * <p>Per-key locks write no hand-over row, so that nothing is left when their fence expires. Their snapshots must
+ * therefore contain a write of the current term. Row versions repeat after 32,767 writes of a process, so there is a
+ * small chance that an older copy from the same term passes as current.
  *
- * <p>A snapshot may lack writes of the same term, but only if the caller has begun it. Reading the copy begins one in a
- * transaction that has only written so far. So a check that finds a current copy leaves a savepoint, and the later
- * checks of that transaction accept only current copies.
+ * <p>A snapshot may lack writes of the same term, but only if the application's own read created it. This check's read
+ * also creates a snapshot in a transaction that has only written so far. So a check that finds a current copy leaves a
+ * savepoint, and the later checks of that transaction accept only current copies.
  */
 final class SnapshotCheck {
     private static final Logger LOG = GuardLog.of("SnapshotCheck");
@@ -113,7 +115,10 @@ final class SnapshotCheck {
                 .plus(" version = ?", note.version()));
     }
 
-    /** A release drops all later savepoints too, but it succeeds only in a transaction that is about to fail. */
+    /**
+     * Whether an earlier check has left its savepoint. Releasing it also drops later savepoints, which is harmless
+     * because the transaction then fails anyway.
+     */
     private static boolean mayHaveBegunSnapshot(FenceTable table) throws SQLException {
         try {
             execute(table, "RELEASE SAVEPOINT " + CHECKED);

@@ -16,9 +16,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Refuses tables that a migration has made so that they forget rows in a crash, or keep those of a rollback. It asks at
- * the first write of each term. Locks may have a term and a guard for each write, so they ask once in a process.
- * Thread-safe.
+ * Refuses to write if the guard's tables are unsafe: UNLOGGED on PostgreSQL, where a crash empties them, or with a
+ * MySQL engine that has no transactions. The check runs at the first write of each term. For locks it runs once in a
+ * process, because they may have a new term and guard for every write. Thread-safe.
  */
 final class TableCheck {
     private static final List<String> TABLES = List.of(FenceTable.NAME, OperationTable.NAME);

@@ -12,8 +12,9 @@ import java.util.function.Function;
 import javax.sql.DataSource;
 
 /**
- * Creates those of the guard's tables that are missing. It looks first, because {@code IF NOT EXISTS} needs the right
- * to create, and not every database has it. Each statement is a transaction, as most databases insist. Thread-safe.
+ * Creates the JDBC guard's tables if they are missing. It queries them first, because {@code CREATE TABLE IF NOT
+ * EXISTS} needs the right to create tables, and not every database supports it. Each DDL statement runs in its own
+ * transaction, as most databases require. Thread-safe.
  */
 public final class TableCreation {
     /** When several processes start together, all but one may lose a race in the catalogue, each time. */

@@ -3,7 +3,10 @@ package io.mandate.election.internal.fence;
 import io.mandate.election.guard.Guard;
 import io.mandate.election.internal.sql.Dialect;
 
-/** The statements that create the guard's tables. Where a table can choose, its texts compare exactly. */
+/**
+ * The DDL of the JDBC guard's tables for each database. Where a collation can be chosen, it is one that compares names
+ * and ids exactly.
+ */
 public record TableDefinitions(Dialect dialect) {
     public static final String FENCE = "mandate_fence";
     public static final String OPERATIONS = "mandate_operation";

@@ -9,12 +9,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Limits the tags of each transaction on one server. All databases share one table of locks, which by default has room
- * for 64 for each connection. So a transaction tags its first resources, then the batches of its first terms, and then
- * nothing: 48 locks at most.
+ * Limits how many advisory locks the guard takes in one PostgreSQL transaction. Each fenced resource normally costs
+ * four (a {@link PostgresTag}), but the server's shared lock table has by default room for only 64 for each connection.
+ * So a transaction tags its first eight resources individually. Further resources share one batch tag for each term,
+ * for up to four terms, and the rest gets no tag. That makes at most 48 locks.
  *
- * <p>The count is kept here, by the transaction's id, because a setting on the server would pin the connection in some
- * proxies. Thread-safe.
+ * <p>The counts are kept in this process, by transaction id, because a setting on the server would pin the connection
+ * in some proxies. Thread-safe.
  */
 final class TagBudget {
     static final int RESOURCES_MAX = 8;
@@ -24,8 +25,8 @@ final class TagBudget {
     private static final int TRANSACTIONS_MAX = 1_024;
 
     /**
-     * Transactions that a statement names as having used a budget up: more than PostgreSQL's default of connections.
-     * One that is forgotten takes another tag, and is named again.
+     * How many transactions with an exhausted budget a statement lists, which is more than PostgreSQL's default number
+     * of connections. One that drops off the list takes another tag, and is listed again.
      */
     private static final int NAMED_MAX = 128;
 

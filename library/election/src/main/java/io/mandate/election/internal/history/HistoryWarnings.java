@@ -7,7 +7,10 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Warns for all histories of a loop: what troubles one troubles thousands. Confined to the loop. */
+/**
+ * Logs rate-limited warnings when a {@link TermHistory} cannot be written. All elections of an event loop share one
+ * instance, because one failure of the store can affect thousands of them. Confined to the loop.
+ */
 public final class HistoryWarnings {
     private static final Logger LOG = LoggerFactory.getLogger(TermHistory.class);
 
@@ -29,7 +32,7 @@ public final class HistoryWarnings {
         }
     }
 
-    /** Those that get no warning are named at the level DEBUG. */
+    /** Logs that entries were dropped; at DEBUG if the rate limit suppresses the warning. */
     void dropped(String election, String cause) {
         droppedSoFar++;
         String line = "history-dropped election={} so-far={} cause=\"{}\"";

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** A history as text: one line per term, with fields separated by tabs, which names cannot contain. */
+/**
+ * The stored format of an election's {@link TermHistory}: one line for each term, with fields separated by tabs, which
+ * names cannot contain.
+ */
 final class TermHistoryText {
     private static final String NONE = "-";
 

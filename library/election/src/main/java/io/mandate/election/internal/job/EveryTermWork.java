@@ -15,14 +15,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Work that runs once in each term of a candidate, beside its schedules. Runs on the loop. */
+/**
+ * Implements {@code Election.runInEveryTerm}: starts the work on a worker thread when a term begins, and interrupts it
+ * when the term ends. If the work fails, the candidate resigns so that another one can try. Runs on the loop.
+ */
 final class EveryTermWork {
     private static final Logger LOG = LoggerFactory.getLogger(EveryTermWork.class);
 
-    /** Work that fails everywhere must not change the leader as fast as the store can. */
+    /** Delays resigning, so that work which fails on every candidate does not cause rapid leader changes. */
     private static final long RESIGN_DELAY_NANOS = 1_000_000_000;
 
-    /** So long its weight does not count after a failure: a healthy candidate with less work may lead. */
+    /**
+     * How long the candidate campaigns with weight 0 after a failure, so that a healthy one with less work can lead.
+     */
     private static final long STAND_BACK_NANOS = 30_000_000_000L;
 
     private final ElectionDriver election;

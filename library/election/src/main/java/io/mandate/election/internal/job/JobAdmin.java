@@ -23,7 +23,10 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** Reads and changes the records of an election's jobs, from outside of their leader. Thread-safe. */
+/**
+ * The implementation behind the public {@code Jobs}: lists, pauses, resumes and triggers the jobs of an election by
+ * reading and updating their records in the store. The caller need not be the leader. Thread-safe.
+ */
 public final class JobAdmin {
     /** The leader writes a record twice for each run, so nearly every second try wins even at the shortest period. */
     private static final int TRIES_MAX = 50;

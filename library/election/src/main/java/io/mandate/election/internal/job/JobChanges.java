@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Tells a leader which of its jobs an operator has changed, by one request for all of them. Only speed depends on it.
- * Runs on the loop.
+ * Notifies the leader when an operator pauses, resumes or triggers one of its jobs. It watches or polls the jobs'
+ * {@linkplain JobKeys#listing listing keys}, with one request for all jobs. A missed notification only delays the
+ * change until the leader next reads the job's record. Runs on the loop.
  */
 final class JobChanges {
     /**
@@ -36,21 +37,21 @@ final class JobChanges {
         this.election = election;
         this.changed = changed;
         this.watches = store.guarantees().watches() && store.guarantees().expiry() == StoreGuarantees.Expiry.STORE;
-        this.watch = watches ? store.watch(JobKeys.listings(election), () -> loop.execute(this::look)) : Watch.NONE;
-        lookLater();
+        this.watch = watches ? store.watch(JobKeys.listings(election), () -> loop.execute(this::poll)) : Watch.NONE;
+        pollLater();
     }
 
-    private void lookLater() {
+    private void pollLater() {
         if (!watches) {
-            loop.schedule(POLL_NANOS, this::look);
+            loop.schedule(POLL_NANOS, this::poll);
         }
     }
 
-    private void look() {
+    private void poll() {
         if (!closed) {
             store.list(JobKeys.listings(election), LeaseStore.LIST_MAX)
                     .whenComplete((listings, failure) -> loop.execute(() -> {
-                        lookLater();
+                        pollLater();
                         if (failure == null && !closed) {
                             listings.forEach(this::found);
                         }

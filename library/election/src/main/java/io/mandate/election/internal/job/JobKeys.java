@@ -8,14 +8,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The keys of one job. The new ones are below the election's history, so that a user of the store who may hold the
- * election may write them.
+ * The three keys of a scheduled job in the store: its last claimed {@link #slot}, its status {@link #record}, and an
+ * empty {@link #listing} key. The last two are below the election's history prefix, so the permissions for the election
+ * cover them.
  *
- * <p>Each job also has an empty key that lists it, because some stores cannot list below a slash, and one directory of
- * all records would be written as a whole. An operator writes that key again after a change, so the leader needs to
- * watch only these keys.
+ * <p>The listing keys serve as an index of the jobs, because some stores cannot list recursively, and would rewrite all
+ * records together if they shared a directory. An operator's change also rewrites the listing key, so the leader needs
+ * to watch only those.
  *
- * @param election that of the application, also if the job is spread
+ * @param election the application's election, even if the job is spread and so has an election of its own
  * @param name empty for the only schedule of an election
  */
 public record JobKeys(String election, String name) {

@@ -19,14 +19,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says what happens to one job on this candidate: in the log, and to the monitors. Runs on the loop. */
+/**
+ * Reports the events of one scheduled job to the log and to the {@link ElectionMonitor}s, and remembers its last
+ * failures for the health report. Runs on the loop.
+ */
 public final class JobReports implements JobLog {
     private static final Logger LOG = LoggerFactory.getLogger(JobReports.class);
 
     private final ElectionMonitor.Job job;
     private final String fields;
     private final Consumer<Consumer<ElectionMonitor>> monitors;
-    private final Seldom turns = new Seldom();
+    private final Seldom handOverWarnings = new Seldom();
     private volatile String storeFailure = "";
     private volatile String runFailure = "";
     private @Nullable Instant loggedAhead;
@@ -74,7 +77,7 @@ public final class JobReports implements JobLog {
     }
 
     @Override
-    public void recordWentBack(Instant ran, Optional<SlotRecord> stored) {
+    public void recordRolledBack(Instant ran, Optional<SlotRecord> stored) {
         LOG.warn(
                 "schedule-record-went-back {} ran={} stored={} cause=\"{}\" consequence=\"{}\"",
                 fields,
@@ -130,8 +133,8 @@ public final class JobReports implements JobLog {
     }
 
     @Override
-    public void asksForTurn(Instant due, Moment now) {
-        if (turns.allows(now)) {
+    public void requestsHandOver(Instant due, Moment now) {
+        if (handOverWarnings.allows(now)) {
             LOG.warn(
                     "schedule-asks-for-turn {} due={} cause=\"the leader does not run this job\" remedy=\"{}\"",
                     fields,

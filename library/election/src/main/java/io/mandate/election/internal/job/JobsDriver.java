@@ -108,7 +108,7 @@ final class JobsDriver {
         }
     }
 
-    /** Its name may belong to another schedule by now. */
+    /** Compares by identity, because the name may belong to a newer schedule by now. */
     private boolean isOpen(OpenSchedule schedule) {
         return open.get(schedule.name()) == schedule;
     }
@@ -346,8 +346,8 @@ final class JobsDriver {
         }
 
         @Override
-        public void askForTurn(JobsEffect.AskForTurn effect) {
-            candidate.askForTurn(effect.asks());
+        public void requestHandOver(JobsEffect.RequestHandOver effect) {
+            candidate.requestHandOver(effect.asks());
         }
 
         @Override

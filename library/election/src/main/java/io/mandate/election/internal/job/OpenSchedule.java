@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A schedule as its application sees it, with the work and the reports behind it. Thread-safe unless noted. */
+/**
+ * The implementation behind a public {@code LeaderSchedule}: a started job with its settings and work, through which
+ * the application reads the job's health and closes it. Thread-safe unless noted.
+ */
 public final class OpenSchedule {
     final ScheduleSettings settings;
     final RunWork work;

@@ -13,7 +13,8 @@ import java.util.concurrent.CompletionStage;
  *
  * @param timeLimit of one run; empty for none
  * @param initialDelay counts from when {@code ready} has completed
- * @param dropsLateSlots whether a term begins as on 0.0.2
+ * @param dropsLateSlots whether a new leader with {@code MissedRuns.SKIP} skips every slot that is already due, as
+ *     release 0.0.2 did
  */
 public record ScheduleSettings(
         JobKeys keys,

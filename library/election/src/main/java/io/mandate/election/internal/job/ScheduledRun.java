@@ -22,7 +22,7 @@ import org.slf4j.MDC;
 
 /** One run of a job's work on a worker thread, with its time limit. It may outlast its term. Runs on the loop. */
 final class ScheduledRun {
-    /** Work that heeds its interruption has returned by then. */
+    /** A run counts as stuck if it has not returned this long after its interruption. */
     private static final long STUCK_NANOS = 1_000_000_000;
 
     private static final String DRAINED = "the drain timeout has passed";

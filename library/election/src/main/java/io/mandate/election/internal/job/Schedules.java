@@ -16,9 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits the schedules of one candidate, and its work for every term, and passes them to a {@link JobsDriver} on the
- * loop. The checks run on the caller's thread, so that an impossible start fails at once. Thread-safe: this object's
- * monitor guards every field.
+ * The registry of one candidate's scheduled jobs and of its {@code runInEveryTerm} work. It checks each new job, for
+ * example for a duplicate name, and passes it to the {@link JobsDriver} on the event loop. The checks run on the
+ * caller's thread, so that an invalid start throws at once. Thread-safe: this object's monitor guards every field.
  */
 public final class Schedules {
     /** Most open schedules of one candidate: for more jobs, use one schedule that reads them from a table. */

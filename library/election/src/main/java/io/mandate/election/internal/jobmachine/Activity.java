@@ -1,11 +1,14 @@
 package io.mandate.election.internal.jobmachine;
 
-/** What a job's state means for the hand-over of its candidate. */
+/**
+ * A summary of a job's state, such as idle, running or stuck. {@link HandOver} uses it to decide whether the candidate
+ * can give up its term without cutting off a run.
+ */
 enum Activity {
     /** The job waits: for its start, for a term, for its next slot, or for a store that has failed. */
     IDLE,
     /** The candidate follows, and the leader leaves this job overdue. */
-    ASKING_FOR_TURN,
+    REQUESTING_HAND_OVER,
     /** The job reads or updates its records, and does not know yet which slots are due. */
     READING,
     /** A run of this term is being claimed, executed or recorded. */
@@ -21,7 +24,7 @@ enum Activity {
         return this == RUNNING || this == STUCK;
     }
 
-    /** Whether the next term must wait. A stuck run of an earlier term keeps only its own job from the next one. */
+    /** Whether the next term must wait for this job. A stuck run of an earlier term blocks only its own job. */
     boolean keepsTerm() {
         return runsInTerm() || this == LATE;
     }

@@ -4,8 +4,8 @@ import io.mandate.election.internal.jobmachine.JobState.FindingHolder;
 import io.mandate.election.internal.jobmachine.JobState.FindingLeader;
 import io.mandate.election.internal.jobmachine.JobState.Following;
 import io.mandate.election.internal.jobmachine.JobState.Follows;
-import io.mandate.election.internal.jobmachine.JobState.Looking;
 import io.mandate.election.internal.jobmachine.JobState.Overdue;
+import io.mandate.election.internal.jobmachine.JobState.Polling;
 import io.mandate.election.internal.jobmachine.JobState.Registering;
 import io.mandate.election.internal.jobmachine.JobState.Sight;
 import io.mandate.election.internal.schedule.JobRecord;
@@ -18,29 +18,31 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Watches a job from a candidate that has it and does not lead. If the job is overdue and the leader does nothing about
- * it, the candidate asks for a turn. It also does if its schedule is not the one in force, and no leader has the job.
- * While nothing is overdue, that costs two reads after each slot, at most every five seconds and at least every minute.
- * Each method returns the next state.
+ * The transitions of a scheduled job while its candidate is not the leader. Each method returns the next state.
+ *
+ * <p>The leader may not have this job, as during a rollout, so the follower polls the job's records. It requests a
+ * hand-over if the job is overdue and nobody runs it, or if its own schedule differs from the stored one and no leader
+ * owns the job. While nothing is overdue, polling costs two reads after each slot, at most every five seconds and at
+ * least every minute.
  */
 record Follower(Records records, JobRules rules, Step step) {
-    /** A leader that has the job claims a slot sooner, also right after it was elected. */
+    /** How late a slot must be to count as overdue. Even a newly elected leader claims it sooner. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
-    /** A leader that has taken the job may have closed it since. But more likely its store is slow, or it has died. */
+    /** The longer wait if the leader owns the job. It may have closed the job, but more likely it is slow or dead. */
     private static final Duration GRACE_OF_HOLDER = Duration.ofSeconds(15);
 
-    private static final Duration FIRST_LOOK = Duration.ofSeconds(1);
-    private static final Duration BUSY_LOOK = Duration.ofSeconds(5);
-    private static final Duration LOOK_MAX = Duration.ofMinutes(1);
+    private static final Duration FIRST_POLL = Duration.ofSeconds(1);
+    private static final Duration BUSY_POLL = Duration.ofSeconds(5);
+    private static final Duration POLL_MAX = Duration.ofMinutes(1);
 
     JobState begin() {
-        return attended(FIRST_LOOK);
+        return attended(FIRST_POLL);
     }
 
-    JobState look(Following state) {
+    JobState poll(Following state) {
         records.readBoth();
-        return new Looking(state.overdue(), records.slot());
+        return new Polling(state.overdue(), records.slot());
     }
 
     JobState answered(Follows state, Records.Answer answer) {
@@ -49,13 +51,13 @@ record Follower(Records records, JobRules rules, Step step) {
         } else if (state instanceof FindingHolder finding) {
             return judge(finding, answer.leader());
         }
-        boolean advanced = state instanceof Looking looking
-                && looking.before().isPresent()
-                && !looking.before().equals(records.slot());
-        return looked(state.overdue(), advanced);
+        boolean advanced = state instanceof Polling polling
+                && polling.before().isPresent()
+                && !polling.before().equals(records.slot());
+        return polled(state.overdue(), advanced);
     }
 
-    private JobState looked(Overdue overdue, boolean advanced) {
+    private JobState polled(Overdue overdue, boolean advanced) {
         Instant now = step.now().wallTime();
         JobRecord job = records.current();
         records.report(log -> log.found(job));
@@ -65,14 +67,14 @@ record Follower(Records records, JobRules rules, Step step) {
             return new Registering(overdue);
         }
         Optional<Instant> due = rules.dueAt(job, now);
-        Duration left = due.map(at -> Duration.between(now, at).plus(GRACE)).orElse(LOOK_MAX);
+        Duration left = due.map(at -> Duration.between(now, at).plus(GRACE)).orElse(POLL_MAX);
         boolean isOverdue = left.isNegative() || left.isZero();
         if (isOverdue || (due.isPresent() && rules.changesSchedule(job))) {
             records.findLeader(step.election);
             return new FindingLeader(overdue, job, isOverdue ? due : Optional.empty());
         }
         return attended(
-                Collections.min(List.of(LOOK_MAX, advanced ? Collections.max(List.of(left, BUSY_LOOK)) : left)));
+                Collections.min(List.of(POLL_MAX, advanced ? Collections.max(List.of(left, BUSY_POLL)) : left)));
     }
 
     private JobState leaderFound(FindingLeader state, long leader) {
@@ -96,16 +98,16 @@ record Follower(Records records, JobRules rules, Step step) {
                 || (held
                         && (state.due().isEmpty()
                                 || state.job().progress().running().isPresent()))) {
-            return attended(BUSY_LOOK);
+            return attended(BUSY_POLL);
         }
         Moment now = step.now();
         Overdue before = state.overdue();
         Sight sight = new Sight(records.job(), records.slot(), state.leader(), held);
         Moment since = sight.equals(before.sight()) ? before.since() : now;
         boolean waited = now.nanosSince(since) >= (held ? GRACE_OF_HOLDER.plus(step.ttl) : GRACE).toNanos();
-        boolean asks = (waited && state.leader() != 0) || (before.asksForTurn() && !held);
-        if (asks && !before.asksForTurn()) {
-            records.report(log -> log.asksForTurn(state.due().orElse(now.wallTime()), now));
+        boolean asks = (waited && state.leader() != 0) || (before.requestsHandOver() && !held);
+        if (asks && !before.requestsHandOver()) {
+            records.report(log -> log.requestsHandOver(state.due().orElse(now.wallTime()), now));
         }
         return new Following(new Overdue(sight, since, asks), step.after(GRACE));
     }

@@ -10,10 +10,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which runs of a candidate's jobs may begin, and when the candidate gives up its term.
+ * The state machine by which a leader with scheduled jobs hands over gracefully. It decides which runs may still begin,
+ * and when the term can be given up.
  *
- * <p>A hand-over to a candidate that asks for a turn, or has a larger weight, interrupts nothing. The jobs finish what
- * was due when the hand-over began. For as long as that takes, the other jobs go on; then the candidate resigns.
+ * <p>The leader is <em>outranked</em> if another candidate requests a hand-over or has a better rank. That interrupts
+ * no run. The jobs finish what was due when the hand-over began. For as long as that takes, the other jobs go on; then
+ * the candidate resigns.
  *
  * <p>Once the candidate resigns, no run begins. But a run that ignores its interruption keeps the term, and must not
  * stop all other jobs with it: they go on while it is stuck.
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>Following</td><td>none</td><td>term began</td><td>Leading</td><td></td></tr>
  *   <tr><td>Leading</td><td>all</td><td>outranked</td><td>Outranked</td><td></td></tr>
  *   <tr><td>Outranked</td><td>all</td><td>tick: the term has its minimum length</td><td>Finishing</td><td></td></tr>
- *   <tr><td>Finishing</td><td>those that were due; all while another job owes one of those</td>
+ *   <tr><td>Finishing</td><td>those that were due; all while another job has yet to finish one of those</td>
  *   <td>tick: no job reads or runs</td><td>Resigning</td><td>resign</td></tr>
  *   <tr><td>Outranked, Finishing</td><td></td><td>no longer outranked</td><td>Leading</td><td></td></tr>
  *   <tr><td>Leading, Outranked, Finishing</td><td></td><td>asked to finish</td><td>Resigning</td><td></td></tr>

@@ -24,7 +24,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** One job of a candidate, from its start until it is closed. It passes each event to its follower or its leader. */
+/**
+ * One scheduled job within the {@link JobsMachine}, from its start until it is closed. It holds the job's
+ * {@link JobState}, and delegates each event to {@link Leader} while the candidate leads, and to {@link Follower}
+ * otherwise.
+ */
 final class Job {
     final JobSpec spec;
     final Records records;
@@ -123,7 +127,7 @@ final class Job {
         if (state instanceof Delayed) {
             start(term);
         } else if (state instanceof Following following) {
-            enter(follower.look(following));
+            enter(follower.poll(following));
         } else if (state instanceof Yielding) {
             enter(leader().read());
         } else if (state instanceof Waiting waiting) {
@@ -216,7 +220,7 @@ final class Job {
         return state instanceof Beginning || state instanceof Claiming;
     }
 
-    /** Derives from the state what each tick asks of all jobs. Called after every change. */
+    /** Caches the activity and the next wake-up, which each tick reads from all jobs. Called after every change. */
     void summarize() {
         activity = activityOfState();
         wakeAt = state instanceof Timed timed ? timed.wakeAt() : records.retryAt();
@@ -226,11 +230,11 @@ final class Job {
         return activity;
     }
 
-    /** A hand-over waits for no read and no claim that has failed. */
+    /** A read or claim that is waiting for a retry counts as idle, so that it does not delay a hand-over. */
     private Activity activityOfState() {
         boolean hasFailed = records.retryAt() != null;
-        if (state instanceof Follows follows && follows.overdue().asksForTurn()) {
-            return Activity.ASKING_FOR_TURN;
+        if (state instanceof Follows follows && follows.overdue().requestsHandOver()) {
+            return Activity.REQUESTING_HAND_OVER;
         } else if (state instanceof Reads && !hasFailed) {
             return Activity.READING;
         } else if (state instanceof Runs && !(hasFailed && isClaiming())) {

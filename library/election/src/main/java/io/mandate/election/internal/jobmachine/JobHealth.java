@@ -5,9 +5,10 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * What a job is doing.
+ * What a scheduled job is doing and what it waits for, as the {@link JobsMachine} reports it. The driver adds the last
+ * failures to make the public {@link ScheduleHealth}.
  *
- * @param endsWithTerm whether the wait lasts until the term's deadline, which only the driver knows
+ * @param endsWithTerm whether the wait lasts at most until the term's deadline, which the driver then adds to the text
  */
 public record JobHealth(ScheduleHealth.State state, String waitsFor, Optional<Instant> slot, boolean endsWithTerm) {
     /** Returns the health of a job that has no term. */

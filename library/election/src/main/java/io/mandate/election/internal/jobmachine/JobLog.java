@@ -10,7 +10,10 @@ import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What a job tells the log and the monitors. */
+/**
+ * The events of a scheduled job that are logged or passed to monitors. The {@link JobsMachine} does no I/O, so it emits
+ * calls of this interface as effects, and its driver supplies the implementation.
+ */
 public interface JobLog {
     /** Logs the first failure of an outage. */
     void storeFailed(Throwable cause);
@@ -19,7 +22,7 @@ public interface JobLog {
 
     void recordDeleted(String key);
 
-    void recordWentBack(Instant ran, Optional<SlotRecord> stored);
+    void recordRolledBack(Instant ran, Optional<SlotRecord> stored);
 
     /** The job was read or written. */
     void found(JobRecord record);
@@ -31,7 +34,7 @@ public interface JobLog {
 
     void scheduleChanged(String from, String to, Instant since);
 
-    void asksForTurn(Instant due, Moment now);
+    void requestsHandOver(Instant due, Moment now);
 
     void skipped(SkippedSlots slots);
 
@@ -47,7 +50,7 @@ public interface JobLog {
     /** The store has a run of an earlier term that never ended. */
     void cutOff(JobRun run);
 
-    /** Reports the runs and slots that a note gives up. */
+    /** Reports the cut-off run and the skipped slots of this step. */
     default void noted(JobStep.Note note) {
         note.cutOff().ifPresent(this::cutOff);
         note.skipped().ifPresent(this::skipped);

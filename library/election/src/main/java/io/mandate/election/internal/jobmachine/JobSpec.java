@@ -4,9 +4,11 @@ import io.mandate.election.internal.schedule.JobPolicy;
 import java.time.Duration;
 
 /**
- * The settings of a job, as far as its machine needs them.
+ * The settings and store keys of a scheduled job that the {@link JobsMachine} needs.
  *
- * @param dropsLateSlots whether a term begins as on 0.0.2
+ * @param spread whether the job has an election of its own
+ * @param dropsLateSlots whether a new leader with {@code MissedRuns.SKIP} skips every slot that is already due, as
+ *     release 0.0.2 did
  */
 public record JobSpec(
         String name,

@@ -12,8 +12,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one job. Each awaits one thing: the store's answer, a time, its work, or its candidate.
- * {@code Transitions} has the table.
+ * The states of one scheduled job in the {@link JobsMachine}. In each state the job waits for one thing: an answer of
+ * the store, a timer, the return of its work, or a change of leadership. {@code Transitions} lists the legal
+ * transitions.
  */
 sealed interface JobState {
     /** A state with a timer. */
@@ -40,8 +41,8 @@ sealed interface JobState {
     /** What a follower has seen of an overdue job. All of it stays the same unless a leader attends to the job. */
     record Sight(Optional<JobRecord> job, Optional<SlotRecord> slot, long leader, boolean held) {}
 
-    /** Since when a follower has had a sight, if it has one. */
-    record Overdue(@Nullable Sight sight, Moment since, boolean asksForTurn) {}
+    /** Since when a follower has seen the same {@link Sight} of an overdue job, and whether it requests a hand-over. */
+    record Overdue(@Nullable Sight sight, Moment since, boolean requestsHandOver) {}
 
     record Unready() implements JobState {}
 
@@ -49,7 +50,7 @@ sealed interface JobState {
 
     record Following(Overdue overdue, Moment wakeAt) implements Follows, Timed {}
 
-    record Looking(Overdue overdue, Optional<SlotRecord> before) implements Follows {}
+    record Polling(Overdue overdue, Optional<SlotRecord> before) implements Follows {}
 
     record Registering(Overdue overdue) implements Follows {}
 

@@ -37,7 +37,7 @@ public sealed interface JobsEffect {
 
         void campaign(Campaign effect);
 
-        void askForTurn(AskForTurn effect);
+        void requestHandOver(RequestHandOver effect);
 
         void endTerm(EndTerm effect);
 
@@ -74,7 +74,7 @@ public sealed interface JobsEffect {
         }
     }
 
-    /** Try once to write the job's record, and report the note if that works. Nothing waits for it. */
+    /** Try once to write the job's record, and report its skipped slots on success. Nothing waits for the answer. */
     record Offer(String job, long version, String value, JobStep.Note note) implements JobsEffect {
         @Override
         public void accept(Handler handler) {
@@ -138,11 +138,11 @@ public sealed interface JobsEffect {
         }
     }
 
-    /** Begin or cease to ask the leader for a turn. */
-    record AskForTurn(boolean asks) implements JobsEffect {
+    /** Make or withdraw a hand-over request to the leader. */
+    record RequestHandOver(boolean asks) implements JobsEffect {
         @Override
         public void accept(Handler handler) {
-            handler.askForTurn(this);
+            handler.requestHandOver(this);
         }
     }
 

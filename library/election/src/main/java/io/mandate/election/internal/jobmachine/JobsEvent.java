@@ -6,7 +6,11 @@ import io.mandate.election.store.Entry;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** An input of a {@link JobsMachine}. An answer has the attempt of its request, and a late one is ignored. */
+/**
+ * An input of the {@link JobsMachine}: a change of leadership, a call of the application, an answer of the store, the
+ * end of a run, or a timer. An answer carries the attempt number of its request, so that answers to abandoned requests
+ * are ignored.
+ */
 public sealed interface JobsEvent {
     /** Calls the handler's method of this event. */
     void accept(Handler handler);
@@ -56,7 +60,7 @@ public sealed interface JobsEvent {
         }
     }
 
-    /** A candidate that asks for a turn, or has a larger weight, has come or gone. */
+    /** A candidate that requests a hand-over, or has a larger weight, has come or gone. */
     record Outranked(boolean outranked) implements JobsEvent {
         @Override
         public void accept(Handler handler) {

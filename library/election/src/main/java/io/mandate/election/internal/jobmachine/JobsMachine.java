@@ -12,14 +12,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The jobs of one candidate. Pure: events in, effects out, no clock, thread or store of its own. Confined to one thread
- * at a time.
+ * The state machine that schedules all jobs of one candidate. Pure: events in, effects out, no clock, thread or store
+ * of its own. Confined to one thread at a time.
  *
  * <p>Each {@link Job} has a {@link JobState}, which changes as {@link Transitions} lists. In a term its {@link Leader}
  * runs the slots, and otherwise its {@link Follower} watches them. The {@link HandOver} reads those states.
  *
- * <p>What concerns all jobs is settled by a tick that follows the event at once. So many jobs that end together cost
- * one pass, and a job that replaces a closed one keeps the term.
+ * <p>Decisions that depend on all jobs, such as releasing the term, are deferred to an immediate tick. Many jobs that
+ * end together then need only one pass, and closing a job and starting its replacement does not end the term.
  */
 public final class JobsMachine {
     /** The open jobs by name, in the order of their opening. */
@@ -31,7 +31,7 @@ public final class JobsMachine {
     private final Duration drainTimeout;
     private @Nullable JobTerm term;
     private boolean termWorkRuns;
-    private boolean asksForTurn;
+    private boolean requestsHandOver;
     private boolean unsettled;
 
     /** The tick that was asked for. Nothing is due before it. */
@@ -88,8 +88,8 @@ public final class JobsMachine {
     }
 
     /**
-     * Nothing waits for the slots of an undisturbed term. A job that begins to read ends no wait, and may finish
-     * storing which slots it has skipped.
+     * Applies a transition to a job, and asks for a tick if a hand-over or a close may be waiting for the change.
+     * Beginning to read needs no tick: it ends no wait, and the job may finish storing its skipped slots.
      */
     private void change(@Nullable Job job, Consumer<Job> transition) {
         if (job == null) {
@@ -104,7 +104,7 @@ public final class JobsMachine {
             step.add(new JobsEffect.Rethrow(defect));
         }
         job.summarize();
-        boolean isAwaited = !handOver.isAtRest() || job.isClosing() || asksForTurn;
+        boolean isAwaited = !handOver.isAtRest() || job.isClosing() || requestsHandOver;
         unsettled |= isAwaited && job.activity() != before && job.activity() != Activity.READING;
         step.add(new JobsEffect.Show(job.spec.name(), job.health()));
         wakeBy(job.wakeAt());
@@ -141,9 +141,9 @@ public final class JobsMachine {
             step.add(new JobsEffect.Release());
         }
         jobsThat(Job::mayResume).forEach(held -> change(held, Job::resume));
-        if (asksForTurn != handOver.any(Activity.ASKING_FOR_TURN::equals)) {
-            asksForTurn = !asksForTurn;
-            step.add(new JobsEffect.AskForTurn(asksForTurn));
+        if (requestsHandOver != handOver.any(Activity.REQUESTING_HAND_OVER::equals)) {
+            requestsHandOver = !requestsHandOver;
+            step.add(new JobsEffect.RequestHandOver(requestsHandOver));
         }
     }
 

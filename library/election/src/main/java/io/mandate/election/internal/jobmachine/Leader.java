@@ -35,23 +35,25 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Runs one job in one term. The methods are in the order of a slot, and each returns the next state.
+ * The transitions of a scheduled job while its candidate leads. The methods follow the life of a slot (one due time of
+ * the job), and each returns the next state.
  *
  * <p>A leader first writes its token into the job's record, so no earlier term can write there any more. Then it does
- * what {@link JobRules#step} says. A run has four writes: its begin in the job's record, which fails if an operator has
- * paused the job; the claim in the slot record, which only one leader of any release can win; and after the work, its
- * end in both, in the same order. If another term has written in between, the leader reads both again.
+ * what {@link JobRules#step} says. A run takes four compare-and-set writes. The first marks the run as begun in the
+ * {@link JobRecord}, and fails if an operator has paused the job. The second claims the slot in the {@link SlotRecord},
+ * which only one leader of any release can do. After the work, two more record the end in both records, in the same
+ * order. If another term has written in between, the leader reads both again.
  *
  * <p>A run that an operator requests also begins while the job is paused, and writes only the job's record.
  *
  * @param mayBegin whether the hand-over allows a run that became due at a time
  */
 record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step step, Predicate<Instant> mayBegin) {
-    /** The longest timer: the wall clock may be set while a timer waits, and word of a change may be lost. */
-    private static final Duration LOOK_MAX = Duration.ofSeconds(30);
+    /** The longest wait between two reads, because the wall clock may be set, or a notification may be lost. */
+    private static final Duration POLL_MAX = Duration.ofSeconds(30);
 
-    /** How often to look whether the term of another election still has the job. */
-    private static final Duration OTHER_HOLDER_LOOK = Duration.ofSeconds(2);
+    /** How often to check whether the term of another election still has the job. */
+    private static final Duration OTHER_HOLDER_POLL = Duration.ofSeconds(2);
 
     private static final Backoff RETRIES = Backoff.between(Duration.ofSeconds(1), JobRules.RETRY_PAUSE_MAX);
 
@@ -123,7 +125,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
                         .filter(tooLate::isAfter)
                         .isEmpty();
         return itsLeader == holder.token() || awaitsSuccessor
-                ? new Yielding(holder.election(), step.after(OTHER_HOLDER_LOOK))
+                ? new Yielding(holder.election(), step.after(OTHER_HOLDER_POLL))
                 : take();
     }
 
@@ -131,7 +133,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         Instant now = now();
         Optional<SlotRecord> slot = records.slot();
         slot.ifPresent(claim -> reportIfAhead(claim.slot(), now));
-        records.ownRun.lostFrom(slot).ifPresent(own -> records.report(log -> log.recordWentBack(own.slot(), slot)));
+        records.ownRun.lostFrom(slot).ifPresent(own -> records.report(log -> log.recordRolledBack(own.slot(), slot)));
         JobRecord found = records.current();
         JobRecord taken = rules.taken(found, step.election, term.token(), now);
         if (rules.changesSchedule(found)) {
@@ -172,9 +174,9 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
             return refresh();
         }
         Duration left = Duration.between(now(), rest.until());
-        return left.compareTo(LOOK_MAX) <= 0 && !stored().control().paused()
+        return left.compareTo(POLL_MAX) <= 0 && !stored().control().paused()
                 ? new Waiting(rest.until(), step.after(left.isNegative() ? Duration.ZERO : left), false)
-                : new Waiting(rest.until(), step.after(LOOK_MAX), true);
+                : new Waiting(rest.until(), step.after(POLL_MAX), true);
     }
 
     JobState woke(Waiting state) {

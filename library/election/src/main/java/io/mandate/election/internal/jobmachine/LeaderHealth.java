@@ -22,9 +22,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The health of a job in a term, as a function of its state.
+ * Derives the {@link JobHealth} of a job from its state while its candidate leads, including the text that says what
+ * the job waits for.
  *
- * @param own the job's record, if this term has taken it
+ * @param own the job's stored record, if the current term owns it
  */
 record LeaderHealth(JobState state, Optional<JobRecord> own, String election) {
     /** @param retryAt null unless the state's request has failed */

@@ -7,8 +7,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last slot that this candidate has run. A store can lose acknowledged writes, in a failover to an asynchronous
- * standby or a restore; the candidate then goes on after this slot, and not after the stored one.
+ * Remembers in memory the last slot of a job that this candidate has run, so that it does not run the slot again if the
+ * store is rolled back. A restore, or a failover to an asynchronous standby, can lose acknowledged writes. The
+ * candidate then continues after the remembered slot instead of the stored one.
  */
 final class OwnRun {
     private @Nullable SlotRecord last;
@@ -27,12 +28,12 @@ final class OwnRun {
         ended = run;
     }
 
-    /** The run was refused or cut off, so a move may bring a record in which its slot is still due. */
+    /** Forgets a run that was refused or cut off, because its slot may rightly be due again after a move. */
     void undone() {
         last = before;
     }
 
-    /** The leader has decided on this record. If it is behind the run, the clock was set back, and the clock counts. */
+    /** Forgets the run if the leader itself has chosen an earlier position, as it does when the clock was set back. */
     void decided(JobRecord job) {
         if (hasLaterSlotThan(job)) {
             last = null;
@@ -43,9 +44,7 @@ final class OwnRun {
         return hasLaterSlotThan(job) || !withoutEndedRun(job).equals(job);
     }
 
-    /**
-     * If the run was a repetition, a record that went back has its slot too, as that of an attempt that was cut off.
-     */
+    /** Removes from a rolled-back record the attempts and retries that this candidate has already finished. */
     JobRecord withoutEndedRun(JobRecord job) {
         return ended == null ? job : job.without(ended);
     }
@@ -54,7 +53,7 @@ final class OwnRun {
         return last != null && last.slot().isAfter(job.progress().through());
     }
 
-    /** Returns the run if the store has gone back behind its claim. */
+    /** Returns the remembered slot if the store was rolled back to before its claim. */
     Optional<SlotRecord> lostFrom(Optional<SlotRecord> stored) {
         return Optional.ofNullable(last)
                 .filter(own ->

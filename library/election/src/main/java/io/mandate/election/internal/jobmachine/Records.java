@@ -17,7 +17,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The two records of a job as it last saw them, and its one request, which is repeated until it is answered. */
+/**
+ * A job's access to its two records in the store, the {@link JobRecord} and the {@link SlotRecord}. It caches their
+ * last known values and versions, and emits reads and compare-and-set writes as effects. One request is pending at a
+ * time, and is retried with backoff until it is answered or abandoned.
+ */
 final class Records {
     private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(100), Duration.ofSeconds(5));
     private static final int FAILURES_FOR_LONGEST_PAUSE = 6;
@@ -95,7 +99,7 @@ final class Records {
     private boolean listed;
     private boolean outdated;
 
-    /** When the job came to be here; null once the store has had a record of it. */
+    /** When the job was started on this candidate; null once the store has had a record of it. */
     private @Nullable Instant since;
 
     Records(JobSpec spec, JobRules rules, Step step) {
@@ -162,7 +166,7 @@ final class Records {
         send(new FindLeader(election), 0);
     }
 
-    /** It fails if a later term has taken the job. */
+    /** Writes the changed record without a retry. The write fails if a later term has taken the job. */
     void offer(JobStep.Note note) {
         step.add(new JobsEffect.Offer(name, job.version, JobRecordText.write(rules.withNext(note.changed())), note));
     }

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The candidate's settings, and the time and the effects of the event that its machine is handling. */
+/**
+ * The context that the parts of the {@link JobsMachine} share while it handles one event: the current time, the list
+ * that collects the effects, and the election's settings. One instance is reused for all events.
+ */
 final class Step {
     final String election;
     final Duration ttl;
@@ -16,7 +19,7 @@ final class Step {
     private Moment now = new Moment(0, 0);
     private boolean termIsOver;
 
-    /** Counts for all jobs, because a job can follow a closed one of its name. */
+    /** Numbers the requests of all jobs, so that a new job ignores answers meant for a closed one of the same name. */
     private long attempts;
 
     Step(String election, Duration ttl, RandomGenerator random) {

@@ -9,8 +9,8 @@ import io.mandate.election.internal.jobmachine.JobState.FindingLeader;
 import io.mandate.election.internal.jobmachine.JobState.Following;
 import io.mandate.election.internal.jobmachine.JobState.Held;
 import io.mandate.election.internal.jobmachine.JobState.Late;
-import io.mandate.election.internal.jobmachine.JobState.Looking;
 import io.mandate.election.internal.jobmachine.JobState.Noting;
+import io.mandate.election.internal.jobmachine.JobState.Polling;
 import io.mandate.election.internal.jobmachine.JobState.Reading;
 import io.mandate.election.internal.jobmachine.JobState.RecordingCutOff;
 import io.mandate.election.internal.jobmachine.JobState.RecordingEnd;
@@ -27,7 +27,10 @@ import io.mandate.election.internal.schedule.JobStep;
 import java.util.Map;
 import java.util.Set;
 
-/** The transitions of a job. Besides these, a state may stay, and every state may lead to a {@link #ROLE}. */
+/**
+ * The table of legal transitions between {@link JobState}s, against which every change of state is checked. In
+ * addition, a job may always stay in its state, or enter one of the starting states in {@link #ROLE}.
+ */
 final class Transitions {
     /** A job begins anew when a term begins or ends, when it is closed, and when another term has written. */
     static final Set<Class<?>> ROLE = Set.of(Following.class, Reading.class, Retired.class);
@@ -40,8 +43,8 @@ final class Transitions {
             from(Unready.class, Delayed.class),
             from(Delayed.class, Following.class, Reading.class),
             // A follower watches.
-            from(Following.class, Looking.class),
-            from(Looking.class, Following.class, Registering.class, FindingLeader.class),
+            from(Following.class, Polling.class),
+            from(Polling.class, Following.class, Registering.class, FindingLeader.class),
             from(Registering.class, Following.class, FindingLeader.class),
             from(FindingLeader.class, Following.class, FindingHolder.class),
             from(FindingHolder.class, Following.class),

@@ -1,5 +1,6 @@
 /**
- * The jobs of one candidate as a pure machine. {@code JobsMachine} is where to begin, and {@code Leader} has a slot.
+ * The pure state machine that schedules the jobs of one candidate. Start with {@code JobsMachine}; {@code Leader} shows
+ * the steps of one run.
  */
 @NullMarked
 package io.mandate.election.internal.jobmachine;

@@ -10,11 +10,13 @@ import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proves that the work has committed nothing, although it has run statements that could: procedures, and texts of
- * several statements. Work without such statements or savepoints costs no request here.
+ * Detects whether the application's work has ended the guarded transaction by a statement that the guard cannot
+ * inspect, such as a procedure call or a multi-statement string. Work without such statements or savepoints causes no
+ * extra request.
  *
- * <p>The proof is a savepoint, since none outlives its transaction. It is set before the first savepoint of the work,
- * which would take it along when it is released or rolled back to. Thread-safe.
+ * <p>Before the first such statement, this class sets a savepoint and, where possible, reads the transaction id. If the
+ * savepoint still exists later, or the id is unchanged, nothing was committed. The savepoint is also set before the
+ * work's own first one, because releasing or rolling back to that would remove a later savepoint. Thread-safe.
  */
 public final class Continuity {
     private static final String SAVEPOINT = "mandate_guard";
@@ -49,7 +51,7 @@ public final class Continuity {
     }
 
     /** To be called before a statement that could end the transaction. */
-    synchronized void doubt() throws SQLException {
+    synchronized void beforePossibleCommit() throws SQLException {
         if (!inDoubt) {
             anchor();
             transactionBefore = transaction();
@@ -63,7 +65,7 @@ public final class Continuity {
     }
 
     /**
-     * After work that has returned: ends the doubt, where the database can tell without undoing the work.
+     * Verifies after the work that the transaction is the same, if the database can tell without a rollback.
      *
      * @throws SQLException if it is another transaction, or the database fails
      */

@@ -5,7 +5,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 
-/** Notices a procedure that has committed within one transaction, whose connection is not lent. */
+/**
+ * Detects that a statement, such as a procedure call, has committed in the middle of a guarded job's transaction, and
+ * names the suspect statement. It applies {@link Continuity} to connections that are not wrapped in a {@link Loan}. One
+ * instance serves one transaction.
+ */
 public final class HiddenCommits {
     private final Connection connection;
     private final Continuity continuity;
@@ -26,7 +30,7 @@ public final class HiddenCommits {
         if (isSavepoint) {
             continuity.anchor();
         } else {
-            continuity.doubt();
+            continuity.beforePossibleCommit();
             suspect = sql;
         }
     }

@@ -18,10 +18,11 @@ import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object of the driver as the guarded work sees it: with the interfaces of {@code java.sql} that it implements, and
- * nothing else. An object that it returns is lent in the same way if its class implements one of them, whatever type
- * the method declares: so methods that return {@code Object}, or that a later JDBC adds, do not lead out of the guard
- * either. Lent objects that are passed as arguments are unwrapped for the driver.
+ * The proxy around a JDBC object, such as a connection, statement or result set, that guarded work gets under a
+ * {@link Loan}. It exposes only the object's {@code java.sql} interfaces. Every result that implements such an
+ * interface is wrapped too, whatever type the method declares, so the work cannot reach the raw connection through
+ * methods that return {@code Object} or that a later JDBC version adds. Proxies that are passed as arguments are
+ * unwrapped for the driver.
  *
  * <p>Objects that a driver passes to a user's {@link SQLData} class, or puts into a source or result of XML, are not
  * lent.

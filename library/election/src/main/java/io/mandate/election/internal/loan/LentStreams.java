@@ -8,7 +8,10 @@ import java.io.Writer;
 import java.sql.SQLException;
 import java.util.concurrent.locks.Lock;
 
-/** Streams of lent objects. With some drivers each use of a stream is a request on the connection. */
+/**
+ * Wraps the streams, readers and writers that guarded work gets from JDBC objects such as LOBs, so that they stop
+ * working when the {@link Loan} ends. With some drivers, each use of a stream is a request on the connection.
+ */
 final class LentStreams {
     private LentStreams() {}
 

@@ -9,12 +9,12 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection and all objects that come from it, lent to the guarded work. The work cannot end the transaction, which
- * would unlock the fence between two of its writes; and none of the objects works after the work has returned, so
- * nothing is written past the guard.
+ * Lends the guard's JDBC connection to the application's work, through restricting {@linkplain LentObject proxies}. The
+ * work cannot commit or roll back, which would unlock the fence row between two of its writes. Once the work has
+ * returned, the connection and all objects obtained from it stop working, so no later write bypasses the guard.
  *
- * <p>Those objects are {@linkplain LentObject guarded} too. Text that ends the transaction is {@linkplain SqlText
- * refused} if it is recognized; otherwise {@link Continuity} learns that the transaction may end. Thread-safe.
+ * <p>SQL that is {@linkplain SqlText recognized} as ending the transaction is refused. For SQL whose effect is unknown,
+ * {@link Continuity} checks afterwards. Thread-safe.
  */
 public final class Loan {
     private final Connection real;
@@ -83,7 +83,7 @@ public final class Loan {
         }
         if (text.effect() != SqlText.Effect.NONE
                 || (Dialect.of(real) == Dialect.SQL_SERVER && SqlText.mayEndBatch(sql))) {
-            continuity.doubt();
+            continuity.beforePossibleCommit();
         } else if (text.name().equals("SAVEPOINT")) {
             continuity.anchor();
         }

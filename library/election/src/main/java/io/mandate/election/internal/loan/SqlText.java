@@ -10,10 +10,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What a statement may do to the transaction, judged by its first words. That catches a COMMIT in the work, but proves
- * nothing: procedures, and further statements in the same text, are not read.
+ * Classifies an SQL statement by its keywords: whether it ends the transaction, is DDL, or only reads. This is a
+ * heuristic and not a parser. It catches an explicit COMMIT in guarded work, but cannot see what a procedure does.
  *
- * @param name its first word
+ * @param name the statement's first word
  */
 public record SqlText(Effect effect, String name) {
     enum Effect {
@@ -26,8 +26,8 @@ public record SqlText(Effect effect, String name) {
     }
 
     /**
-     * A word or another character, after blanks, comments and empty statements. Possessive, so that a long text is read
-     * once.
+     * A word or another character, after white space, comments and empty statements. Possessive, so that a long text is
+     * read once.
      */
     private static final Pattern WORD =
             Pattern.compile("(?s)(?:[\\s;(]++|--[^\\n]*+|/\\*.*?\\*/)*+([\\p{L}_][\\p{L}\\w$]*+|.)");

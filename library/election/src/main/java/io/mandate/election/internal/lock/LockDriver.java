@@ -27,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The acquisitions of a lock, each a candidate of its own. Thread-safe.
+ * The implementation behind a public {@code DistributedLock}. The lock is an election: each acquisition joins it as a
+ * new candidate, and holds the lock while it leads. Thread-safe.
  *
  * @param <H> the handle of the lock
  */
@@ -113,8 +114,8 @@ public final class LockDriver<H> {
     }
 
     /**
-     * A caller that waits for less than a TTL never sees the lease of a dead holder end, where observers end leases. So
-     * the observation goes on without the caller, for the next one, and closing waits for it.
+     * Keeps observing the holder's lease after a caller has given up. An emulated lease expires only while a client
+     * observes it for a whole TTL, so callers with short timeouts would otherwise never get a dead holder's lock.
      */
     private synchronized void finishObservation(LeaseStore store) {
         if (isClosed() || !observation.isDone() || store.guarantees().expiry() != Expiry.OBSERVER) {

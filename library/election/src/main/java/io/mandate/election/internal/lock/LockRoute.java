@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The candidates of one acquisition. There is one, in the lock's own store, unless this process follows a move: then
- * the acquisition begins where the lock was last seen, and changes its store if it is told so. Thread-safe.
+ * Chooses the store in which one acquisition of a lock campaigns. Normally that is the store that the lock was built
+ * on. While this process follows a move between two stores, the acquisition starts where the lock was last seen, and is
+ * redirected if the lock turns out to be in the other store. Thread-safe.
  */
 final class LockRoute {
     private final ElectionSettings settings;

@@ -9,7 +9,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Binds each lease of a loop to its connection, if the user has chosen that. Thread-safe. */
+/**
+ * The holder's side of the option {@code earlyTakeOver}: binds each lease of a {@link StoreLoop} to a connection to the
+ * store. If the process dies and the connection closes, the lease ends after a short grace period instead of the full
+ * TTL. Does nothing if the option is off. Thread-safe.
+ */
 final class EarlyTakeOver implements LeaseBinding.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(EarlyTakeOver.class);
 

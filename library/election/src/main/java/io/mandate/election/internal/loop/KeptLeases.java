@@ -8,8 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Keeps the leases of a runtime's locks between their acquisitions. A lock object is only counted here, so one that is
- * never closed costs no memory. Thread-safe.
+ * Keeps the shared lease of a runtime's locks alive while no lock is held, so that an acquisition need not request a
+ * new lease. It only counts the open lock objects and holds no reference to them, so one that is never closed can still
+ * be garbage-collected. Thread-safe.
  */
 public final class KeptLeases {
     private record Key(StoreLoop loop, boolean leavesAtShutdown) {}

@@ -4,7 +4,10 @@ import io.mandate.election.TermEnd;
 import io.mandate.election.internal.session.HeldLease;
 import java.time.Duration;
 
-/** Follows the lease of a {@link StoreLoop}. Every method is called on the loop. */
+/**
+ * Is notified when the shared lease of a {@link StoreLoop} begins, is about to expire, or ends. Every method is called
+ * on the loop.
+ */
 public interface LeaseListener {
     /** The loop holds this lease from now on. */
     void leaseBegan(HeldLease lease);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param <F> the effects
  */
 public final class MachineDriver<E, F> {
-    /** A machine that has thrown has not said when to wake it. */
+    /** The delay of the next tick after a machine has thrown, and so has not scheduled one itself. */
     private static final long WAKE_AFTER_DEFECT_NANOS = 1_000_000_000;
 
     private final Scheduler loop;

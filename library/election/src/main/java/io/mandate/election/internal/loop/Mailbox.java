@@ -5,8 +5,9 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the steps of all state machines of one loop, each to its end: a step that is posted during another one runs
- * after it. So no machine is entered while the effects of any machine are being executed. Confined to the loop.
+ * A run-to-completion queue for the state machines of one event loop. A step that is posted while another one runs is
+ * deferred until that has finished. So no machine is re-entered while the effects of any machine are being executed.
+ * Confined to the loop.
  */
 public final class Mailbox {
     private final Queue<Runnable> waiting = new ArrayDeque<>();

@@ -7,9 +7,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** The monitors of a runtime. Thread-safe. */
+/**
+ * The {@link ElectionMonitor}s that are registered with a runtime. Each gets its events in order on a worker thread,
+ * through its own bounded queue, so a slow monitor delays no election. Thread-safe.
+ */
 public final class Monitors {
-    /** All terms of a member can end at once, and begin again. */
+    /** The limit of queued events for each monitor. All partitions of a member can end and begin at once. */
     private static final int WAITING_MAX = 100_000;
 
     private final Executor workers;

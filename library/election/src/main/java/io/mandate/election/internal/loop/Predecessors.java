@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Revokes the leases of processes that had ended on this host when this one began. Each is tried once: if that fails,
- * it ends after its TTL. Confined to the loop, except {@link #ownMark}.
+ * Speeds up a restart after a crash. If an election's queue has a key of an earlier process on this host that
+ * {@link ProcessMarks} proves dead, this class revokes that key's lease. Each lease is tried once; if that fails, it
+ * expires after its TTL. Confined to the loop, except {@link #ownMark}.
  */
 public final class Predecessors {
     private static final Logger LOG = LoggerFactory.getLogger(Predecessors.class);

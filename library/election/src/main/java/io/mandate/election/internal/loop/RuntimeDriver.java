@@ -23,11 +23,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Owns what the elections of a runtime share: the loops, the threads for users' code, and the shutdown hook.
- * Thread-safe.
+ * The implementation behind a public {@code ElectionRuntime}. It owns what the runtime's elections share: the event
+ * loops with their leases, the worker threads for users' code, and the shutdown hook. Thread-safe.
  */
 public final class RuntimeDriver {
-    /** Elections have been left by then: only callbacks of users may still run. */
+    /** How long closing waits for threads. All elections have been left by then, so only callbacks may still run. */
     private static final Duration THREADS_END_MAX = Duration.ofSeconds(10);
 
     private static final long IDLE_THREAD_SECONDS = 10;

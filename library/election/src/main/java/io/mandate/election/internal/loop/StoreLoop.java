@@ -35,9 +35,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The loop of all candidates on one store: it holds the lease that they share, and executes their events one at a time.
- * The lease goes before every other task, and its requests before those in the {@link Lanes}. Everything runs on the
- * loop unless a method says otherwise. Nothing on the loop blocks, and no users' code runs there.
+ * The single-threaded event loop that all candidates with the same store and lease settings share; comments call it
+ * "the loop". It acquires and renews their common lease, and runs their state machines.
+ *
+ * <p>Renewing the lease takes priority over every other task, and bypasses the request queues in {@link Lanes}. Methods
+ * run on the loop unless they say otherwise. Nothing on the loop may block or run users' code.
  */
 public final class StoreLoop {
     private static final Logger LOG = LoggerFactory.getLogger(StoreLoop.class);
@@ -168,7 +170,7 @@ public final class StoreLoop {
         lastTerm = scheduler.now();
     }
 
-    /** For a TTL after a term the next one is expected, as of a lock that is taken again and again. */
+    /** Whether no candidate has led for a TTL. Until then another term is likely, as with a frequently used lock. */
     private boolean isWaiting() {
         return terms == 0 && scheduler.now().nanosSince(lastTerm) > options.ttlMillis() * NANOS_PER_MILLI;
     }
@@ -187,7 +189,7 @@ public final class StoreLoop {
             }
         }
 
-        /** Nobody knows what the task has left undone. Every candidate begins anew on the next lease. */
+        /** Gives up the lease after an unexpected exception, so that every candidate restarts from a known state. */
         @Override
         public void failed(Throwable defect) {
             if (lease != null) {
@@ -282,7 +284,7 @@ public final class StoreLoop {
             driver.wakeAt(effect.when());
             Moment now = scheduler.now();
             if (lease != null && !lease.deadline().hasPassed(now)) {
-                lease.turned(now);
+                lease.loopRan(now);
                 lanes.warnIfOverloaded(now);
             }
         }

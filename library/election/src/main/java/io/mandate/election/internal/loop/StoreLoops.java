@@ -15,7 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The loops of one runtime: one for each store and TTL, for as long as an election uses it. Thread-safe. */
+/**
+ * The reference-counted registry of a runtime's {@link StoreLoop}s. Elections with the same store and lease settings
+ * share a loop, which is closed when the last of them releases it. Thread-safe.
+ */
 final class StoreLoops {
     /** Stores are compared by identity: two clients of one cluster are two stores. */
     private record Key(int storeIdentity, LeaseStore store, SessionOptions options) {

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the answers of a store, and logs once that it fails and once that it answers again. An overloaded store
- * answers some requests and fails others: that is one outage. Confined to the loop unless a method says otherwise.
+ * Logs the beginning and the end of a store's outage once, instead of every failed request. An outage ends only after a
+ * period without failures, so an overloaded store that fails intermittently counts as one outage. Confined to the loop
+ * unless a method says otherwise.
  */
 final class StoreOutages {
     private static final Logger LOG = LoggerFactory.getLogger(StoreOutages.class);

@@ -5,7 +5,11 @@ import io.mandate.election.internal.time.Scheduler;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** A loop on which the lease goes before all other tasks, and whose owner learns of every defect. Thread-safe. */
+/**
+ * Wraps an event loop with what {@link StoreLoop} needs to protect its lease: urgent tasks that skip the queue, a hook
+ * before every task so that a backlog cannot delay a renewal, and a callback for any exception that a task throws.
+ * Thread-safe.
+ */
 final class SupervisedLoop implements Scheduler {
     /** Is called on the loop. */
     interface Supervisor {
@@ -51,7 +55,7 @@ final class SupervisedLoop implements Scheduler {
         };
     }
 
-    /** What runs before a task may still cancel it. */
+    /** A timer's task with its own cancellation flag, because an urgent task that runs just before it may cancel it. */
     private static final class Planned implements Runnable {
         private final Runnable task;
         volatile boolean cancelled;

@@ -16,7 +16,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member's part in a partitioned workload. Pure: events go in and effects come out; it has no clock, thread or
+ * The state machine of one member of a partitioned workload: it maintains the plan, which assigns partitions to
+ * members, and campaigns for its own partitions. Pure: events go in and effects come out; it has no clock, thread or
  * store of its own. Confined to one thread at a time.
  *
  * <p>It does three things side by side, each by what it last read from the store:

@@ -4,7 +4,10 @@ import io.mandate.election.internal.plan.Plan;
 import io.mandate.election.internal.time.Moment;
 import java.util.List;
 
-/** What the driver of a membership must do. Effects are executed in order. */
+/**
+ * An action that the {@link Membership} state machine asks its driver to perform, such as writing the plan or
+ * campaigning for partitions. Effects must be executed in order.
+ */
 public sealed interface MembershipEffect {
     /** Calls the handler's method of this effect. */
     void accept(Handler handler);

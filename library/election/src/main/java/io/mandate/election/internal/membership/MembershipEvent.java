@@ -1,6 +1,9 @@
 package io.mandate.election.internal.membership;
 
-/** Something that happened to a membership. */
+/**
+ * An input of the {@link Membership} state machine: a change of the member's registration or partitions, an answer or
+ * notification of the store, a request to leave, or a timer.
+ */
 public sealed interface MembershipEvent {
     /** Calls the handler's method of this event. */
     void accept(Handler handler);

@@ -6,8 +6,9 @@ import io.mandate.election.internal.plan.Planner;
 import java.util.List;
 
 /**
- * A workload as a member read it. The plan is read first: a member that replaces exactly this plan has seen the members
- * as they were after it was written.
+ * The stored state of a partitioned workload as one member has read it: the assignment of partitions (the plan), the
+ * members and the operators' settings. The plan is read first, so a member that replaces it by compare-and-set has a
+ * list of members that is newer than that plan.
  *
  * @param planVersion of the plan's key; 0 if there is no plan yet
  * @param plan which member should own which partition

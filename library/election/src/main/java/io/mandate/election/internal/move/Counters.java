@@ -10,15 +10,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Chooses the counter that a move begins: its tokens are above all that the election has had anywhere. Pure. */
+/**
+ * Computes the {@link MoveRecord}s that a move of an election writes to its target and source stores. Above all, it
+ * chooses where the target's sequence of fencing tokens (its counter) starts: above every token that the election has
+ * had in any store, so that guards accept the new leaders. Pure.
+ */
 final class Counters {
-    /** For the terms that the old counter still issues. It is small, so that tokens stay near the clock. */
+    /** Headroom for tokens that the source still issues. It is small, so that tokens stay close to the clock. */
     private static final long GAP = 1L << 20;
 
-    /** For the revisions of a busy store during a deployment that turns spreading on or off. */
+    /**
+     * The head start in tokens that the selected kind of election gets when a move turns spreading on or off. It
+     * exceeds the revisions of a busy store during a deployment.
+     */
     private static final long LEAD = 1L << 22;
 
-    /** Above the revisions of a restored Mandate. With the clock added, it stays below 2^53 for a century. */
+    /**
+     * The base of clock-derived tokens, above the revisions of a restored Mandate store. With the clock added, it stays
+     * below 2^53 for a century.
+     */
     private static final long CLOCK_BASE = 5_000_000_000_000_000L;
 
     private static final Instant CLOCK_BEGIN = Instant.parse("2025-01-01T00:00:00Z");

@@ -18,9 +18,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 
 /**
- * The end of a move: sees the last holders in the source finish, and strikes them off the {@link TransitRecord}s in the
- * target. No term begins in the source any more, so the records only shrink, and any number of processes may do this at
- * once. Thread-safe, with one round at a time.
+ * The last phase of a move between stores. Locks that were held in the source must not be granted in the target until
+ * they are released. This class polls their holders, and removes each finished one from the target's
+ * {@link TransitRecord}s. No new term begins in the source, so these lists only shrink, and several processes may drain
+ * at once. Thread-safe, with one round at a time.
  */
 final class Drain {
     /**
@@ -45,18 +46,18 @@ final class Drain {
         this.holders = new SourceHolders(move, clocks);
     }
 
-    /** Looks at the remaining holders once, and returns whether nothing is left to do. */
+    /** Polls the remaining holders once, and returns whether nothing is left to do. */
     CompletionStage<Boolean> round() {
         return draining()
                 .thenCompose(transits -> transits.isEmpty()
                         ? CompletableFuture.completedFuture(true)
                         : search(transits)
-                                .thenCompose(found -> holders.look())
-                                .thenCompose(looked -> Steps.forEach(transits, this::update))
+                                .thenCompose(found -> holders.pollOnce())
+                                .thenCompose(polled -> Steps.forEach(transits, this::update))
                                 .thenApply(updated -> allKnown && remaining().isEmpty()));
     }
 
-    /** A store that the names have not come from says nothing about their holders. */
+    /** Returns the unfinished transits of this move that really come from the configured source store. */
     private CompletionStage<List<TransitRecord>> draining() {
         return Origins.read(target).thenCompose(here -> {
             List<TransitRecord> transits = move.unfinishedIn(here).stream()
@@ -101,8 +102,8 @@ final class Drain {
                 .filter(lock -> TermOrigin.isWithin(lock, transit.formerName()))
                 .toList();
         String key = TransitRecord.key(transit.election());
-        return Steps.forEach(timed, lock -> lookAtTimedLock(lock, transit))
-                .thenCompose(looked -> target.read(key))
+        return Steps.forEach(timed, lock -> checkTimedLock(lock, transit))
+                .thenCompose(polled -> target.read(key))
                 .thenCompose(read -> read.flatMap(entry -> TransitRecord.parse(entry.value()))
                         .filter(present -> present.id() == transit.id())
                         .map(present -> present.with(present.held().narrowedTo(heldOf(transit))))
@@ -123,7 +124,7 @@ final class Drain {
     }
 
     /** A lock that only keeps its minimum time is copied. One whose holder still works may be extended or released. */
-    private CompletionStage<Void> lookAtTimedLock(String lock, TransitRecord transit) {
+    private CompletionStage<Void> checkTimedLock(String lock, TransitRecord transit) {
         return source.read(TimedKeys.key(lock)).thenCompose(found -> {
             Entry held = found.filter(this::isHeld).orElse(null);
             if (held == null) {

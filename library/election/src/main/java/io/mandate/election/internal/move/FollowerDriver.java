@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a {@link StorePair} open, and reads both of its stores every second. It reports their changes, and completes a
- * move between them, in either direction, that has closed its source and does not go on. Runs on a loop of its own.
+ * The implementation behind a public {@code MoveFollower}. It registers a move's two stores as a {@link StorePair}, so
+ * that this process's locks can use either. It also polls both every second, notifies listeners of changes, and
+ * completes a move in either direction that has stalled after closing its source. Runs on its own event loop.
  */
 public final class FollowerDriver {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerDriver.class);
@@ -37,7 +38,7 @@ public final class FollowerDriver {
     /** After so many polls without a change, the mover may be dead. A second mover beside a living one does no harm. */
     private static final int POLLS_UNTIL_HELP = 3;
 
-    /** No follower waits for a drain, and its scan is too expensive for all instances to make beside a living mover. */
+    /** Draining scans the source, which is expensive and not urgent, so a follower waits longer before it helps. */
     private static final int POLLS_UNTIL_DRAIN = 60;
 
     private record Seen(Origins source, Origins target) {}

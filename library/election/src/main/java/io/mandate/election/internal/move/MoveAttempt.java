@@ -17,18 +17,21 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * One try to bring all names of a move to the target. It can be cut off after any step and made again.
+ * One attempt to move elections and locks from a source store to a target store. It can fail after any step and be
+ * repeated safely.
  *
  * <ol>
- *   <li>Exclude other movers, and hold the elections. This is the only step that waits for the application.
- *   <li>Prepare the target. Up to here, a failure changes nothing for the running instances.
- *   <li>Close the source. From here on, every process that knows both stores completes the move.
- *   <li>Wait until no lock can rely on origins that it has read before that.
- *   <li>Open the target.
+ *   <li>Lock out other moves, and become the leader of the elections, so that no job runs. This is the only step that
+ *       waits for the application.
+ *   <li>Copy the jobs to the target. Up to here, a failure changes nothing for the running instances.
+ *   <li>Close the source, by recording the departure there. From here on, every process that knows both stores
+ *       completes the move.
+ *   <li>Wait until the {@link Origins} that locks have cached from before that have expired.
+ *   <li>Open the target, by recording the arrival there.
  * </ol>
  *
- * <p>Locks are never held, so their callers do not wait. {@link Clearance} keeps their holders in the two stores apart,
- * until a {@link Drain} has seen the last one in the source finish.
+ * <p>The move never acquires the application's locks, so their callers do not wait. {@link Clearance} keeps their
+ * holders in the two stores apart, until a {@link Drain} has seen the last one in the source finish.
  */
 final class MoveAttempt {
     /** A name in both stores; the sides are equal for a move in place. */
@@ -40,7 +43,7 @@ final class MoveAttempt {
     private final Scheduler loop;
     private final long random;
     private final Runnable closing;
-    private final Turns turns;
+    private final ElectionHolds holds;
     private final SourceHolders holders;
 
     /** @param closing called before the source is closed */
@@ -49,13 +52,13 @@ final class MoveAttempt {
         this.loop = loop;
         this.random = random;
         this.closing = closing;
-        this.turns = new Turns(move.target(), loop);
+        this.holds = new ElectionHolds(move.target(), loop);
         this.holders = new SourceHolders(move, loop);
     }
 
     /** Returns the names that have arrived by this try; none if all were there. Call {@link #release} afterwards. */
     CompletionStage<List<NameMove>> run() {
-        // The first look spares the store all writes at each start of an application whose move is long done.
+        // The first check spares the store all writes at each start of an application whose move is long done.
         return unlessDone(
                 due -> Steps.forEach(due.keySet(), name -> inTarget(name).excludeOtherMovers())
                         .thenCompose(alone -> unlessDone(this::move)));
@@ -69,7 +72,7 @@ final class MoveAttempt {
     }
 
     private Side inTarget(String name) {
-        return new Side(move.targetStore(), name, turns);
+        return new Side(move.targetStore(), name, holds);
     }
 
     private CompletionStage<List<NameMove>> move(NavigableMap<String, String> due) {
@@ -87,7 +90,7 @@ final class MoveAttempt {
      * gives up, because an opposite move may be waiting for this one.
      */
     private CompletionStage<Sides> sides(Side target, String formerName) {
-        Side source = new Side(move.sourceStore(), formerName, turns);
+        Side source = new Side(move.sourceStore(), formerName, holds);
         return target.excludeOtherMovers()
                 .thenCompose(held -> ElectionQueue.first(target.store(), target.movers()))
                 .thenCompose(own -> ElectionQueue.livingLeader(source.store(), source.movers())
@@ -102,7 +105,10 @@ final class MoveAttempt {
                 .thenCompose(sides -> requireDrained(sides).thenApply(drained -> sides));
     }
 
-    /** The holders in the store before the source would be forgotten, unless the name goes back there. */
+    /**
+     * Refuses to move a name whose previous move is still draining, because the holders in that earlier store would be
+     * forgotten. Moving back to that store is allowed.
+     */
     private static CompletionStage<Void> requireDrained(Sides sides) {
         return Origins.read(sides.source.store())
                 .thenAcceptBoth(
@@ -147,8 +153,9 @@ final class MoveAttempt {
         return RequestLimits.oneByOne(
                         sides,
                         side -> side.elections()
-                                .thenApply(names -> names.stream().map(name -> new Turns.Key(side.store(), name))))
-                .thenCompose(keys -> turns.holdAll(
+                                .thenApply(
+                                        names -> names.stream().map(name -> new ElectionHolds.Key(side.store(), name))))
+                .thenCompose(keys -> holds.holdAll(
                         keys.stream().flatMap(ofSide -> ofSide).distinct().toList()));
     }
 
@@ -160,7 +167,7 @@ final class MoveAttempt {
                         : sides.source.hold().thenApply(from -> new Held(sides, from, to)));
     }
 
-    /** A try keeps the id of an earlier one that has closed a name, because locks are going by that id. */
+    /** Plans the writes. It reuses the id of an earlier attempt that has closed a source, because locks rely on it. */
     private List<NameMove> plan(List<Held> all) {
         long id = all.stream()
                 .flatMap(held -> held
@@ -229,12 +236,12 @@ final class MoveAttempt {
 
     /** Names the elections and locks whose holders have not handed over yet. */
     List<String> awaited() {
-        return Stream.concat(turns.awaited().stream(), holders.awaited().stream())
+        return Stream.concat(holds.awaited().stream(), holders.awaited().stream())
                 .toList();
     }
 
     /** Releases all elections, and makes every further step fail. */
     CompletableFuture<Void> release() {
-        return CompletableFuture.allOf(turns.release(), holders.close());
+        return CompletableFuture.allOf(holds.release(), holders.close());
     }
 }

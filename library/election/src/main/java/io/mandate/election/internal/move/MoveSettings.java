@@ -16,9 +16,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Everything that describes a move, validated.
+ * The validated settings of an {@code ElectionMove}, which moves elections to another store or name.
  *
- * @param target its store is the target, and its candidate is the mover
+ * @param target the target store, and the candidate settings with which the move campaigns
  * @param formerStore empty if the names stay in the target's store
  * @param formerNames the name before the move, for each name after it
  * @param aboveToken all new tokens are larger

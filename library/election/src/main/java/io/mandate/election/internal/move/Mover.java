@@ -18,9 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a move: repeats its {@link MoveAttempt} after each failure of a store, until the timeout, and then runs its
- * {@link Drain}. The drain goes on after the caller has its result, while both stores are open. Runs on a loop of its
- * own.
+ * Runs a move of elections to another store or name. It retries the {@link MoveAttempt} after failures of a store until
+ * the timeout. Once an attempt has succeeded, it runs the {@link Drain}, which waits for locks that are still held in
+ * the source. The drain may continue after the caller has its result, as long as both stores are open. Runs on its own
+ * event loop.
  */
 public final class Mover {
     private static final Logger LOG = LoggerFactory.getLogger(Mover.class);
@@ -199,7 +200,7 @@ public final class Mover {
         List<String> awaited = attempt == null ? List.of() : attempt.awaited();
         String why = "a store does not answer";
         if (!awaited.isEmpty()) {
-            why = "it has not got its turn in " + String.join(" and ", awaited)
+            why = "it is still waiting for " + String.join(" and ", awaited)
                     + ", whose holder is still at work or whose store does not answer";
         } else if (lastFailure != null) {
             why = Causes.describe(lastFailure);

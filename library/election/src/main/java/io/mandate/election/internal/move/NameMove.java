@@ -15,12 +15,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /**
- * The writes that move one name, for a try that holds both of its sides. Each can be repeated without harm.
+ * The store writes that move one election or lock: copying its jobs, closing the source and opening the target. A
+ * {@link MoveAttempt} calls them while it holds the elections in both stores. Each write is idempotent.
  *
- * <p>In a deployment that turns {@code spread} on or off, both the election and those below it have leaders with new
- * tokens. The kind that the move names begins higher, so it gets the resources whichever writes first.
+ * <p>A deployment may also turn {@code spread} on or off, which gives each job an election of its own. The shared
+ * election and those of the jobs then have leaders at the same time. The kind that the move selects gets the larger
+ * fencing tokens, so it wins the guarded resources whichever writes first.
  *
- * @param source the target again for a move in place
+ * @param source equal to the target if the election keeps its store and name
  */
 record NameMove(Side source, Side.State from, Side target, Side.State to, TransitRecord transit, MoveRecord arrival) {
     private boolean isInPlace() {

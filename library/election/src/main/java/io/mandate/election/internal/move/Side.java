@@ -26,8 +26,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** One name in the source or in the target, as one try of a move holds and changes it. Thread-safe. */
-record Side(LeaseStore store, String name, Turns turns) {
+/**
+ * One end of a move: an election or lock name in the source or the target store, with the operations that a
+ * {@link MoveAttempt} performs there. An update first checks that the attempt still leads the elections that it has
+ * taken. Thread-safe.
+ */
+record Side(LeaseStore store, String name, ElectionHolds holds) {
     /** Marks the jobs that have left. A leader of 0.0.3 knows no moves, and runs no job of a larger token. */
     static final long TOKEN_OF_DEPARTED = Long.MAX_VALUE;
 
@@ -44,7 +48,7 @@ record Side(LeaseStore store, String name, Turns turns) {
     }
 
     CompletionStage<HeldTerm> excludeOtherMovers() {
-        return turns.hold(store, movers());
+        return holds.hold(store, movers());
     }
 
     CompletionStage<Map<String, JobRecord>> jobs() {
@@ -72,7 +76,7 @@ record Side(LeaseStore store, String name, Turns turns) {
     /** Waits for the terms of all {@link #elections}, so that no run is under way, and then reads the side. */
     CompletionStage<State> hold() {
         return elections()
-                .thenCompose(all -> RequestLimits.oneByOne(all, election -> turns.hold(store, election)))
+                .thenCompose(all -> RequestLimits.oneByOne(all, election -> holds.hold(store, election)))
                 .thenCompose(terms -> terms.isEmpty()
                         ? probe().thenCompose(creation -> read(terms, creation))
                         : read(terms, terms.get(0).origin().creation()));
@@ -92,7 +96,7 @@ record Side(LeaseStore store, String name, Turns turns) {
     /** Learns how far the tokens of a lock have counted, by a key beside its queue that is on the mover's lease. */
     private CompletionStage<Long> probe() {
         return ElectionQueue.first(store, movers()).thenCompose(mover -> {
-            turns.requireValid();
+            holds.requireValid();
             Entry own = mover.orElseThrow(() -> new StoreException("the key of the mover was deleted"));
             String key = CandidateKeys.prefix(name) + "move-" + own.creation();
             return store.compareAndSet(key, 0, "", own.leaseId()).thenCompose(result -> {
@@ -143,7 +147,7 @@ record Side(LeaseStore store, String name, Turns turns) {
     /** The terms are checked between the read and the write, so a paused move cannot overwrite what came after it. */
     private CompletionStage<Void> change(String key, UnaryOperator<Optional<String>> change) {
         return store.read(key).thenCompose(present -> {
-            turns.requireValid();
+            holds.requireValid();
             return change.apply(present.map(Entry::value))
                     .map(after -> Steps.replace(store, key, present, after))
                     .orElseGet(Steps::none);

@@ -26,13 +26,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the locks, elections and partitions that are held below some names in the source of a move, and sees their
- * holders finish. A holder that is still there at the second look is asked to hand over. Thread-safe.
+ * Finds out which of the moved locks, elections and partitions are still held in the source store of a move, and polls
+ * until their holders have finished. A holder that is still there at the second poll is asked to hand over.
+ * Thread-safe.
  */
 final class SourceHolders {
     private static final Logger LOG = LoggerFactory.getLogger(SourceHolders.class);
     private static final long POLL_NANOS = 200_000_000;
-    private static final int TURNS_MAX = 64;
+    private static final int HAND_OVER_REQUESTS_MAX = 64;
     private static final int NAMED_MAX = 5;
     private static final long NOT_SEEN = -1;
 
@@ -47,11 +48,11 @@ final class SourceHolders {
     private final LeaseStore store;
     private final Scheduler loop;
 
-    /** The creation of the key that was first in each queue at the first look. Later keys do not count. */
+    /** The creation of the key that was first in each queue at the first poll. Later keys do not count. */
     private final NavigableMap<String, Long> holders = new TreeMap<>();
 
-    private final Map<String, Turn> asked = new TreeMap<>();
-    private CompletableFuture<Void> turnsClosed = CompletableFuture.allOf();
+    private final Map<String, ElectionHold> asked = new TreeMap<>();
+    private CompletableFuture<Void> holdsClosed = CompletableFuture.allOf();
     private boolean closed;
 
     SourceHolders(MoveSettings move, Scheduler loop) {
@@ -127,8 +128,8 @@ final class SourceHolders {
         return List.copyOf(holders.keySet());
     }
 
-    /** Looks at each remaining queue once. */
-    CompletionStage<Void> look() {
+    /** Polls each remaining queue once. */
+    CompletionStage<Void> pollOnce() {
         List<String> queues = remaining();
         List<List<String>> batches = IntStream.iterate(
                         0, from -> from < queues.size(), from -> from + LeaseStore.BATCH_MAX)
@@ -152,29 +153,29 @@ final class SourceHolders {
             holders.put(queue, first.get().creation());
         } else if (first.isEmpty() || first.get().creation() != seen) {
             holders.remove(queue);
-            endTurn(queue);
+            withdrawRequest(queue);
         } else {
-            return asked.size() < TURNS_MAX && !asked.containsKey(queue);
+            return asked.size() < HAND_OVER_REQUESTS_MAX && !asked.containsKey(queue);
         }
         return false;
     }
 
-    /** A turn also observes the holder's lease, which some stores need to end that of a dead process. */
+    /** Joining the queue also observes the holder's lease, without which an emulated lease would never expire. */
     private void askToHandOver(String queue) {
-        Turn turn = Turn.ask(move.target().ofMove(store, queue));
-        turn.term().thenRun(turn::close);
+        ElectionHold hold = ElectionHold.ask(move.target().ofMove(store, queue));
+        hold.term().thenRun(hold::close);
         synchronized (this) {
-            asked.put(queue, turn);
+            asked.put(queue, hold);
             if (closed) {
-                endTurn(queue);
+                withdrawRequest(queue);
             }
         }
     }
 
-    private void endTurn(String queue) {
-        Turn turn = asked.remove(queue);
-        if (turn != null) {
-            turnsClosed = CompletableFuture.allOf(turnsClosed, turn.close());
+    private void withdrawRequest(String queue) {
+        ElectionHold hold = asked.remove(queue);
+        if (hold != null) {
+            holdsClosed = CompletableFuture.allOf(holdsClosed, hold.close());
         }
     }
 
@@ -186,7 +187,7 @@ final class SourceHolders {
     }
 
     private void poll(CompletableFuture<Void> ended) {
-        look().whenComplete((looked, failure) -> {
+        pollOnce().whenComplete((polled, failure) -> {
             if (failure != null) {
                 ended.completeExceptionally(failure);
             } else if (remaining().isEmpty()) {
@@ -207,7 +208,7 @@ final class SourceHolders {
 
     synchronized CompletableFuture<Void> close() {
         closed = true;
-        List.copyOf(asked.keySet()).forEach(this::endTurn);
-        return turnsClosed;
+        List.copyOf(asked.keySet()).forEach(this::withdrawRequest);
+        return holdsClosed;
     }
 }

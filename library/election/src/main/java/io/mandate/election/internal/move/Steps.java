@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Chains the asynchronous steps of a move. */
+/** Helpers for composing the asynchronous store operations of a move: in sequence, in parallel, or after a pause. */
 final class Steps {
     private Steps() {}
 

@@ -14,15 +14,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rule of moves, for elections, partitions and all kinds of locks: <b>a term begins only in the store where its
- * name lives, and only when nobody holds that name in the store that it came from.</b>
+ * Decides whether a term may begin when its election, partition or lock may have been moved between stores. The rule
+ * is: <b>a term begins only in the store where its name lives, and only when nobody still holds that name in the store
+ * that it came from.</b>
  *
- * <p>A name lives in the source until its arrival is written in the target. A process that knows one store goes by the
- * records there, so it stops at the departure, and starts when the {@link TransitRecord} says that the name is free. A
- * process with a {@link StorePair} looks into the other store instead, so its locks never wait for the move.
+ * <p>A move records first a departure in the source, and then an arrival in the target. The name lives in the source
+ * until the arrival. A process that knows only the source stops at the departure. One that knows only the target starts
+ * when the {@link TransitRecord} says that the name is free. A process that knows both (a {@link StorePair}) checks the
+ * other store directly, so its locks never wait for the move.
  *
- * <p>The caller must be first in its queue before it asks. So every term of the source has its key there before the
- * arrival, and a later read finds it. Thread-safe.
+ * <p>The caller must be first in its queue before it asks. Every term in the source therefore has its key there before
+ * the arrival, and a later read finds that key. Thread-safe.
  */
 public final class Clearance {
     /** What asks for a term. Only locks can change their store. */
@@ -57,7 +59,7 @@ public final class Clearance {
     private final String name;
     private final Kind kind;
 
-    /** The key that was first in the source at the first look after the arrival. No other can have a term there. */
+    /** The key that was first in the source at the first check after the arrival. No other can have a term there. */
     private final AtomicReference<@Nullable FirstInSource> lastHolder = new AtomicReference<>();
 
     public Clearance(LeaseStore store, String name, Kind kind) {
@@ -126,9 +128,9 @@ public final class Clearance {
                         .isEmpty());
     }
 
-    /** In the queue of a lock only a mover asks for a turn. One that has died there must not stop the lock. */
+    /** In the queue of a lock only a mover requests a hand-over. One that has died there must not stop the lock. */
     private boolean canHold(Entry first) {
-        return kind == Kind.ELECTION || !Rank.of(first.key()).turn();
+        return kind == Kind.ELECTION || !Rank.of(first.key()).requestsHandOver();
     }
 
     private boolean isLastHolder(FirstInSource first) {

@@ -11,13 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The last move of an election, to this store or away from it. It holds for all elections below that name too. Its text
- * has the format's name, and then lines of a word and its fields, separated by tabs; unknown lines are skipped.
+ * The stored record of the last time that an election was moved to this store (an arrival) or away from it (a
+ * departure). It also applies to the elections below that name, such as partitions. The text begins with the format's
+ * name, followed by lines of a keyword and tab-separated fields; unknown lines are skipped.
  *
- * @param floor is above all tokens before the move, and so orders moves
+ * @param floor a number above all fencing tokens from before the move, which also orders moves
  * @param arrival empty if the election has left
  * @param departure empty if the election has arrived, or if 0.0.4 has taken it away
- * @param name that of the move
+ * @param name the name of the move
  * @param earlierNames those of the earlier moves to this store, the latest first; none of them is made again
  */
 public record MoveRecord(
@@ -27,7 +28,7 @@ public record MoveRecord(
         Optional<Departure> departure,
         String name,
         List<String> earlierNames) {
-    /** Of moves, and of former elections. A deployment that is so many moves old does not run any more. */
+    /** How many names of earlier moves and elections are kept. No running deployment is that many moves behind. */
     public static final int NAMES_MAX = 16;
 
     private static final String FORMAT = "mandate-move-1";

@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The counter that issues the tokens of one election.
+ * Says how the fencing tokens of one election are computed in this store. A token is the creation version of the
+ * candidate's key plus an offset, which a move sets so that tokens keep growing. Each such sequence of tokens is called
+ * a counter.
  *
- * @param counter its id; 0 if it could not be read
- * @param since its first token
- * @param offset what a token has more than the creation of its key; 0 unless the election was moved here
- * @param movedAway says where the election is now, if no term may begin here any more
+ * @param counter the counter's id; 0 if it could not be read
+ * @param since the counter's first token
+ * @param offset 0 unless the election was moved here
+ * @param movedAway a message for the user, if the election has left and no term may begin here any more
  */
 public record Origin(int counter, long since, long offset, List<String> formerElections, Optional<String> movedAway) {
     /** Returns the token of the candidate whose key was created at this version. */

@@ -17,16 +17,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the {@link Origins} of a store for the terms that are about to begin there, one request at a time however many
- * they are. No stage fails. Thread-safe.
+ * Reads and caches a store's {@link Origins}, which a candidate needs before each term to compute its fencing token and
+ * to learn of moves. Concurrent callers share one request, and no returned stage fails. Thread-safe.
  *
- * <p>Terms begin without them if the store denies the read again and again, because a user may lack the permission.
- * Guards tell such terms apart too, and refuse them if the election was moved.
+ * <p>If the store keeps denying the read, terms begin without this information, because the store's user may lack the
+ * permission. Guards still distinguish such terms, and refuse them if the election was moved.
  */
 public final class OriginReader {
     private static final Logger LOG = LoggerFactory.getLogger(OriginReader.class);
 
-    /** A try for a term follows a look that has succeeded, so an outage does not use them up. */
+    /** After this many denials, terms begin anyway. Each follows a successful poll, so an outage does not count. */
     private static final int TRIES_MAX = 5;
 
     /**

@@ -13,8 +13,9 @@ import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /**
- * The keys below {@value #PREFIX} of one store: the id of its own counter, and the moves of its elections. They share
- * one directory, so one request reads them for any number of elections and locks.
+ * A snapshot of a store's metadata on fencing tokens: the random id of its token sequence (its counter), by which
+ * guards tell stores apart, and the records of elections that were moved to or from it. All these keys are directly
+ * below {@value #PREFIX}, so one request reads them for any number of elections and locks.
  *
  * @param counter the id of the store's own counter; 0 if it has none yet
  * @param since the first token of that counter

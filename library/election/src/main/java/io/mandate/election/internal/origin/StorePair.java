@@ -16,8 +16,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /**
- * The two stores of a move that this process follows. Open pairs are found by the identity of either store, so every
- * lock on those store objects follows the move, whichever builder, runtime or integration has made it. Thread-safe.
+ * The source and target stores of a move, registered process-wide by {@code ElectionMove.follow} so that a lock can be
+ * acquired in whichever store currently has it. Locks find the pair by the identity of their store object, so this
+ * works whichever builder, runtime or integration has created them. Thread-safe.
  */
 public final class StorePair {
     private static final List<StorePair> OPEN = new CopyOnWriteArrayList<>();

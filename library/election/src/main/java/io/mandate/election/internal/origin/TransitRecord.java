@@ -13,9 +13,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What the target of a move knows about one name: the settings with which another process can complete the move, and
- * which locks and elections may still be held in the source. The record is written before the source is closed. It is
- * never deleted, because a delayed request could then create it again. Its text has the form of a {@link MoveRecord}.
+ * The progress of the move of one election or lock name, stored in the target store. It has the move's settings, so
+ * that another process can complete the move, and lists the locks and elections that may still be held in the source.
+ * It is written before the source is closed, and never deleted, because a delayed request could then create it again.
+ * Its text has the same syntax as a {@link MoveRecord}.
  *
  * @param id is shared by all names of one move, and by their departures in the source
  * @param unfinishedMove the name of an earlier move whose holders this record stands for too; usually empty

@@ -1,8 +1,9 @@
 package io.mandate.election.internal.plan;
 
 /**
- * How many more partitions each active member gets: those due to it, and then possibly one more, while spare ones are
- * left. Confined to one thread.
+ * Counts down how many more partitions each member may receive while the {@link Planner} assigns them. A member first
+ * gets the rest of its share, rounded down. An eligible member may then take one of the spare partitions that the
+ * rounding has left. Confined to one thread.
  */
 final class Capacity {
     private final int[] due;
@@ -29,10 +30,6 @@ final class Capacity {
     /** The capacity of all members together. */
     int all() {
         return all;
-    }
-
-    boolean isDueTo(int member) {
-        return due[member] > 0;
     }
 
     boolean has(int member) {

@@ -7,7 +7,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The present members of a workload, and the pins.
+ * The input of the {@link Planner}: the current members of a partitioned workload, and the partitions that an operator
+ * has pinned to a member.
  *
  * @param members in the order of their names, which are unique; at most {@value #MEMBERS_MAX}
  * @param pins the name of the member that must own each pinned partition, whenever it is active and has capacity

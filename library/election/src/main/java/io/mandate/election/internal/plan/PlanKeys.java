@@ -5,7 +5,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Where a workload keeps its plan, and what the elections of its partitions are called. Checks no name. */
+/**
+ * Builds the store keys of a partitioned workload's plan, members and settings, and the election names of its
+ * partitions. It does not validate the workload's name.
+ */
 public final class PlanKeys {
     private static final Pattern PARTITION = Pattern.compile("(.+)/(0|[1-9]\\d{0,4})");
 

@@ -1,7 +1,7 @@
 package io.mandate.election.internal.plan;
 
 /**
- * A member, as far as the plan depends on it.
+ * The properties of a workload's member that the {@link Planner} uses to assign partitions.
  *
  * @param weight its share relative to the others': 1 to {@value #WEIGHT_MAX}
  * @param capacity the largest number of partitions it owns, at least 1; {@link Integer#MAX_VALUE} for no limit

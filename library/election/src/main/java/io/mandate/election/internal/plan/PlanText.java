@@ -17,7 +17,7 @@ import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 
 /**
- * A plan as text.
+ * Encodes and decodes a {@link Plan}, the assignment of partitions to members, as the text that the store keeps.
  *
  * <pre>
  * mandate-plan-1

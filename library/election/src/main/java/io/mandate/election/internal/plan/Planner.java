@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Makes the next plan from the previous one and the present members. The plan is sticky: an owner keeps its partitions
- * unless balance, a capacity or a pin requires a move.
+ * Assigns the partitions of a workload to its members: computes the next {@link Plan} from the previous one and the
+ * present members. The plan is sticky: an owner keeps its partitions unless balance, a capacity or a pin requires a
+ * move.
  *
  * <p>A member is <em>active</em> unless it drains. A partition's <em>previous owner</em> is the member that owned it
  * before it left or drained; {@link PreviousOwners} says how long it is remembered.

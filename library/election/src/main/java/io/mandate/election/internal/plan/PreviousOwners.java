@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Remembers in the next plan which member owned a partition before, for members that return.
+ * Computes the previous owner of each partition for the next {@link Plan}, so that a member that restarts gets its
+ * partitions back.
  *
  * <p>When the owner of a partition leaves, it becomes the partition's previous owner; but an earlier previous owner
  * that is active stays, and mostly gets the partition. So a member that returned, and lacks a partition because shares

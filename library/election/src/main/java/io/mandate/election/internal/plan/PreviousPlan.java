@@ -6,7 +6,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The previous plan, with its names as indices of the members that are active now. Immutable. */
+/**
+ * A view of the previous {@link Plan} for the {@link Planner}. Plans refer to members by index, so this class
+ * translates the old indices to positions in the current list of active members. Immutable.
+ */
 final class PreviousPlan {
     private final Plan plan;
 

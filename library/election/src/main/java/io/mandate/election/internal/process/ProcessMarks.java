@@ -20,9 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The random marks that processes put into the keys of their candidates. An empty file on the host says in its name
- * which process a mark stands for. A successor that finds the file, and not the process, knows that the keys are dead.
- * A lost file costs only the wait for the TTL.
+ * Lets a restarted process recognise the election keys of dead processes on the same host, so that it can revoke their
+ * leases instead of waiting for the TTL. Each process puts a random id, its mark, into its keys, and creates an empty
+ * temporary file whose name links the mark to its process id. If the file exists and the process does not, the keys are
+ * dead. If the file is lost, the lease simply expires.
  *
  * <p>The key itself cannot name the process: machines that were cloned from one snapshot have the same boot id, and
  * each would miss the processes of the others. Nor can the file name the lease: a restored store gives its id to
@@ -31,11 +32,11 @@ import org.slf4j.LoggerFactory;
  * <p>Each process reads the files once, before its first election, so no loop waits for a disk. A file lock would also
  * work across containers, but POSIX drops a lock when any code of the living process closes that file.
  *
- * @param own that of this process; empty for none
- * @param ended those of processes that had ended when this one took its mark
+ * @param own the mark of this process; empty for none
+ * @param ended the marks of processes that had ended when this one took its mark
  */
 public record ProcessMarks(String own, Set<String> ended) {
-    /** For a process that proves nothing, and of which nothing can be proved. */
+    /** For a process that has no mark and knows of no dead processes. */
     public static final ProcessMarks NONE = new ProcessMarks("", Set.of());
 
     private static final Logger LOG = LoggerFactory.getLogger(ProcessMarks.class);
@@ -43,7 +44,7 @@ public record ProcessMarks(String own, Set<String> ended) {
     /** The system property that turns marks off, with any value but "true". */
     private static final String ENABLED = "io.mandate.markProcess";
 
-    /** Files of processes that are not seen to run. Those of the latest stay, for their successors. */
+    /** How many files of dead or unverifiable processes are kept. The oldest are deleted first. */
     static final int LEFTOVERS_MAX = 256;
 
     private static final int FILES_MAX = 10_000;
@@ -72,7 +73,7 @@ public record ProcessMarks(String own, Set<String> ended) {
         return OfThisProcess.MARKS;
     }
 
-    /** A process that is restored from a checkpoint goes on after it has ended. */
+    /** Whether the JVM supports checkpoints, in which case a process may be restored after it seems to have died. */
     private static boolean mayBeCheckpointed() {
         return ModuleLayer.boot().modules().stream()
                 .map(Module::getPackages)
@@ -95,7 +96,7 @@ public record ProcessMarks(String own, Set<String> ended) {
         }
     }
 
-    /** A user who can write there could have a living leader's lease revoked. */
+    /** Requires a directory that only this user can write, or others could get a living leader's lease revoked. */
     private static Path privateDirectory(String parent, int user) throws IOException {
         Path directory = Path.of(parent, "mandate-processes-" + user);
         Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(PRIVATE));

@@ -8,7 +8,10 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The processes of Linux, as proc(5) shows them to this one. */
+/**
+ * Reads Linux's {@code /proc} (see proc(5)) to find out whether a process has certainly ended. A process is identified
+ * by its id and start time, because ids are reused.
+ */
 record ProcessTable(Path proc) {
     /** For the mounts of a host with thousands of containers. */
     private static final int FILE_BYTES_MAX = 16 << 20;
@@ -51,7 +54,7 @@ record ProcessTable(Path proc) {
         return status(pid).get(START_TICKS);
     }
 
-    /** False in doubt. The first thread of a process is a zombie also while its other threads run. */
+    /** Returns false unless it is certain. A main thread can be a zombie while other threads still run. */
     boolean hasEnded(long pid, String startTicks) {
         try {
             List<String> status = status(pid);

@@ -26,7 +26,7 @@ public final class Names {
 
     /**
      * Checks a name that may have several parts, separated by slashes: printable text, without an empty part, and
-     * without a part that begins or ends with a blank.
+     * without a part that begins or ends with a space.
      *
      * @param what names it in the refusal
      */
@@ -35,11 +35,11 @@ public final class Names {
         for (String part : name.split("/", -1)) {
             if (part.isEmpty()) {
                 throw new IllegalArgumentException("the " + what + " '" + name
-                        + "' begins or ends with a slash, or has two in a row: leave it away, keys are made with one");
+                        + "' begins or ends with a slash, or has two in a row: omit it, because keys add their own");
             }
             if (isBlank(part.codePointAt(0)) || isBlank(part.codePointBefore(part.length()))) {
                 throw new IllegalArgumentException("the " + what + " '" + name
-                        + "' has a blank at its beginning or end, or beside a slash: leave it away, it cannot be seen");
+                        + "' has a space at its beginning or end, or beside a slash: omit it, because it is invisible");
             }
         }
     }

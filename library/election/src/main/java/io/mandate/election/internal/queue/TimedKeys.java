@@ -11,8 +11,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The keys of locks that expire at a wall-clock time. Such a lock is named {@code KIND/NAME}, and the value of its key
- * is its end, its holder's host and an id of the acquisition, separated by tabs.
+ * The format of the store keys of {@code TimedLocks}, which expire at a wall-clock time instead of using a lease. Such
+ * a lock is named {@code KIND/NAME}. The value of its key has three tab-separated fields: the expiry time, the holder's
+ * host and an id of the acquisition.
  */
 public final class TimedKeys {
     /** The ending keeps the terms of these locks apart from those of elections and partitions. */

@@ -7,7 +7,10 @@ import io.mandate.election.store.records.EmulatedLeases;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/** Creates emulated leases with the clocks of the test kit. Thread-safe. */
+/**
+ * Gives the test kit access to the non-public constructor of {@link EmulatedLeases}, so that it can supply virtual time
+ * and seeded randomness. Thread-safe.
+ */
 public final class EmulationAccess {
     /**
      * What emulated leases are made of.

@@ -1,4 +1,4 @@
-/** What is behind {@link io.mandate.election.store.records.EmulatedLeases}, for the test kit. */
+/** The test kit's access to the internals of {@link io.mandate.election.store.records.EmulatedLeases}. */
 @NullMarked
 package io.mandate.election.internal.records;
 

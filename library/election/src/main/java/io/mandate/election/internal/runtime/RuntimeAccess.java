@@ -5,7 +5,11 @@ import io.mandate.election.internal.FacadeAccess;
 import io.mandate.election.internal.loop.RuntimeDriver;
 import java.util.function.Function;
 
-/** Creates runtimes with the clocks of the test kit, and gives workloads the driver of a runtime. Thread-safe. */
+/**
+ * Converts between a public {@link ElectionRuntime} and its internal {@link RuntimeDriver}, without public API. The
+ * test kit uses it to create runtimes in virtual time, and partitioned workloads to reach a runtime's loops and
+ * threads. Thread-safe.
+ */
 public final class RuntimeAccess {
     private static final FacadeAccess<ElectionRuntime, RuntimeDriver> RUNTIMES =
             new FacadeAccess<>(ElectionRuntime.class);

@@ -7,7 +7,10 @@ import java.time.Instant;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** Creates schedules from the functions of frameworks. Thread-safe. */
+/**
+ * Lets other packages create a {@link Schedule} from a function that computes the next due time, such as a framework's
+ * trigger. The implementing class is not public. Thread-safe.
+ */
 public final class ScheduleAccess {
     private static final FacadeAccess<Schedule, UnaryOperator<Instant>> SCHEDULES =
             new FacadeAccess<>(ScheduleBuilder.class);

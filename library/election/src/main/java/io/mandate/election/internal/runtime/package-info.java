@@ -1,4 +1,7 @@
-/** What is behind a {@link io.mandate.election.ElectionRuntime}, for workloads and for the test kit. */
+/**
+ * Access to the internals of {@link io.mandate.election.ElectionRuntime} and of schedules, for other packages of the
+ * library and for the test kit.
+ */
 @NullMarked
 package io.mandate.election.internal.runtime;
 

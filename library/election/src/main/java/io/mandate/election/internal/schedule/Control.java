@@ -6,15 +6,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What operators have asked of a job. Times are by their clocks.
+ * The part of a {@link JobRecord} that operators change: pauses, and a request to run the job now. Times are by the
+ * operators' clocks.
  *
- * @param pauses those whose slots no leader has counted yet, in order. Only the last one may be without an end
+ * @param pauses the pauses whose skipped slots no leader has counted yet, in order. Only the last may be open-ended
  * @param requested when a run was requested that has not begun
  */
 public record Control(List<Pause> pauses, Optional<Instant> requested) {
     static final Control NONE = new Control(List.of(), Optional.empty());
 
-    /** Of pauses between which no leader has had the job. A further one goes on with the last. */
+    /** The limit of pauses that no leader has processed. A further pause extends the last one. */
     static final int PAUSES_MAX = 16;
 
     /**

@@ -9,12 +9,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A job as the store keeps it, beside its {@link SlotRecord}.
+ * The stored state of a scheduled job, which all candidates and operators share. The claim of its latest slot (due
+ * time) is stored separately, in a {@link SlotRecord}.
  *
- * @param holder the last term that has taken the job
- * @param control what operators have asked for
- * @param progress how far the slots are dealt with
- * @param totals what has become of the runs
+ * @param holder the last term that has taken ownership of the job, and its schedule
+ * @param control the operators' pauses and requests
+ * @param progress up to which time slots have been run or skipped, and the current run
+ * @param totals the counts and the history of finished runs
  */
 public record JobRecord(Holder holder, Control control, Progress progress, Totals totals) {
     /**

@@ -6,7 +6,10 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** What the leader of a job does next. */
+/**
+ * The decision of {@link JobRules} on what a job's leader does next: wait, update the job's record (for example with
+ * skipped slots), or begin a run.
+ */
 public sealed interface JobStep {
     /** Applies the function for this kind of step, so that a new kind does not compile until it is handled. */
     <T> T match(Function<Rest, T> rest, Function<Note, T> note, Function<Begin, T> begin);

@@ -15,7 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Puts the schedule of this candidate into the record of a job, which may have another one. Pure and immutable. */
+/**
+ * Reconciles the schedule that this candidate is configured with and the one in the job's stored record. They differ
+ * after a deployment has changed the schedule. The new schedule then applies from the moment of the take-over, and
+ * slots that were already due under the old one stay due. Pure and immutable.
+ */
 final class OwnSchedule {
     private final JobPolicy policy;
     private final Schedule schedule;

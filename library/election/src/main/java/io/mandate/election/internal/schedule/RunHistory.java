@@ -13,11 +13,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Decides which runs before its last one a job's record keeps. They travel with the writes that a run makes anyway, so
- * they must be few.
+ * Decides which past runs stay in a job's history. The history is part of the job's record, which every run rewrites,
+ * so it must be small.
  *
- * <p>Failures have places of their own, so that a frequent job's successes do not push them out. Each day has one too,
- * so that the failures of Sunday do not push out those of Saturday.
+ * <p>Besides the latest runs, it keeps the latest failures, so that the successes of a frequent job do not push them
+ * out. It also keeps one failure for each of the last seven days that had any, so that Sunday's failures do not push
+ * out all of Saturday's.
  */
 final class RunHistory {
     /** With the job's last run, these make 30. */

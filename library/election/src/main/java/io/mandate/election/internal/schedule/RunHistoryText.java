@@ -16,12 +16,14 @@ import java.util.StringJoiner;
 import java.util.function.ToIntFunction;
 
 /**
- * The earlier runs of a job as the fields of one line, with about 20 bytes for a run. The first field has the runs,
- * separated by commas. The others are the names of candidates and the failures, each of them once.
+ * Encodes a job's run history compactly as one line of its stored record, with about 20 bytes for a run. The first
+ * field has the runs, separated by commas. The other fields form a string table of candidate names and failure
+ * messages.
  *
  * <p>A run consists of these words: its number and its slot, each as the distance from the run before it in the line
  * (or from 0 and 1970); its lateness and its duration in milliseconds, with a dash for a run without an end; the letter
- * of its result, in lower case if it was requested; its attempt; and the fields of its candidate and its failure.
+ * of its result, in lower case if it was requested; its attempt; and the positions of its candidate and its failure in
+ * the string table.
  */
 final class RunHistoryText {
     private static final List<JobRun.Result> RESULTS = List.of(

@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * A schedule as the record of a job has it. People read that text, and so does a leader with another schedule, which
- * has to know the slots that are still due.
+ * Converts a schedule to and from the description in a job's stored record, such as {@code every PT1M}. Operators read
+ * the text, and a leader with a changed schedule parses it to find the slots that are still due under the old one.
  *
- * <p>The text of a framework's schedule, or of a very long expression, does not determine its slots. A change of such a
- * schedule shows in the stored next slot, which is also the only slot that the former schedule can still owe.
+ * <p>The text of a framework's schedule, or of a very long cron expression, cannot be parsed back. A change of such a
+ * schedule is detected by the stored next slot, and only that slot stays due.
  */
 final class ScheduleText {
     /** Stands for a time without slots. */

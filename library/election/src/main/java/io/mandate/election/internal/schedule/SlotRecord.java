@@ -6,7 +6,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last slot of a schedule, as the store keeps it. Times are by the wall clock of the leader that wrote them.
+ * The stored claim of a job's latest slot (due time). A leader writes it by compare-and-set before the work runs, so
+ * that only one leader begins each slot. Times are by the wall clock of that leader.
  *
  * @param slot when it was due
  * @param token the token of the term in which it ran

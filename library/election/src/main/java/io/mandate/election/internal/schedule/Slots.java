@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Counts and searches the slots of a schedule in bounded time, however many have passed. Pure and immutable. */
+/**
+ * Finds the range and the number of a job's skipped slots (due times) in a period. Beyond 10,000 slots it bisects and
+ * estimates instead of enumerating, so that a long outage or a wrong clock cannot stall it. Pure and immutable.
+ */
 public final class Slots {
     /** Most missed runs that are caught up; of more, the latest ones. */
     public static final int CATCH_UP_MAX = 1_000;

@@ -2,9 +2,9 @@ package io.mandate.election.internal.schedule;
 
 import java.time.Instant;
 
-/** Compares instants. */
+/** Helpers for instants: the earlier or later of two, and a range check for times that were read from the store. */
 final class Times {
-    /** Clocks count nanoseconds in a long, so none shows a time near these, and arithmetic cannot overflow. */
+    /** The bound of plausible times. It is far beyond any real clock, and keeps arithmetic from overflowing. */
     private static final long SECONDS_MAX = 100_000_000_000L;
 
     private Times() {}

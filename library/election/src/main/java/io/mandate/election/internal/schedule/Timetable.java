@@ -9,11 +9,12 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * The slots of a job through its changes and pauses: those of each {@link Stretch} in turn, and after the last one
- * those of the present schedule. Pure and immutable.
+ * Computes the slots (due times) of a job across schedule changes and pauses. It gives first the outstanding slots of
+ * each {@link Stretch}, and then those of the current schedule. Pure and immutable.
  *
- * <p>A stretch is a former schedule that still has slots, and the time at which it ended. A pause behind a backlog is a
- * stretch without slots. A job keeps 32 stretches; beyond that, the slots of the oldest are skipped.
+ * <p>A stretch is a past period with the schedule that applied in it. If a job is paused while older slots are still
+ * outstanding, the pause becomes a stretch without slots. A job keeps 32 stretches; beyond that, the slots of the
+ * oldest are skipped.
  */
 final class Timetable {
     /** Later than any time that a clock shows or a record holds. */

@@ -1,4 +1,4 @@
-/** Computes when work runs by the clock. Pure: the time is an argument. */
+/** The stored records of scheduled jobs, and the rules for which run is due. Pure: the time is an argument. */
 @NullMarked
 package io.mandate.election.internal.schedule;
 

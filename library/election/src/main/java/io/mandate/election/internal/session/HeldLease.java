@@ -5,23 +5,23 @@ import io.mandate.election.internal.time.Moment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One lease of a process, from its grant to its end. A key is requested on this object and a term begins with the
- * object of its key, so no term can count on the deadline of another lease. The loop writes it; every thread may read
- * it.
+ * The local state of one lease that this process holds: its id, its current deadline, and why it ended. Each term
+ * refers to the instance that its key was created with, so a later lease can never extend it. Only the event loop
+ * writes the state; any thread may read it.
  */
 public final class HeldLease {
     private final long id;
     private final long standstillNanos;
     private volatile Deadline deadline;
     private volatile boolean endangered;
-    private volatile Moment lastTurn;
+    private volatile Moment lastIteration;
     private volatile @Nullable TermEnd end;
 
     /** @param standstillNanos if the loop has not run for so long, the process was paused */
     public HeldLease(long id, Deadline deadline, Moment granted, long standstillNanos) {
         this.id = id;
         this.deadline = deadline;
-        this.lastTurn = granted;
+        this.lastIteration = granted;
         this.standstillNanos = standstillNanos;
     }
 
@@ -49,9 +49,9 @@ public final class HeldLease {
         end = why;
     }
 
-    /** The session has handled an event. */
-    public void turned(Moment now) {
-        lastTurn = now;
+    /** Notes that the event loop has run, which shows that the process was not paused. */
+    public void loopRan(Moment now) {
+        lastIteration = now;
     }
 
     /** The reason why no time remains, also for a thread that notices it before the loop. */
@@ -60,7 +60,7 @@ public final class HeldLease {
         if (known != null) {
             return known;
         }
-        boolean paused = deadline.passedInSuspension(now) || now.nanosSince(lastTurn) > standstillNanos;
+        boolean paused = deadline.passedInSuspension(now) || now.nanosSince(lastIteration) > standstillNanos;
         return paused ? TermEnd.PAUSED : TermEnd.STORE_UNREACHABLE;
     }
 

@@ -6,14 +6,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * When the latest requests without an answer were sent, by attempt. Immutable.
+ * The send times of a {@link Session}'s unanswered lease requests, by attempt number. They are needed because a lease's
+ * deadline counts from when the answered request was sent. Immutable.
  *
  * @param sentByAttempt at most {@value #REMEMBERED_MAX}
  */
 record SentRequests(Map<Long, Moment> sentByAttempt) {
     static final SentRequests NONE = new SentRequests(Map.of());
 
-    /** Requests in one TTL. */
+    /** Enough for the requests that are sent within one TTL. */
     private static final int REMEMBERED_MAX = 8;
 
     SentRequests {

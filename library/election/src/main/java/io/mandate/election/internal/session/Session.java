@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * Holds one lease for a process, shared by all of its elections. Pure: events in, effects out, no clock, thread or
- * store of its own. Confined to one thread at a time.
+ * The state machine that acquires, renews and replaces the lease which a process's elections share. Pure: events in,
+ * effects out, no clock, thread or store of its own. Confined to one thread at a time.
  *
  * <table>
  *   <caption>Transitions. Before any event, a lease whose deadline has passed ends: it is given back, and another one

@@ -3,7 +3,10 @@ package io.mandate.election.internal.session;
 import io.mandate.election.TermEnd;
 import io.mandate.election.internal.time.Moment;
 
-/** An output of a session, to be executed in order. */
+/**
+ * An action that the lease state machine {@link Session} asks its driver to perform: a request to the store, a
+ * notification of the lease's users, or setting a timer. Effects must be executed in order.
+ */
 public sealed interface SessionEffect {
     /** Calls the handler's method of this effect. */
     void accept(Handler handler);

@@ -1,6 +1,9 @@
 package io.mandate.election.internal.session;
 
-/** An input of a session. */
+/**
+ * An input of the lease state machine {@link Session}: a command of the lease's holder, an answer of the store, or a
+ * timer.
+ */
 public sealed interface SessionEvent {
     /** Calls the handler's method of this event. */
     void accept(Handler handler);

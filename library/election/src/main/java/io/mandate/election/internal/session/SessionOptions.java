@@ -3,7 +3,7 @@ package io.mandate.election.internal.session;
 import java.time.Duration;
 
 /**
- * The settings of a session.
+ * The validated settings of the lease that a {@link Session} holds, and the renewal intervals derived from them.
  *
  * @param ttlMillis the requested TTL; {@value #TTL_MILLIS_MIN} to {@value #TTL_MILLIS_MAX}
  * @param driftBound how much slower this machine's clocks may run than the store's, as a fraction from 0 to
@@ -11,10 +11,10 @@ import java.time.Duration;
  * @param graceMillis how long the lease outlives a closed connection; 0 for its whole TTL
  */
 public record SessionOptions(long ttlMillis, double driftBound, long graceMillis) {
-    /** Below, a living holder has no time to connect again. */
+    /** With a shorter grace period, a living holder has no time to reconnect. */
     public static final long GRACE_MILLIS_MIN = 50;
 
-    /** Below, one garbage collection or one slow disk ends leases. */
+    /** With a shorter TTL, one garbage collection or slow disk write ends leases. */
     public static final long TTL_MILLIS_MIN = 100;
 
     /** One day: a service that can wait longer for a dead leader does not need an election. */

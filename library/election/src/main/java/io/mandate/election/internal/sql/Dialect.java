@@ -9,7 +9,10 @@ import java.time.ZoneOffset;
 import java.util.GregorianCalendar;
 import java.util.TimeZone;
 
-/** The databases whose differences matter to a guard. */
+/**
+ * The database products that the JDBC guard distinguishes, with their detection and the SQL fragments that differ
+ * between them.
+ */
 public enum Dialect {
     POSTGRESQL,
     /** Only {@link #exactlyOf} tells it from PostgreSQL. */

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * All that the guard asks of a driver beyond JDBC. Each public method returns null with another driver, with a version
- * that lacks the method, or with a connection that cannot be unwrapped; its caller then takes the cautious way.
+ * Calls vendor-specific methods of JDBC drivers by reflection, for example to find out whether a transaction is open.
+ * Each public method returns null if the driver is unknown, lacks the method or cannot be unwrapped; the caller must
+ * then make the safe assumption.
  */
 public final class DriverInternals {
     /** The constant {@code QueryExecutor.QUERY_EXECUTE_AS_SIMPLE} of PostgreSQL's driver. */

@@ -3,7 +3,10 @@ package io.mandate.election.internal.sql;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The loggers of the database guard. Applications set their levels by the name of the guard's public package. */
+/**
+ * Creates the loggers of the JDBC guard's internal classes. They are named after the public package
+ * {@code io.mandate.election.guard.jdbc}, by which applications configure their levels.
+ */
 public final class GuardLog {
     private GuardLog() {}
 

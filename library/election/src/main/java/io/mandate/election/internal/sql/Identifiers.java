@@ -15,11 +15,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves names in a database. Confined to its connection.
+ * Resolves the schema, table and column names that a user has given to the database's actual identifiers, and quotes
+ * them for statements. Confined to its connection.
  *
- * <p>A {@link SqlName} stands for the identifier with that spelling. If there is none, and the name was not written in
- * quotes, it stands for what the database would have made of it without quotes. The catalogue decides; it is not read
- * if both are the same. Identifiers in statements are always quoted.
+ * <p>A {@link SqlName} is first looked up exactly as written. If that does not exist and the name was not quoted, it is
+ * folded to upper or lower case as the database would do. The catalogue is not read if both spellings are the same.
  */
 public final class Identifiers {
     /**

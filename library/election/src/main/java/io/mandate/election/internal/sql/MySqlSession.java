@@ -10,10 +10,11 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the guard asks a session of MySQL or MariaDB.
+ * The state of a MySQL or MariaDB session that the guard checks around a write: whether the server is the writable
+ * primary, and whether a transaction is open.
  *
- * @param isWritable false on a server with {@code read_only}, by which a switchover closes the old primary. The server
- *     itself lets users with CONNECTION_ADMIN or SUPER write
+ * @param isWritable false on a server with {@code read_only}, which a switchover sets on the old primary. The guard
+ *     must check this, because the server still lets users with CONNECTION_ADMIN or SUPER write
  * @param isInTransaction whether a transaction has begun to read or to write; null if that cannot be found out
  */
 public record MySqlSession(boolean isWritable, @Nullable Boolean isInTransaction) {

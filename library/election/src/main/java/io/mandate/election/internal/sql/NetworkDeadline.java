@@ -8,9 +8,9 @@ import java.sql.SQLTimeoutException;
 import java.time.Duration;
 
 /**
- * Ends a statement whose query timeout has no effect. The drivers of PostgreSQL and MySQL cancel a statement by a
- * second connection, which some proxies drop or send to another server. Giving up on the socket always works, and
- * closes the connection.
+ * Backs up a statement's query timeout with a slightly longer socket timeout. The drivers of PostgreSQL and MySQL
+ * cancel a statement over a second connection, which some proxies drop or send to another server. The socket timeout
+ * always works, but closes the connection.
  */
 final class NetworkDeadline {
     /** The time that a cancel request gets to connect and to take effect. */

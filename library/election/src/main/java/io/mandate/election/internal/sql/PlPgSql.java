@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Writes and runs DO blocks for PostgreSQL, which are also printed as migrations and so take no parameters. */
+/**
+ * Helpers for building and running PostgreSQL {@code DO} blocks. The blocks are also printed as migration scripts, so
+ * values are embedded as escaped literals instead of bind parameters.
+ */
 public final class PlPgSql {
     /** PostgreSQL cuts longer names short, which could name another table. */
     private static final int NAME_BYTES_MAX = 63;

@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A statement of the guard's own, or a part of one, with its parameters: texts and longs. */
+/**
+ * An SQL statement or fragment with its bind parameters, which are strings and longs. The JDBC guard concatenates and
+ * executes its own statements with it.
+ */
 public record Sql(String text, List<Object> parameters) {
     /** Makes a value of the current row. */
     public interface Reader<T> {

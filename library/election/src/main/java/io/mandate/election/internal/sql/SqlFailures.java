@@ -12,7 +12,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The meaning of a database's failures, by their {@linkplain SqlStates SQLState}. */
+/**
+ * Classifies database exceptions by their {@linkplain SqlStates SQLState}: for example as a conflict that can be
+ * retried, a timeout, an outage, or proof that nothing was written.
+ */
 public final class SqlFailures {
     /** The state of a transaction that lost against another one, and may be run again. */
     public static final String SERIALIZATION_FAILURE = "40001";
@@ -137,8 +140,8 @@ public final class SqlFailures {
     }
 
     /**
-     * True if a commit that failed so has written nothing. The proofs are listed, and not the doubts, because drivers
-     * have states of their own for a broken connection, as H2 has 90067.
+     * Whether this failure of a commit proves that nothing was written. Any state that is not listed means an unknown
+     * outcome, because drivers have their own states for a broken connection, such as H2's 90067.
      */
     public static boolean provesRollback(SQLException failure) {
         return hasState(failure, REFUSED_COMMITS) && !COMPLETION_UNKNOWN.equals(SqlStates.of(failure));

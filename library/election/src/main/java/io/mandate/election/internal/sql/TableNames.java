@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The name of a user's table, and what it stands for in each database that it was used with. Thread-safe. */
+/**
+ * The name of an application's table, optionally with a schema. It resolves the table and its columns to quoted
+ * identifiers, and caches the catalogue lookups for each database. Thread-safe.
+ */
 public final class TableNames {
     /** Databases and schemas for which a table is remembered; if there are more, all are looked up again. */
     private static final int FOUND_MAX = 256;

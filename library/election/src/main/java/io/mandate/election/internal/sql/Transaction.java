@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One transaction on a connection of a pool. The pool gets the connection back as it was, or broken, but never with
- * other settings. Confined to its thread.
+ * One transaction on a connection borrowed from a data source. Closing it rolls back unless it was committed, and
+ * restores auto-commit and isolation. If that fails, the connection is aborted, so the pool never reuses it with
+ * changed settings. Confined to its thread.
  */
 public final class Transaction implements AutoCloseable {
     private static final Logger LOG = GuardLog.of("Transaction");

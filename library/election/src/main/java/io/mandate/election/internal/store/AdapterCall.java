@@ -8,7 +8,10 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Calls adapters of stores, and turns what they must not do into failed stages. */
+/**
+ * Calls an asynchronous method of a store adapter defensively. If the adapter throws, returns null or gives an invalid
+ * answer, the caller gets a failed stage instead.
+ */
 public final class AdapterCall {
     private AdapterCall() {}
 

@@ -11,7 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Requests of one kind that are sent together. Confined to the loop.
+ * Collects store requests of one {@link RequestKind}, up to limits of count and size, sends them as one bulk call, and
+ * distributes the answers. Confined to the loop.
  *
  * @param <Q> a request
  * @param <A> its answer

@@ -15,9 +15,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * A store whose reads, lists, writes and deletes take a {@link Lane}, so that a thousand elections need some ten
- * requests when their lease ends or their partitions move. Leases and watches go to the store directly. Concurrent
- * requests may take effect in any order, as without batches. Confined to the loop.
+ * A {@link LeaseStore} decorator that queues reads, lists, writes and deletes in a {@link Lane}, which sends them in
+ * batches. A thousand elections that campaign at once then need only about ten requests. Lease operations and watches
+ * go to the store directly. Concurrent requests may take effect in any order, as without batches. Confined to the loop.
  */
 final class BatchingStore implements LeaseStore {
     private final LeaseStore inner;

@@ -17,12 +17,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of one urgency on their way to a store. They wait here in their order, and are sent in batches as far as
- * the lane's {@link SendWindow} has room. Every request is answered or fails, also if the store never answers. Confined
- * to the loop, and so are the answers.
+ * A FIFO queue for the store requests of one priority. It sends them in batches, as many as its {@link SendWindow}
+ * allows to be in flight. Batches time out, so every request completes even if the store never answers. Confined to the
+ * event loop, where the answers are delivered too.
  */
 final class Lane {
-    /** With more at a time, batches would be shorter. */
+    /** The limit of batches in flight. A higher one would only make the batches smaller. */
     private static final int BATCHES_MAX = 16;
 
     /** Most waiting requests: a store that does not answer fails them within seconds. */
@@ -49,7 +49,7 @@ final class Lane {
     private final Deque<Batch.Item<?, ?>> waiting = new ArrayDeque<>();
     private int batches;
     private boolean planned;
-    /** While the store is away: the number of pauses so far, and whether one lasts. */
+    /** The number of consecutive backoff pauses while the store is unavailable. */
     private int pausesInARow;
 
     private boolean pausing;
@@ -165,7 +165,7 @@ final class Lane {
         return batches + next.size() < BATCHES_MAX && next.add(new Batch<>(item));
     }
 
-    /** Those that wait back off by themselves, and one batch after each pause finds out whether the store is back. */
+    /** Fails all queued requests, whose callers retry, and pauses before the next batch probes the store. */
     private void storeIsAway(Throwable failure) {
         List<Batch.Item<?, ?>> futile = List.copyOf(waiting);
         waiting.clear();

@@ -12,13 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ways from a loop to its store, by urgency, so that recovery never costs the lease that it needs (E11). Requests
- * for the lease take none of them: they are sent at once, and the lanes keep the queue at the store short for them.
- * Confined to the loop.
+ * The three prioritised request queues from an event loop to its store: for campaigns, for leaders' routine polls, and
+ * for term histories. They throttle bursts, as when all elections campaign again after an outage, so that the load
+ * cannot delay renewals until the lease expires (invariant E11). Lease requests bypass the queues. Confined to the
+ * loop.
  *
- * <p>A lane yields to the more urgent lanes, but sends at least once a second. The target latency of campaigns is twice
- * the lowest recent latency plus an allowance for queueing. The other lanes allow an eighth of that queueing, so they
- * also yield to the campaigns of other processes.
+ * <p>A lane waits while one of higher priority has requests queued, but sends at least once a second. The campaign lane
+ * aims at twice the store's lowest recent latency plus an allowance for queueing. The other lanes get an eighth of that
+ * allowance, so they also back off for the campaigns of other processes.
  */
 public final class Lanes {
     private static final Logger LOG = LoggerFactory.getLogger(Lanes.class);
@@ -29,11 +30,11 @@ public final class Lanes {
     /** Well below the timeouts of adapters, of which the shortest default is a second. */
     private static final long QUEUE_NANOS_MAX = 400_000_000;
 
-    /** The lanes that yield may make the queue at the store this part as long as campaigns may. */
+    /** Low-priority lanes get an eighth of the campaigns' queueing allowance. */
     private static final int YIELDING_PART = 8;
 
     private static final long TIMEOUT_NANOS_MIN = 100_000_000;
-    /** What a request has at least, unless the TTL is shorter. */
+    /** The lower bound of a request's timeout, unless the TTL is shorter. */
     private static final long TIMEOUT_NANOS_LOW = 2_000_000_000;
 
     /** Requests that wait for a TTL, and at least so long, are worth a warning. */
@@ -78,7 +79,7 @@ public final class Lanes {
         return campaigns;
     }
 
-    /** For the looks of leaders at their own keys, which nearly never find anything new. Yields to campaigns. */
+    /** For leaders' polls of their own keys, which nearly never find anything new. Yields to campaigns. */
     public LeaseStore polls() {
         return polls;
     }

@@ -3,9 +3,12 @@ package io.mandate.election.internal.store;
 import io.mandate.election.internal.time.Moment;
 import org.jspecify.annotations.Nullable;
 
-/** How long a store takes to answer when no other request is in the way. Confined to a loop. */
+/**
+ * Estimates a store's latency without queueing, as the minimum of its recent response times. A {@link SendWindow} uses
+ * it as its baseline. Confined to a loop.
+ */
 public final class Latency {
-    /** A store that has become slower for good is not taken for overloaded after one to two such periods. */
+    /** Old minimums expire after one or two such periods, so the baseline adapts if a store becomes slower for good. */
     private static final long PERIOD_NANOS = 30_000_000_000L;
 
     private long leastNanos = Long.MAX_VALUE;
@@ -15,7 +18,7 @@ public final class Latency {
     /** The latency of a store that has not answered yet. */
     public Latency() {}
 
-    /** Takes the time of an answer, and returns the least one of late. */
+    /** Records a response time, and returns the recent minimum. */
     long leastNanos(long nanos, Moment now) {
         if (periodBegan == null || now.nanosSince(periodBegan) > PERIOD_NANOS) {
             periodBegan = now;

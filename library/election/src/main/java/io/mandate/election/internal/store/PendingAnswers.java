@@ -8,7 +8,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** The requests that a store has not answered yet: they fail when it is closed. Thread-safe. */
+/**
+ * Tracks a store client's requests in flight, in order to limit their number and to fail them when the client is
+ * closed. Thread-safe.
+ */
 public final class PendingAnswers {
     /** Most requests under way at a time: beyond it the store answers more slowly than it is asked. */
     private static final int REQUESTS_MAX = 10_000;

@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Requests that can be in one batch are of equal kinds.
+ * A type of store operation (read, list, compare-and-set or delete), with its single and its bulk call. Two requests
+ * can share a {@link Batch} only if their kinds are equal.
  *
  * @param <Q> a request
  * @param <A> its answer

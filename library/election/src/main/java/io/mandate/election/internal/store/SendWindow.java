@@ -4,8 +4,8 @@ import io.mandate.election.internal.time.Moment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many requests a process may have under way at a store. Requests beyond it wait in the process, where they cost
- * the store nothing, do not time out, and stand in the way of no renewal. Confined to a loop.
+ * An adaptive limit of the requests that a process has in flight to a store. Requests beyond it wait in the process,
+ * where they cost the store nothing, do not time out, and stand in the way of no renewal. Confined to a loop.
  *
  * <p>The window follows the latency, as delay-based congestion control does. If n requests were under way and the last
  * of them took d, then n × target / d would have taken the target. The window becomes that number plus one, and the one
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A window with a shorter target yields to one with a longer target, also to that of another process.
  */
 public final class SendWindow {
-    /** After so many failures in a row the store is taken to be away. */
+    /** After this many consecutive failures, the store counts as unavailable. */
     private static final int FAILURES_WHEN_AWAY = 3;
 
     /**

@@ -1,4 +1,4 @@
-/** Stores around stores: checks of an adapter's answers, and batches of the requests of one run of a loop. */
+/** Decorators of a store, which validate an adapter's answers, and batch, prioritise and throttle requests. */
 @NullMarked
 package io.mandate.election.internal.store;
 

@@ -1,6 +1,8 @@
 package io.mandate.election.internal.time;
 
-/** Creates the loops of a process. Thread-safe. */
+/**
+ * Creates event loops ({@link Scheduler}s): on real threads in production, and in virtual time in tests. Thread-safe.
+ */
 @FunctionalInterface
 public interface LoopFactory {
     /**

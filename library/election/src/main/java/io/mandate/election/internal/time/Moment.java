@@ -3,7 +3,7 @@ package io.mandate.election.internal.time;
 import java.time.Instant;
 
 /**
- * One moment by both clocks of a process.
+ * A point in time, read from both the monotonic clock and the wall clock.
  *
  * @param monotonicNanos by {@link System#nanoTime} or a similar clock: it is never set, and may stand still while the
  *     machine is suspended. Only differences between two readings have a meaning

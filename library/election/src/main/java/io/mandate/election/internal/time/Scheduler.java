@@ -1,7 +1,7 @@
 package io.mandate.election.internal.time;
 
 /**
- * A loop with clocks. It runs one task at a time, so state that only its tasks use needs no locks.
+ * An event loop with timers and clocks. It runs one task at a time, so state that only its tasks use needs no locks.
  *
  * <p>Tasks must not block, and must not run users' code. {@link SystemScheduler} uses the machine's clocks; the test
  * kit has one in virtual time. Thread-safe.

@@ -2,7 +2,7 @@ package io.mandate.election.internal.time;
 
 import org.jspecify.annotations.Nullable;
 
-/** Lets one warning speak for all elections of a loop, once in a minute. Confined to the loop. */
+/** A rate limiter for a recurring warning, which allows it at most once a minute. Not thread-safe. */
 public final class Seldom {
     private static final long PAUSE_NANOS = 60_000_000_000L;
 

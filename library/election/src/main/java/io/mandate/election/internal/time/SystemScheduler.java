@@ -7,7 +7,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
-/** A loop on one thread, with the clocks of this machine. */
+/** The production {@link Scheduler}: an event loop on one thread, with the system clocks. */
 public final class SystemScheduler implements Scheduler {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 

@@ -7,9 +7,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * A future that completes only when certain work has returned. Waiting for it, or for a stage that depends on it, fails
- * on a thread of that work with an {@link IllegalStateException}. Futures that combine several, as
- * {@link CompletableFuture#allOf} does, do not fail.
+ * A future that detects a self-deadlock. It completes only after the application's work has returned, as the future of
+ * closing an election does. If that work itself waits for it, or for a dependent stage, the call throws an
+ * {@link IllegalStateException} instead of blocking for ever. Waiting through a combination such as
+ * {@link CompletableFuture#allOf} is not detected.
  */
 public final class FutureAfterWork<V> extends CompletableFuture<V> {
     private final Consumer<String> requireOtherThread;

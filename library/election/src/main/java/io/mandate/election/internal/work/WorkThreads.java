@@ -5,8 +5,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The threads on which the work of one owner runs. If work waits there for something that follows its own return, it
- * would wait for ever: the call fails instead. Waiting on another thread is not detected. Thread-safe.
+ * Tracks the threads that are running the application's work for one election or workload, to detect self-deadlocks. A
+ * call such as {@code close()} waits for the work to return, so it throws if the work itself makes it. A call that the
+ * work delegates to another thread is not detected. Thread-safe.
  */
 public final class WorkThreads {
     private final String owner;

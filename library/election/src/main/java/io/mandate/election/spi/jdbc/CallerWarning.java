@@ -5,7 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.LoggerFactory;
 
 /**
- * A warning about the application's code, which is logged once for each place in it. This class is thread-safe.
+ * A warning about the application's code, which is logged once for each place in that code. This class is thread-safe.
  *
  * @since 0.1
  */

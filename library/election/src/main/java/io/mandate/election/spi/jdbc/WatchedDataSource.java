@@ -3,8 +3,8 @@ package io.mandate.election.spi.jdbc;
 import javax.sql.DataSource;
 
 /**
- * A proxy with which a framework shows the connections of a data source to guarded jobs. On all other threads, it
- * behaves as its target does.
+ * A data source proxy that an integration installs so that guarded jobs can check the connections that they open. On
+ * all other threads, it behaves as its target does.
  *
  * @since 0.1
  */

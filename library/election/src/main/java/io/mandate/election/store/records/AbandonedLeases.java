@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds out whether the holder of a lease is alive, for a caller that would not stay long enough to see the lease end.
- * Confined to the loop.
+ * Decides whether the holder of an emulated lease is dead, and ends the lease if so. Such a lease expires only while
+ * another client observes it for its whole duration, which a one-off caller, such as an attempt to lock without
+ * waiting, would never do. Confined to the loop.
  *
  * <p>The holder dates each renewal by its wall clock. If the date is recent by this machine's wall clock, the lease is
  * taken to live. Otherwise it is observed until it is renewed, or until {@link Leases} may end it by this machine's
@@ -18,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
  * one renewal in vain, or a dead holder is found out later; no lease ends earlier.
  */
 final class AbandonedLeases {
-    /** Looks in each TTL: a holder renews three times, and a living one should soon be known as such. */
-    private static final int LOOKS_PER_TTL = 12;
+    /** A holder renews three times in a TTL. Polling more often recognises a living holder soon after a renewal. */
+    private static final int POLLS_PER_TTL = 12;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
@@ -52,7 +53,7 @@ final class AbandonedLeases {
         if (verdict == null) {
             verdict = new CompletableFuture<>();
             observed.put(leaseId, verdict);
-            look(leaseId, Optional.empty());
+            poll(leaseId, Optional.empty());
         }
         return verdict.copy();
     }
@@ -64,8 +65,8 @@ final class AbandonedLeases {
         return Math.abs(ageMillis) <= lease.lastsMillis() || seenAliveUntil.containsKey(lease.leaseId());
     }
 
-    /** @param before the lease at the last look of this observation; empty at the first */
-    private void look(long leaseId, Optional<LeaseRecord> before) {
+    /** @param before the lease at the last poll of this observation; empty at the first */
+    private void poll(long leaseId, Optional<LeaseRecord> before) {
         leases.hasEnded(leaseId).whenComplete((ended, failure) -> {
             Optional<LeaseRecord> found = leases.lastKnown(leaseId);
             if (failure != null) {
@@ -78,7 +79,7 @@ final class AbandonedLeases {
                 seenAliveUntil.put(leaseId, loop.now().plusNanos(found.get().lastsMillis() * NANOS_PER_MILLI));
                 verdict(leaseId).complete(false);
             } else {
-                loop.schedule(pauseNanos(found.get()), () -> look(leaseId, found));
+                loop.schedule(pauseNanos(found.get()), () -> poll(leaseId, found));
             }
         });
     }
@@ -93,7 +94,7 @@ final class AbandonedLeases {
 
     private long pauseNanos(LeaseRecord lease) {
         long pauseNanos =
-                NANOS_PER_MILLI * Math.max(records.guarantees().pollMillisMin(), lease.ttlMillis() / LOOKS_PER_TTL);
+                NANOS_PER_MILLI * Math.max(records.guarantees().pollMillisMin(), lease.ttlMillis() / POLLS_PER_TTL);
         long untilOverNanos = leases.untilOverNanos(lease.leaseId()).orElse(0);
         return Math.min(pauseNanos, Math.max(0, untilOverNanos)) + NANOS_PER_MILLI;
     }

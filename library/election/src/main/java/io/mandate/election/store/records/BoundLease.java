@@ -3,7 +3,11 @@ package io.mandate.election.store.records;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.store.LeaseBinding;
 
-/** Has the record of a lease name its holder's present connection, or none while there is none. Thread-safe. */
+/**
+ * The holder's side of early take-over for an emulated lease. It keeps a connection to the store open, and has the
+ * connection's name written into the lease record, or removed while the connection is lost. Other clients can then end
+ * the lease soon after that connection closes; see {@link ClosedConnections}. Thread-safe.
+ */
 final class BoundLease implements CasStore.ConnectionListener {
     private final Leases leases;
     private final Scheduler loop;

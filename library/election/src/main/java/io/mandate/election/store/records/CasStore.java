@@ -115,9 +115,9 @@ public interface CasStore extends AutoCloseable {
     }
 
     /**
-     * Writes a record as {@link #compareAndSet(String, String, String, String)} does, but only if the witness also had
-     * its expected version at some moment between this call and the write. A store may refuse the write even if both
-     * versions match; the default implementation always refuses.
+     * Writes a record as {@link #compareAndSet(String, String, String, String)} does, but only if the second record,
+     * the {@code witness}, also had its expected version at some moment between this call and the write. A store may
+     * refuse the write even if both versions match; the default implementation always refuses.
      *
      * @since 0.1
      */
@@ -127,7 +127,7 @@ public interface CasStore extends AutoCloseable {
     }
 
     /**
-     * A second record whose version is a condition of a write.
+     * A precondition of a write: a second record that must still have a given version.
      *
      * @param name the name of the record
      * @param version the version that was last read or written

@@ -58,11 +58,11 @@ final class CheckedCasStore implements CasStore {
 
     @Override
     public CompletionStage<Optional<String>> compareAndSet(
-            String name, String expectedVersion, String content, String summary, Witness witness) {
+            String name, String expectedVersion, String content, String summary, Witness precondition) {
         return AdapterCall.ask(
                 adapter,
                 "compareAndSet",
-                () -> adapter.compareAndSet(name, expectedVersion, content, summary, witness),
+                () -> adapter.compareAndSet(name, expectedVersion, content, summary, precondition),
                 Objects::nonNull);
     }
 

@@ -15,12 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the observed leases whose holders have bound them to a connection that is closed. Confined to the loop.
+ * The waiting candidate's side of early take-over: ends another client's emulated lease before its TTL if the
+ * connection that it is {@linkplain BoundLease bound} to has closed. Confined to the loop.
  *
- * <p>When the store reports a connection closed, the lease is read. If the store says the same a grace later, the lease
- * is ended by compare-and-set on what was read, so any renewal in between saves it. After a failed request, a
- * connection must be seen open before it counts as closed: what kept this client from the store may keep the holder
- * too.
+ * <p>When the store reports the connection closed, the lease is read. If it is still closed after the grace period, the
+ * lease is ended by compare-and-set on the version read, so any renewal in between saves it. After a failed request, a
+ * connection must first be seen open again, because the same outage may have disconnected a living holder.
  */
 final class ClosedConnections {
     private static final Logger LOG = LoggerFactory.getLogger(ClosedConnections.class);
@@ -32,7 +32,7 @@ final class ClosedConnections {
     /** Also the pause after a failure. */
     private static final long POLL_NANOS_MAX = 1_000_000_000;
 
-    /** Longer than any pause between two looks at an observed lease. */
+    /** Longer than any pause between two polls of an observed lease. */
     private static final long INTEREST_NANOS = 15_000_000_000L;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -42,7 +42,7 @@ final class ClosedConnections {
 
     private static final class Observed {
         Moment wanted;
-        boolean inDoubt;
+        boolean mustBeSeenOpen;
 
         @Nullable
         Grace grace;
@@ -102,7 +102,7 @@ final class ClosedConnections {
                         bound.stream().map(lease -> judge(lease, closed, sent)).toArray(CompletableFuture<?>[]::new)))
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
-                        observed.values().forEach(lease -> lease.inDoubt = true);
+                        observed.values().forEach(lease -> lease.mustBeSeenOpen = true);
                     }
                     loop.schedule(failure == null ? pauseNanos(bound) : POLL_NANOS_MAX, this::poll);
                 });
@@ -113,8 +113,8 @@ final class ClosedConnections {
         Grace grace = state.grace;
         state.grace = null;
         if (!closed.contains(lease.connection().name())) {
-            state.inDoubt = false;
-        } else if (!state.inDoubt) {
+            state.mustBeSeenOpen = false;
+        } else if (!state.mustBeSeenOpen) {
             if (grace == null || !grace.lease.equals(lease)) {
                 return beginGrace(state, lease);
             }

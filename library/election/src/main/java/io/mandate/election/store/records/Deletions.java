@@ -8,12 +8,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The keys that this client has lately deleted from its own leases. A failover that loses commits brings such a key
- * back, and it would block its election for as long as the lease is renewed. Confined to the loop.
+ * Remembers the keys that this client has recently deleted from its own leases, so that it can delete them again after
+ * a database failover. A failover that loses commits can bring such a key back, and it would block its election for as
+ * long as the lease is renewed. Confined to the loop.
  *
- * <p>A failover loses only the latest commits, so a deletion is safe if a later renewal survives. Until that renewal is
- * written, the deletion is kept, and repeated in a later epoch. If that renewal is lost, nobody knows any more what has
- * come back, and the lease must end.
+ * <p>A failover loses only the latest commits, so a deletion is durable if a later renewal of the lease survives. A
+ * deletion is therefore remembered until the next renewal is written, and repeated if the store's failover epoch
+ * changes before that. If that renewal is itself lost later, forgotten keys may be back, and the lease must end.
  */
 final class Deletions {
     /** A key that was deleted in this epoch, or may have been. */
@@ -56,7 +57,7 @@ final class Deletions {
         return lease == null ? 0 : lease.reliedOn;
     }
 
-    /** The lease's record has gone back. A restore does that within an epoch, so each deletion is repeated once. */
+    /** The lease's record was rolled back. A restore does that within an epoch, so each deletion is repeated once. */
     void mayBeUndone(long leaseId) {
         for (Deletion deletion : of(leaseId)) {
             add(new Deletion(deletion.key, deletion.creation, leaseId, Long.MIN_VALUE));

@@ -1,6 +1,9 @@
 package io.mandate.election.store.records;
 
-/** What the holder of a lease does. The later its death may be noticed, the longer a write of its lease lasts. */
+/**
+ * The role of an emulated lease's holder in its elections, which determines how long a renewal lasts. A leader's death
+ * must be noticed within one TTL. Waiting candidates get longer leases, and so write to the store less often.
+ */
 enum Holder {
     /** Writes three times in a TTL. */
     LEADING(1),

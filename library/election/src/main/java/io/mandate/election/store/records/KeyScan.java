@@ -11,11 +11,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 /**
- * Finds keys in all directories below some prefixes. Directories are assigned to records by a hash, so it reads every
- * record, one batch at a time, which leaves room for other requests. Confined to the loop.
+ * Implements the recursive prefix scan of {@link EmulatedLeases}. Keys are assigned to records by a hash of their
+ * directory, so the scan has to read every {@link KeysRecord}. It reads one batch at a time, to leave room for other
+ * requests. Confined to the loop.
  */
 final class KeyScan {
-    /** Of one batch. A store that throttles its clients would otherwise never let a scan reach its end. */
+    /** The attempts for each batch. Without retries, a scan of a throttling store would never finish. */
     private static final int TRIES_MAX = 5;
 
     private static final long PAUSE_NANOS = 100_000_000;

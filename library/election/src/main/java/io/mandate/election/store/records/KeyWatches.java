@@ -16,18 +16,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches of {@link EmulatedLeases}: looks at watched records again and again, all of a client in one request.
- * Confined to the loop.
+ * Implements the watches of {@link EmulatedLeases} by polling the watched records, batched into one request. Confined
+ * to the loop.
  *
  * <p>A key may change, or its lease may end. Nobody reports the end of a lease whose holder has died, so each client
- * looks at one lease for a watch: that of the watched key; or, in a directory where it has keys of its own, that of the
+ * polls one lease for a watch: that of the watched key; or, in a directory where it has keys of its own, that of the
  * key created before them. So every lease is observed by one other client, and not by all. The client that finds a
  * lease ended removes its key, which the others see.
  *
  * <p>A record is polled often after it has changed, and then less and less, down to once for each renewal of the
  * observed lease. If the store itself watches, only leases are polled.
  *
- * <p>A watch is urgent for the store unless this client leads, or waits behind another that waits.
+ * <p>The adapter is told that a watch is urgent, unless this client already leads or is not next in the queue.
  */
 final class KeyWatches implements Keys.Listener {
     /** The longest pause: a resignation is not noticed later, however long leases last. */
@@ -38,10 +38,10 @@ final class KeyWatches implements Keys.Listener {
     /** Between polls of a record in which no lease is observed. */
     private static final long POLL_NANOS_WITHOUT_LEASE = 1_000_000_000;
 
-    /** The pause before a poll, as a part of the time since the last change. */
+    /** The pause before a poll is the time since the last change, divided by this. */
     private static final int POLLS_SINCE_CHANGE = 4;
 
-    /** How late a write may be visible, as a part of the TTL. */
+    /** A renewal is expected to be visible after the TTL divided by this. */
     private static final int LAGS_PER_TTL = 20;
     /** The same for a leader. With the drift bound, this leaves 0.09 of 1.2 TTLs for the requests of a take-over. */
     private static final int LEADER_LAGS_PER_TTL = 10;
@@ -116,7 +116,7 @@ final class KeyWatches implements Keys.Listener {
         volatile boolean urgent = true;
 
         Moment changed = loop.now();
-        /** Null while a look is under way. */
+        /** Null while a poll is under way. */
         @Nullable
         Moment due = changed;
 
@@ -272,7 +272,7 @@ final class KeyWatches implements Keys.Listener {
                     Moment now = loop.now();
                     record.due = now.plusNanos(pauseNanos(record, now));
                     if (ended != null) {
-                        observed.forEach(entry -> looked(record, entry));
+                        observed.forEach(entry -> polled(record, entry));
                     }
                     if (ended != null && !ended.isEmpty()) {
                         keys.lastKnown(record.name).ifPresent(last -> found(record.name, last));
@@ -288,7 +288,7 @@ final class KeyWatches implements Keys.Listener {
      * If the next candidate has missed a write, nobody may be left who observes its leader. The leader's TTL counts
      * from when this client has seen its lease, so that should be now.
      */
-    private void looked(WatchedRecord record, Entry observed) {
+    private void polled(WatchedRecord record, Entry observed) {
         connections.observe(observed.leaseId());
         boolean isLate = leases.lastKnown(observed.leaseId())
                 .filter(lease -> lease.isOf(Holder.NEXT)
@@ -319,7 +319,7 @@ final class KeyWatches implements Keys.Listener {
         return Math.max(floor, Math.min(longest, soon));
     }
 
-    /** If the lease may be over before the next look, that look is then. */
+    /** Returns the pause before the next poll, which is no later than the lease's possible expiry. */
     private long pauseNanos(Entry observed) {
         long pauseNanos =
                 leases.lastKnown(observed.leaseId()).map(this::pauseNanos).orElse(POLL_NANOS_WITHOUT_LEASE);
@@ -328,8 +328,8 @@ final class KeyWatches implements Keys.Listener {
     }
 
     /**
-     * The TTL counts from when a renewal is seen. So the lease of a leader, and that of the next candidate, is looked
-     * at just after each renewal is due. A wall clock that disagrees with the holder's only shifts the looks.
+     * The TTL counts from when a renewal is seen. So the lease of a leader, and that of the next candidate, is polled
+     * just after each renewal is due. A wall clock that disagrees with the holder's only shifts the polls.
      */
     private long pauseNanos(LeaseRecord lease) {
         long ttlNanos = lease.ttlMillis() * NANOS_PER_MILLI;
@@ -339,7 +339,7 @@ final class KeyWatches implements Keys.Listener {
         return lease.isOf(Holder.NEXT) ? untilAfterWriteNanos(lease, ttlNanos, ttlNanos / LAGS_PER_TTL) : ttlNanos;
     }
 
-    /** A look in the second half of the lag counts as the one for that write. */
+    /** A poll in the second half of the lag counts as the one for that write. */
     private long untilAfterWriteNanos(LeaseRecord lease, long intervalNanos, long lagNanos) {
         long sinceWriteNanos = loop.now().wallNanos() - lease.writtenAtMillis() * NANOS_PER_MILLI;
         return lagNanos / 2 + Math.floorMod(lagNanos / 2 - sinceWriteNanos, intervalNanos);

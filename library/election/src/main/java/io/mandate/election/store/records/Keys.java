@@ -25,13 +25,15 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of {@link EmulatedLeases}, some directories to a {@link KeysRecord}. A key names its lease: when the lease
- * has ended, reads ignore the key, and the next write to its record removes it. Confined to the loop.
+ * Implements the key operations of {@link EmulatedLeases} (read, list, compare-and-set and delete) on
+ * {@link KeysRecord}s, each of which holds many keys. A key stores the id of its lease. Once the lease has ended, reads
+ * ignore the key, and the next write to its record removes it. Confined to the loop.
  *
- * <p>One write to a record is under way at a time. Changes that come meanwhile are made together by the next one.
+ * <p>One write to a record is in flight at a time. Changes that arrive meanwhile are combined into the next write.
  *
- * <p>A write follows a read of the record and of the leases of the changed keys. If that is one lease of this client,
- * and the store can check it with the write, both are taken to be as they were last. A refusal then costs one request.
+ * <p>A write normally first reads the record and the leases of the changed keys. It uses cached copies instead if the
+ * only lease involved is this client's, and the store can check that lease as a precondition of the write. An outdated
+ * copy then costs one extra request.
  */
 final class Keys {
     /** Receives the content of a record whenever it was read or written. */
@@ -45,10 +47,10 @@ final class Keys {
     /** Longest remembered content, by its entries. */
     private static final int REMEMBERED_ENTRIES_MAX = 100;
 
-    /** How long others may write to a record before a change gives up, in latencies, and at least. */
-    private static final int PATIENCE_LATENCIES = 100;
+    /** A change that keeps losing races fails after this many store latencies, but not before the minimum below. */
+    private static final int TIMEOUT_LATENCIES = 100;
 
-    private static final long PATIENCE_NANOS_MIN = 5_000_000_000L;
+    private static final long TIMEOUT_NANOS_MIN = 5_000_000_000L;
 
     /** The longest pause after a collision, in latencies. */
     private static final int BACKOFF_LATENCIES_MAX = 16;
@@ -111,13 +113,13 @@ final class Keys {
     }
 
     CompletableFuture<Optional<Entry>> read(String key) {
-        return look(KeysRecord.nameFor(key), entry -> entry.key().equals(key), Set.of())
+        return readLiving(KeysRecord.nameFor(key), entry -> entry.key().equals(key), Set.of())
                 .thenApply(keys -> Optional.ofNullable(keys.find(key)));
     }
 
     /** The entries of the prefix' directory whose keys begin with the prefix, in the order of their creation. */
     CompletableFuture<List<Entry>> list(String prefix) {
-        return look(KeysRecord.nameFor(prefix), entry -> entry.key().startsWith(prefix), Set.of())
+        return readLiving(KeysRecord.nameFor(prefix), entry -> entry.key().startsWith(prefix), Set.of())
                 .thenApply(keys -> keys.list(prefix));
     }
 
@@ -173,7 +175,7 @@ final class Keys {
      * @param wanted the keys whose leases matter
      * @param endedBefore leases that had ended before
      */
-    private CompletableFuture<KeysRecord> look(String name, Predicate<Entry> wanted, Set<Long> endedBefore) {
+    private CompletableFuture<KeysRecord> readLiving(String name, Predicate<Entry> wanted, Set<Long> endedBefore) {
         Found before = remembered.get(name);
         Set<Long> known = before == null ? new HashSet<>() : leasesOf(before.keys, wanted, endedBefore);
         Set<Long> ended = new HashSet<>(endedBefore);
@@ -190,7 +192,7 @@ final class Keys {
                             }
                             Set<Long> all = new HashSet<>(ended);
                             all.addAll(fresh);
-                            return look(name, wanted, all);
+                            return readLiving(name, wanted, all);
                         }));
     }
 
@@ -301,14 +303,14 @@ final class Keys {
         }
 
         private void giveUpOldChanges() {
-            long patienceNanos = Math.max(PATIENCE_NANOS_MIN, PATIENCE_LATENCIES * records.latencyNanos());
+            long timeoutNanos = Math.max(TIMEOUT_NANOS_MIN, TIMEOUT_LATENCIES * records.latencyNanos());
             Moment now = loop.now();
             waiting.removeIf(change -> {
-                boolean old = refusals > 0 && now.nanosSince(change.asked) > patienceNanos;
+                boolean old = refusals > 0 && now.nanosSince(change.asked) > timeoutNanos;
                 if (old) {
                     change.answer.completeExceptionally(new StoreException("others changed record " + name + " of "
                             + records.store() + " whenever " + change.key + " was to be written, for "
-                            + patienceNanos / 1_000_000 + " ms: try again later"));
+                            + timeoutNanos / 1_000_000 + " ms: try again later"));
                 }
                 return old;
             });
@@ -337,11 +339,12 @@ final class Keys {
             }
             Set<Long> involved = new HashSet<>(named);
             involved.addAll(replacedLeases(last.keys, changes, named));
-            Optional<CasStore.Witness> witness =
-                    involved.size() == 1 ? leases.witness(involved.iterator().next()) : Optional.empty();
-            return witness.isEmpty()
+            Optional<CasStore.Witness> precondition = involved.size() == 1
+                    ? leases.precondition(involved.iterator().next())
+                    : Optional.empty();
+            return precondition.isEmpty()
                     ? readAndWrite(changes, named, last)
-                    : write(changes, last, witness.get())
+                    : write(changes, last, precondition.get())
                             .thenCompose(written -> written
                                     ? CompletableFuture.completedFuture(true)
                                     : readAndWrite(changes, named, last));
@@ -369,9 +372,9 @@ final class Keys {
             return leasesOf(keys, entry -> changed.contains(entry.key()), except);
         }
 
-        /** @param witness null if the record has just been read; otherwise only a write proves the answers */
+        /** @param precondition null if the record has just been read; otherwise only a write proves the answers */
         private CompletableFuture<Boolean> write(
-                List<Change<?>> changes, Found found, CasStore.@Nullable Witness witness) {
+                List<Change<?>> changes, Found found, CasStore.@Nullable Witness precondition) {
             KeysRecord next =
                     found.keys.without(entry -> entry.leaseId() != 0 && leases.isKnownToHaveEnded(entry.leaseId()));
             List<Runnable> answers = new ArrayList<>();
@@ -384,23 +387,23 @@ final class Keys {
                 }
             }
             if (!writes || next.equals(found.keys)) {
-                if (witness == null) {
+                if (precondition == null) {
                     answers.forEach(Runnable::run);
                 }
-                return CompletableFuture.completedFuture(witness == null);
+                return CompletableFuture.completedFuture(precondition == null);
             }
             KeysRecord written = next;
             String content = written.content();
             String expected = found.record.version();
-            return (witness == null
+            return (precondition == null
                             ? records.compareAndSet(name, expected, content, written.summary())
-                            : records.compareAndSet(name, expected, content, written.summary(), witness))
+                            : records.compareAndSet(name, expected, content, written.summary(), precondition))
                     .thenApply(version -> {
                         if (version.isPresent()) {
                             VersionedRecord record = new VersionedRecord(content, version.get(), found.record.epoch());
                             remember(name, new Found(record, written));
                             answers.forEach(Runnable::run);
-                            lookAtOneLease(written);
+                            checkOneLease(written);
                         }
                         return version.isPresent();
                     });
@@ -429,10 +432,10 @@ final class Keys {
         }
 
         /**
-         * The keys of a dead process stay until somebody looks at its lease. So each write looks at one lease, and
-         * rarely used names are cleaned up by their neighbours.
+         * The keys of a dead process stay until somebody checks its lease. So each write checks one lease, and rarely
+         * used names are cleaned up by their neighbours.
          */
-        private void lookAtOneLease(KeysRecord keys) {
+        private void checkOneLease(KeysRecord keys) {
             List<Long> others = leasesOf(keys, entry -> !leases.isHeldHere(entry.leaseId()), Set.of()).stream()
                     .sorted()
                     .toList();

@@ -8,11 +8,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of some directories in one record, so that a change of a key is one write, numbered by a counter that
- * outlives the keys.
+ * The content of a {@link CasStore} record in which {@link EmulatedLeases} stores keys. All keys of a directory (those
+ * equal up to their last slash) share a record with a version counter. So one compare-and-set changes a key and assigns
+ * its version, and versions keep growing after keys are deleted.
  *
- * <p>A directory belongs to one of {@value #RECORDS} records, by a hash of its name. So the number of records has a
- * bound, however many names come and go, and no record is shared by all.
+ * <p>Directories are hashed to {@value #RECORDS} records. That bounds the number of records however many names come and
+ * go, and spreads the contention.
  *
  * @param writes the version of the last write of a key
  * @param entries in the order of their creation

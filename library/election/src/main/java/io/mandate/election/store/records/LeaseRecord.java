@@ -1,17 +1,18 @@
 package io.mandate.election.store.records;
 
 /**
- * A lease in a record that others may use after it.
+ * The content of the {@link CasStore} record that represents an emulated lease. After the lease has ended, the record
+ * is reused for another one.
  *
  * @param leaseId distinguishes the leases of one record: grows from one to the next
  * @param ttlMillis the TTL that was asked for
  * @param lastsMillis how long the lease lasts after this write: the TTL, or longer for a holder that waits
- * @param renewals only so that each renewal writes something else
+ * @param renewals counts the renewals, so that each one changes the record
  * @param lives false for what is left of a lease that has ended
  * @param writtenAtMillis since 1970 by the holder's wall clock, when it sent this write; 0 if it has not said so. Only
  *     a hint for {@link AbandonedLeases}. It is optional: clients that do not know it leave it out and read past it, so
  *     that they share elections with those that do
- * @param connection optional in the same way
+ * @param connection the connection that the lease is bound to for early take-over; optional in the same way
  */
 record LeaseRecord(
         long leaseId,

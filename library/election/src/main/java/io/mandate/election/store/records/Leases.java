@@ -32,8 +32,9 @@ import java.util.random.RandomGenerator;
  * record again, finds its own ended lease or another lease, and changes neither. So an ended lease can be replaced at
  * once, and the number of records does not grow with the number of past leases.
  *
- * <p>A holder that waits for others renews seldom: its record says how long the lease lasts ({@link Holder}), and
- * observers keep to it. Only a lease that its holder has bound to a connection ends sooner: {@link ClosedConnections}.
+ * <p>A candidate that leads nothing takes a longer lease and renews it less often (see {@link Holder}). The record
+ * states the duration, and observers honour it. Only a lease that its holder has bound to a connection ends sooner:
+ * {@link ClosedConnections}.
  */
 final class Leases {
     /** Most leases at a time: one for each process that uses the store. Part of the format. */
@@ -137,12 +138,12 @@ final class Leases {
         return "lease/" + number;
     }
 
-    private CompletableFuture<Seen> look(long number) {
+    private CompletableFuture<Seen> poll(long number) {
         return note(number, records.read(nameOf(number)));
     }
 
     /** For this client's own leases, which must not wait behind its keys. */
-    private CompletableFuture<Seen> lookFirst(long number) {
+    private CompletableFuture<Seen> pollFirst(long number) {
         return note(number, records.readFirst(nameOf(number)));
     }
 
@@ -219,7 +220,7 @@ final class Leases {
     }
 
     private CompletableFuture<Boolean> hasEnded(long leaseId, int attempts) {
-        return look(numberOf(leaseId)).thenCompose(found -> {
+        return poll(numberOf(leaseId)).thenCompose(found -> {
             if (found.lease.leaseId() != leaseId || !found.lease.lives()) {
                 return CompletableFuture.completedFuture(true);
             }
@@ -246,14 +247,14 @@ final class Leases {
     /** Those of some leases that have ended; see {@link #hasEnded}. */
     CompletableFuture<Set<Long>> endedAmong(Collection<Long> leaseIds) {
         Set<Long> found = new HashSet<>();
-        CompletableFuture<?>[] looks = leaseIds.stream()
+        CompletableFuture<?>[] polls = leaseIds.stream()
                 .map(leaseId -> hasEnded(leaseId).thenAccept(over -> {
                     if (over) {
                         found.add(leaseId);
                     }
                 }))
                 .toArray(CompletableFuture<?>[]::new);
-        return CompletableFuture.allOf(looks).thenApply(done -> found);
+        return CompletableFuture.allOf(polls).thenApply(done -> found);
     }
 
     /** The last known state of a lease that has not ended; empty if it was not read or written here. */
@@ -273,7 +274,7 @@ final class Leases {
     }
 
     /** The record of a lease as this client wrote it last. While the record is so, the lease lives. */
-    Optional<CasStore.Witness> witness(long leaseId) {
+    Optional<CasStore.Witness> precondition(long leaseId) {
         return heldHere(leaseId)
                 .filter(last -> hasTimeLeftHere(leaseId) && !isKnownToHaveEnded(leaseId))
                 .map(last -> new CasStore.Witness(nameOf(numberOf(leaseId)), last.version));
@@ -319,7 +320,7 @@ final class Leases {
         long among = Math.min(LEASES_MAX, (long) RECORDS_AT_FIRST << round);
         List<CompletableFuture<Seen>> probes = random.longs(PROBES, 0, among)
                 .distinct()
-                .mapToObj(this::lookFirst)
+                .mapToObj(this::pollFirst)
                 .toList();
         return CompletableFuture.allOf(probes.toArray(CompletableFuture<?>[]::new))
                 .thenCompose(done -> probes.stream()
@@ -365,7 +366,7 @@ final class Leases {
         Renewal renewal = new Renewal(holder, loop.now());
         Optional<Held> last = heldHere(leaseId);
         if (last.isEmpty()) {
-            return lookAndRenew(leaseId, renewal, ATTEMPTS_MAX);
+            return readAndRenew(leaseId, renewal, ATTEMPTS_MAX);
         }
         LeaseRecord lease = last.get().lease;
         boolean holds = lease.lastsMillis() <= holder.lastsMillis(lease.ttlMillis())
@@ -403,7 +404,7 @@ final class Leases {
     private CompletableFuture<Optional<Long>> afterRefusal(LeaseRecord tried, Renewal renewal, int attempts) {
         Held last = heldHere(tried.leaseId()).orElse(null);
         if (last == null || last.lease.renewals() <= tried.renewals() || attempts <= 0) {
-            return lookAndRenew(tried.leaseId(), renewal, attempts);
+            return readAndRenew(tried.leaseId(), renewal, attempts);
         }
         return last.sent.nanosSince(renewal.asked) > 0
                 ? CompletableFuture.completedFuture(Optional.of(tried.ttlMillis()))
@@ -411,7 +412,7 @@ final class Leases {
     }
 
     /** A lease on which deleted keys may be back is left to run out: its holder still has terms to end. */
-    private CompletableFuture<Optional<Long>> lookAndRenew(long leaseId, Renewal renewal, int attempts) {
+    private CompletableFuture<Optional<Long>> readAndRenew(long leaseId, Renewal renewal, int attempts) {
         long reliedOn = deletions.reliedOn(leaseId);
         long written = heldHere(leaseId).map(last -> last.lease.renewals()).orElse(0L);
         return findLiving(leaseId, attempts).thenCompose(living -> {
@@ -466,7 +467,7 @@ final class Leases {
                     + records.store() + " changed " + ATTEMPTS_MAX
                     + " times while it was to be written: more than one process renews this lease"));
         }
-        return lookFirst(numberOf(leaseId))
+        return pollFirst(numberOf(leaseId))
                 .thenApply(found -> Optional.of(found)
                         .filter(present -> present.lease.leaseId() == leaseId && present.lease.lives()));
     }

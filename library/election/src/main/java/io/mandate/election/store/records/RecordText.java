@@ -1,6 +1,9 @@
 package io.mandate.election.store.records;
 
-/** Numbers and texts one after another as one text. A text is preceded by its length, so that it may hold anything. */
+/**
+ * The serialization format of lease and key records: a sequence of numbers and strings, separated by spaces. A string
+ * is prefixed with its length, so it needs no escaping.
+ */
 final class RecordText {
     private RecordText() {}
 

@@ -21,11 +21,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The records of a {@link CasStore} as one loop uses them. Answers come on the loop. Records that are asked for in one
- * run of the loop are read in one request, each once.
+ * The layer through which {@link EmulatedLeases} sends requests to its {@link CasStore}. Reads from the same iteration
+ * of the event loop are deduplicated and batched, and answers are delivered on the loop.
  *
- * <p>Requests that grant, renew or end a lease wait for no others. The others are sent as far as a {@link SendWindow}
- * has room, so that the queue of the adapter, and that of the store, stay short for renewals. Confined to the loop.
+ * <p>Requests that grant, renew or end a lease wait for no others. The rest is throttled by a {@link SendWindow}, so
+ * that renewals do not get stuck in the queues of the adapter or the store. Confined to the loop.
  */
 final class Records {
     /** Requests for reads under way at a time. Later reads wait, and are then read together. */
@@ -34,7 +34,7 @@ final class Records {
     /** Before the first answer, which may need a new connection. */
     private static final long LATENCY_NANOS_AT_FIRST = 100_000_000;
 
-    /** The weight of the past in the average latency, of which each answer replaces one part. */
+    /** The smoothing of the average latency: each answer has a weight of one divided by this. */
     private static final int LATENCY_PARTS = 8;
 
     /** Above what a request may take in an adapter: its longest timeout of a minute, and as long in its queue. */
@@ -101,7 +101,7 @@ final class Records {
             String name, String expectedVersion, String content, String summary) {
         Supplier<CompletionStage<Optional<String>>> request =
                 () -> store.compareAndSet(name, expectedVersion, content, summary);
-        return CasStore.isLease(name) ? ask(request) : inTurn(request);
+        return CasStore.isLease(name) ? ask(request) : enqueue(request);
     }
 
     boolean checksWitness() {
@@ -110,11 +110,11 @@ final class Records {
 
     /** For a record of keys. */
     CompletableFuture<Optional<String>> compareAndSet(
-            String name, String expectedVersion, String content, String summary, CasStore.Witness witness) {
-        return inTurn(() -> store.compareAndSet(name, expectedVersion, content, summary, witness));
+            String name, String expectedVersion, String content, String summary, CasStore.Witness precondition) {
+        return enqueue(() -> store.compareAndSet(name, expectedVersion, content, summary, precondition));
     }
 
-    private CompletableFuture<Optional<String>> inTurn(Supplier<CompletionStage<Optional<String>>> request) {
+    private CompletableFuture<Optional<String>> enqueue(Supplier<CompletionStage<Optional<String>>> request) {
         Write write = new Write(request, new CompletableFuture<>());
         writes.add(write);
         sendWrites();

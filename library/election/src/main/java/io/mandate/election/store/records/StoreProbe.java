@@ -8,14 +8,15 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Convicts a store that ignores the conditions of writes, as some stores with S3's interface do: each of two candidates
- * would lead. It creates a record twice if there is none yet, and replaces it at an old version. Confined to the loop.
+ * Detects a store that ignores the conditions of writes, as some S3-compatible stores do, where two candidates could
+ * both lead. It writes a probe record twice with the same expected version, and the store must refuse the second write.
+ * Confined to the loop.
  */
 final class StoreProbe {
-    /** Several clients may probe at a time. */
+    /** The number of probe records, among which concurrent clients choose at random. */
     private static final int PROBE_RECORDS = 16;
 
-    /** These follow the others. Each test uses one up, but only in a store that fails it. */
+    /** The number of further names for testing writes to missing records. Only a store that fails uses them up. */
     private static final int MISSING_RECORDS = 4_096;
 
     private static final int ATTEMPTS_MAX = 10;
@@ -23,7 +24,7 @@ final class StoreProbe {
     private final Records records;
     private final RandomGenerator random;
     private @Nullable CompletableFuture<Boolean> last;
-    private boolean convicted;
+    private boolean ignoresConditions;
 
     /** A record that exists once the store has passed. */
     private String probed = "";
@@ -36,7 +37,7 @@ final class StoreProbe {
     /** Completes if the store has passed; it is asked again after a failure to answer. */
     CompletableFuture<Boolean> pass() {
         CompletableFuture<Boolean> present = last;
-        if (present == null || (present.isCompletedExceptionally() && !convicted)) {
+        if (present == null || (present.isCompletedExceptionally() && !ignoresConditions)) {
             present = probe(ATTEMPTS_MAX);
             last = present;
         }
@@ -73,7 +74,7 @@ final class StoreProbe {
             if (accepted.isEmpty()) {
                 return true;
             }
-            convicted = true;
+            ignoresConditions = true;
             throw new StoreException(records.store() + " has accepted a second write "
                     + (replaced.isAbsent()
                             ? "that creates " + name

@@ -154,7 +154,7 @@ class FileGuardTest {
     void aTermThatEndsWhileItsWriteIsPreparedWritesNothing() throws IOException {
         Term term = FixedTerm.of(5);
         FileGuard slow = FilesForTests.at(path, 8, step -> {
-            if (step == WriteStep.FORCED) {
+            if (step == WriteStep.FSYNCED) {
                 TermAccess.superseded(term);
             }
         });
@@ -453,7 +453,7 @@ class FileGuardTest {
             assertThat(file.read().map(FileVersion::version).orElse(0L))
                     .as(at.name())
                     .isEqualTo(before + (written ? 1 : 0));
-            assertThat(written).as(at.name()).isEqualTo(at.compareTo(WriteStep.FORCED) >= 0);
+            assertThat(written).as(at.name()).isEqualTo(at.compareTo(WriteStep.FSYNCED) >= 0);
         }
         assertThat(path).hasContent(WriteStep.COPIED.name());
     }

@@ -106,7 +106,7 @@ class FileWriterProcessesTest {
     @ParameterizedTest
     @EnumSource(
             value = WriteStep.class,
-            names = {"COMPARED", "ANNOUNCED", "LOOKED", "FORCED"})
+            names = {"COMPARED", "ANNOUNCED", "CHECKED", "FSYNCED"})
     void aLeaderThatWasStoppedBeforeItsWriteIsRefusedWhenItWakes(WriteStep step) throws Exception {
         FilesForTests.increment(file, FixedTerm.of(1));
         try (WriterChild stale = WriterChild.start(directory, "stop", path.toString(), "5", step.name())) {
@@ -121,7 +121,7 @@ class FileWriterProcessesTest {
     @ParameterizedTest
     @EnumSource(
             value = WriteStep.class,
-            names = {"LINKED", "OVERTAKEN", "COPY_LOOKED", "COPY_FORCED"})
+            names = {"LINKED", "OVERTAKEN", "COPY_CHECKED", "COPY_FSYNCED"})
     @Tag("slow")
     void aLeaderThatWasStoppedAfterItsWriteUndoesNothing(WriteStep step) throws Exception {
         FilesForTests.increment(file, FixedTerm.of(1));
@@ -149,7 +149,7 @@ class FileWriterProcessesTest {
 
     @Test
     @Tag("slow")
-    void aVersionIsForcedBeforeItIsNamedAndItsNameBeforeItIsAcknowledged() throws Exception {
+    void aVersionIsFsyncedBeforeItIsNamedAndItsNameBeforeItIsAcknowledged() throws Exception {
         assertThat(Path.of("/usr/bin/strace"))
                 .as("strace is not installed: run verify/servers/install")
                 .isExecutable();
@@ -171,20 +171,20 @@ class FileWriterProcessesTest {
                 .toList();
         assertThat(calls)
                 .containsExactly(
-                        "force new/v0",
-                        "force new",
+                        "fsync new/v0",
+                        "fsync new",
                         "rename new",
-                        "force work",
-                        "force unfinished-1",
+                        "fsync work",
+                        "fsync unfinished-1",
                         "link v1",
-                        "force versions",
-                        "force copy-1",
+                        "fsync versions",
+                        "fsync copy-1",
                         "rename copy-1",
                         "say 1",
-                        "force unfinished-2",
+                        "fsync unfinished-2",
                         "link v2",
-                        "force versions",
-                        "force copy-2",
+                        "fsync versions",
+                        "fsync copy-2",
                         "rename copy-2",
                         "say 2");
     }

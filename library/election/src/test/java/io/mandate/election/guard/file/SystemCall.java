@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 
 /** A line of strace, in words. */
 final class SystemCall {
-    private static final Pattern FORCE = Pattern.compile("f(?:data)?sync\\(\\d+<(?:/[^/>]+)*/([^>]+)>.*");
+    private static final Pattern FSYNC = Pattern.compile("f(?:data)?sync\\(\\d+<(?:/[^/>]+)*/([^>]+)>.*");
     private static final Pattern LINK = Pattern.compile("link(?:at)?\\(.*\"[^\"]*/([^\"/]+)\".*= 0");
     private static final Pattern RENAME = Pattern.compile("rename(?:at2?)?\\([^\"]*\"([^\"]+)\".*= 0");
     private static final Pattern SAY = Pattern.compile("write\\(1<.*\"added (\\d+).*");
@@ -17,7 +17,7 @@ final class SystemCall {
     static Optional<String> named(String line) {
         // A process id, and spaces.
         String call = line.replaceFirst("^\\d+\\s+", "");
-        for (var kind : java.util.Map.of("force", FORCE, "link", LINK, "rename", RENAME, "say", SAY)
+        for (var kind : java.util.Map.of("fsync", FSYNC, "link", LINK, "rename", RENAME, "say", SAY)
                 .entrySet()) {
             Matcher matcher = kind.getValue().matcher(call);
             if (matcher.matches()) {

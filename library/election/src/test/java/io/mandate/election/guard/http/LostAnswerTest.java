@@ -113,7 +113,7 @@ class LostAnswerTest {
     }
 
     @Test
-    void aWriteThatWasOverwrittenBeforeItsWriterCouldLookIsStillFoundToBeDone() throws Exception {
+    void aWriteThatWasOverwrittenBeforeItsWriterCouldCheckIsStillFoundToBeDone() throws Exception {
         Term successor = FixedTerm.of(6);
         server.faults.add((exchange, put) -> {
             put.apply();
@@ -191,7 +191,7 @@ class LostAnswerTest {
 
     /**
      * While the condition still holds, that the object is unchanged proves nothing: the first copy may arrive after the
-     * look and before the next write.
+     * check and before the next write.
      */
     @Test
     void aLateCopyThatOvertakesItsRepetitionIsNotDoneTwice() throws Exception {
@@ -220,7 +220,7 @@ class LostAnswerTest {
     }
 
     @Test
-    void aTermThatEndsInDoubtSendsNothingMoreButLooks() throws Exception {
+    void aTermThatEndsWithAnUnknownOutcomeOnlyReadsAfterwards() throws Exception {
         server.faults.add((exchange, put) -> {
             put.apply();
             TermAccess.superseded(term);
@@ -267,7 +267,7 @@ class LostAnswerTest {
     }
 
     @Test
-    void aSignerThatFailsInDoubtDoesNotHideTheDoubt() throws Exception {
+    void aSignerThatFailsDoesNotHideAnUnknownOutcome() throws Exception {
         AtomicInteger signed = new AtomicInteger();
         ObjectGuard signing = ObjectGuard.on(client)
                 .signer((request, body) -> {

@@ -31,7 +31,7 @@ class JdbcGuardBuilderTest {
     @Test
     void whatIsOutOfBoundsIsRefusedWithTheBounds() throws SQLException {
         refused(JdbcGuard.on(Database.H2.empty()), "name of a resource '' has 0 characters, not between 1 and 200");
-        refused(described().resource(" a"), "begins or ends with a blank");
+        refused(described().resource(" a"), "begins or ends with a space");
         refused(described().schema(""), "'' is no name of a schema");
         refused(described().schema("s".repeat(257)), "257 characters, not between 1 and 256");
         refused(described().lockTimeout(Duration.ofMillis(1_500)), "not a number of seconds between 1 and 3600");

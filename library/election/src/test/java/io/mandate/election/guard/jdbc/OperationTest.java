@@ -283,7 +283,7 @@ class OperationTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("201 characters, not between 1 and 200");
         assertThatThrownBy(() -> guard.once(TERM, "", this::effect)).hasMessageContaining("0 characters");
-        assertThatThrownBy(() -> guard.once(TERM, "a ", this::effect)).hasMessageContaining("blank");
+        assertThatThrownBy(() -> guard.once(TERM, "a ", this::effect)).hasMessageContaining("space");
         assertThatThrownBy(() -> guard.once(TERM, "a\nb", this::effect)).hasMessageContaining("control character");
         assertThat(runs).hasValue(0);
         assertThatThrownBy(() -> guard.once(TERM, "a", connection -> effect(connection) + "ü".repeat(2_046)))

@@ -244,7 +244,7 @@ class PausedWriterTest {
         }
     }
 
-    /** The planted fault: what one writes who looks first. */
+    /** The planted fault: what one writes who checks first. */
     private int selectThenWrite(long token, int round, Pause pause) throws SQLException {
         try (Transaction transaction =
                 Transaction.begin(dataSource, setting.isolation().level())) {

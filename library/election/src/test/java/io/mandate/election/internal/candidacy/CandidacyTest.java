@@ -3,7 +3,7 @@ package io.mandate.election.internal.candidacy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.TermEnd;
-import io.mandate.election.internal.candidacy.CandidacyEffect.Look.Purpose;
+import io.mandate.election.internal.candidacy.CandidacyEffect.Poll.Purpose;
 import io.mandate.election.internal.session.Deadline;
 import io.mandate.election.internal.session.HeldLease;
 import io.mandate.election.internal.time.Moment;
@@ -41,8 +41,8 @@ class CandidacyTest {
         return new Entry(key, "somebody", creation, creation, 1);
     }
 
-    private static CandidacyEvent looked(long attempt, Entry... entries) {
-        return new CandidacyEvent.Looked(attempt, List.of(entries));
+    private static CandidacyEvent polled(long attempt, Entry... entries) {
+        return new CandidacyEvent.Polled(attempt, List.of(entries));
     }
 
     /** The effects, without the next wake-up. */
@@ -62,8 +62,8 @@ class CandidacyTest {
     private void lead() {
         enter();
         assertThat(on(new CandidacyEvent.Entered(1, 40), 10))
-                .containsExactly(new CandidacyEffect.Look(2, Purpose.WAIT));
-        assertThat(on(looked(2, entry(OWN, 40)), 20))
+                .containsExactly(new CandidacyEffect.Poll(2, Purpose.WAIT));
+        assertThat(on(polled(2, entry(OWN, 40)), 20))
                 .containsExactly(new CandidacyEffect.Watch(OWN), new CandidacyEffect.BeginTerm(40, HELD));
     }
 
@@ -88,7 +88,7 @@ class CandidacyTest {
     void aCandidateWhoseKeyHasNoLeaseEntersAgain() {
         enter();
         on(new CandidacyEvent.Entered(1, 40), 10);
-        assertThat(on(looked(2, withoutLease(OWN, 40)), 20)).isEmpty();
+        assertThat(on(polled(2, withoutLease(OWN, 40)), 20)).isEmpty();
         assertThat(on(new CandidacyEvent.Tick(), 7_000)).isEmpty();
         assertThat(on(new CandidacyEvent.Tick(), 13_000)).containsExactly(new CandidacyEffect.Remove(3, OWN, 40));
         assertThat(on(new CandidacyEvent.Removed(3), 13_010))
@@ -99,11 +99,11 @@ class CandidacyTest {
     void aLeaderWhoseKeyIsTakenOffItsLeaseHasLostTheTermAndLeavesNothingBehind() {
         lead();
         on(new CandidacyEvent.Changed(), 30);
-        assertThat(on(looked(3, withoutLease(OWN, 40)), 40))
+        assertThat(on(polled(3, withoutLease(OWN, 40)), 40))
                 .containsExactly(new CandidacyEffect.Unwatch(), new CandidacyEffect.EndTerm(40, TermEnd.SUPERSEDED));
         on(new CandidacyEvent.WorkReturned(false), 50);
         on(new CandidacyEvent.Entered(4, 60), 60);
-        assertThat(on(looked(5, withoutLease(OWN, 40), entry(NEXT_OWN, 60)), 70))
+        assertThat(on(polled(5, withoutLease(OWN, 40), entry(NEXT_OWN, 60)), 70))
                 .contains(new CandidacyEffect.Remove(0, OWN, 40), new CandidacyEffect.BeginTerm(60, HELD));
     }
 
@@ -112,7 +112,7 @@ class CandidacyTest {
         enter();
         on(new CandidacyEvent.Entered(1, 40), 10);
         assertThat(on(
-                        looked(2, withoutLease("billing/42", 3), withoutLease("billing/2026-11-30", 4), entry(OWN, 40)),
+                        polled(2, withoutLease("billing/42", 3), withoutLease("billing/2026-11-30", 4), entry(OWN, 40)),
                         20))
                 .contains(new CandidacyEffect.BeginTerm(40, HELD));
     }
@@ -122,7 +122,7 @@ class CandidacyTest {
         enter();
         on(new CandidacyEvent.Entered(1, 40), 10);
         assertThat(on(
-                        looked(
+                        polled(
                                 2,
                                 entry("billing/1", 20),
                                 entry("billing/2", 30),
@@ -130,8 +130,8 @@ class CandidacyTest {
                                 entry("billing/3", 50)),
                         20))
                 .containsExactly(new CandidacyEffect.Watch("billing/2"));
-        assertThat(on(new CandidacyEvent.Changed(), 30)).containsExactly(new CandidacyEffect.Look(3, Purpose.WAIT));
-        assertThat(on(looked(3, entry("billing/1", 20), entry(OWN, 40)), 40))
+        assertThat(on(new CandidacyEvent.Changed(), 30)).containsExactly(new CandidacyEffect.Poll(3, Purpose.WAIT));
+        assertThat(on(polled(3, entry("billing/1", 20), entry(OWN, 40)), 40))
                 .containsExactly(new CandidacyEffect.Watch("billing/1"));
     }
 
@@ -142,17 +142,17 @@ class CandidacyTest {
         Entry[] others = LongStream.rangeClosed(1, LeaseStore.LIST_MAX)
                 .mapToObj(creation -> entry("billing/" + creation, creation))
                 .toArray(Entry[]::new);
-        assertThat(on(looked(2, others), 20)).isEmpty();
-        assertThat(on(new CandidacyEvent.Tick(), 12_600)).containsExactly(new CandidacyEffect.Look(3, Purpose.WAIT));
+        assertThat(on(polled(2, others), 20)).isEmpty();
+        assertThat(on(new CandidacyEvent.Tick(), 12_600)).containsExactly(new CandidacyEffect.Poll(3, Purpose.WAIT));
     }
 
     @Test
     void aStalledWatchOnlyDelays() {
         enter();
         on(new CandidacyEvent.Entered(1, 40), 10);
-        on(looked(2, entry("billing/1", 20), entry(OWN, 40)), 20);
+        on(polled(2, entry("billing/1", 20), entry(OWN, 40)), 20);
         assertThat(on(new CandidacyEvent.Tick(), 7_000)).isEmpty();
-        assertThat(on(new CandidacyEvent.Tick(), 12_600)).containsExactly(new CandidacyEffect.Look(3, Purpose.WAIT));
+        assertThat(on(new CandidacyEvent.Tick(), 12_600)).containsExactly(new CandidacyEffect.Poll(3, Purpose.WAIT));
     }
 
     @Test
@@ -160,15 +160,15 @@ class CandidacyTest {
         enter();
         on(new CandidacyEvent.Entered(1, 40), 10);
         assertThat(on(new CandidacyEvent.Changed(), 11)).isEmpty();
-        assertThat(on(looked(2, entry("billing/1", 20), entry(OWN, 40)), 20))
-                .containsExactly(new CandidacyEffect.Watch("billing/1"), new CandidacyEffect.Look(3, Purpose.WAIT));
+        assertThat(on(polled(2, entry("billing/1", 20), entry(OWN, 40)), 20))
+                .containsExactly(new CandidacyEffect.Watch("billing/1"), new CandidacyEffect.Poll(3, Purpose.WAIT));
     }
 
     @Test
     void keysOfElectionsBelowTheNameAreNoCandidates() {
         enter();
         on(new CandidacyEvent.Entered(1, 40), 10);
-        assertThat(on(looked(2, entry("billing/europe/1", 3), entry(OWN, 40)), 20))
+        assertThat(on(polled(2, entry("billing/europe/1", 3), entry(OWN, 40)), 20))
                 .contains(new CandidacyEffect.BeginTerm(40, HELD));
     }
 
@@ -181,7 +181,7 @@ class CandidacyTest {
         assertThat(on(new CandidacyEvent.Failed(2), 510)).isEmpty();
         assertThat(on(new CandidacyEvent.Tick(), 565)).containsExactly(new CandidacyEffect.Enter(3, OWN, LEASE));
         assertThat(on(new CandidacyEvent.Entered(3, 40), 570))
-                .containsExactly(new CandidacyEffect.Look(4, Purpose.WAIT));
+                .containsExactly(new CandidacyEffect.Poll(4, Purpose.WAIT));
     }
 
     @Test
@@ -220,7 +220,7 @@ class CandidacyTest {
     void aKeyThatSomebodyDeletedEndsTheTerm() {
         lead();
         on(new CandidacyEvent.Changed(), 30);
-        assertThat(on(looked(3, entry("billing/9", 50)), 40))
+        assertThat(on(polled(3, entry("billing/9", 50)), 40))
                 .containsExactly(new CandidacyEffect.Unwatch(), new CandidacyEffect.EndTerm(40, TermEnd.SUPERSEDED));
     }
 
@@ -228,7 +228,7 @@ class CandidacyTest {
     void aKeyOfTheSameNameThatWasCreatedLaterIsNotTheSame() {
         lead();
         on(new CandidacyEvent.Changed(), 30);
-        assertThat(on(looked(3, entry(OWN, 50)), 40)).contains(new CandidacyEffect.EndTerm(40, TermEnd.SUPERSEDED));
+        assertThat(on(polled(3, entry(OWN, 50)), 40)).contains(new CandidacyEffect.EndTerm(40, TermEnd.SUPERSEDED));
     }
 
     @Test
@@ -293,7 +293,7 @@ class CandidacyTest {
     void aWaitingCandidateThatLostItsKeyEntersAgain() {
         enter();
         on(new CandidacyEvent.Entered(1, 40), 10);
-        assertThat(on(looked(2, entry("billing/1", 20)), 20))
+        assertThat(on(polled(2, entry("billing/1", 20)), 20))
                 .containsExactly(new CandidacyEffect.Enter(3, NEXT_OWN, LEASE));
     }
 
@@ -301,7 +301,7 @@ class CandidacyTest {
     void aLeaderHandsOverToAPreferredCandidateOnceItsWorkHasReturnedAndQueuesUpAgain() {
         lead();
         on(new CandidacyEvent.Changed(), 30);
-        assertThat(on(looked(3, entry(OWN, 40), entry("billing/9-1-1-p5", 50)), 40))
+        assertThat(on(polled(3, entry(OWN, 40), entry("billing/9-1-1-p5", 50)), 40))
                 .containsExactly(new CandidacyEffect.AskToFinish(40));
         on(new CandidacyEvent.WorkReturned(false), 50);
         assertThat(on(new CandidacyEvent.Removed(4), 60))
@@ -312,7 +312,7 @@ class CandidacyTest {
     void theFirstCandidateYieldsToAPreferredOne() {
         enter();
         on(new CandidacyEvent.Entered(1, 40), 10);
-        assertThat(on(looked(2, entry(OWN, 40), entry("billing/9-1-1-p5", 50)), 20))
+        assertThat(on(polled(2, entry(OWN, 40), entry("billing/9-1-1-p5", 50)), 20))
                 .containsExactly(new CandidacyEffect.Remove(3, OWN, 40));
     }
 
@@ -321,7 +321,7 @@ class CandidacyTest {
         on(new CandidacyEvent.LeaseBegan(HELD), 0);
         on(new CandidacyEvent.Campaign(false, false, 0), 0);
         on(new CandidacyEvent.Entered(1, 40), 10);
-        assertThat(on(looked(2, entry("billing/1", 20), entry(OWN, 40)), 20))
+        assertThat(on(polled(2, entry("billing/1", 20), entry(OWN, 40)), 20))
                 .containsExactly(new CandidacyEffect.Remove(3, OWN, 40));
         assertThat(on(new CandidacyEvent.Removed(3), 30)).contains(new CandidacyEffect.Left());
     }
@@ -348,9 +348,9 @@ class CandidacyTest {
         on(new CandidacyEvent.LeaseEnded(TermEnd.PAUSED), 11);
         HeldLease next = lease(0xdef);
         on(new CandidacyEvent.LeaseBegan(next), 12);
-        assertThat(on(looked(2, entry(OWN, 40)), 13)).isEmpty();
+        assertThat(on(polled(2, entry(OWN, 40)), 13)).isEmpty();
         on(new CandidacyEvent.Entered(3, 50), 14);
-        assertThat(on(looked(4, entry("billing/def-7-2", 50)), 15)).contains(new CandidacyEffect.BeginTerm(50, next));
+        assertThat(on(polled(4, entry("billing/def-7-2", 50)), 15)).contains(new CandidacyEffect.BeginTerm(50, next));
     }
 
     @Test
@@ -361,19 +361,19 @@ class CandidacyTest {
         assertThat(on(new CandidacyEvent.Resign(), 510)).isEmpty();
         on(new CandidacyEvent.Entered(2, 40), 520);
         assertThat(on(new CandidacyEvent.Removed(3), 530)).contains(new CandidacyEffect.Left());
-        assertThat(on(new CandidacyEvent.Tick(), 13_000)).containsExactly(new CandidacyEffect.Look(4, Purpose.CHECK));
-        assertThat(on(looked(4, entry(OWN, 45), entry("billing/1", 47)), 13_010))
+        assertThat(on(new CandidacyEvent.Tick(), 13_000)).containsExactly(new CandidacyEffect.Poll(4, Purpose.CHECK));
+        assertThat(on(polled(4, entry(OWN, 45), entry("billing/1", 47)), 13_010))
                 .containsExactly(new CandidacyEffect.Remove(0, OWN, 45));
         // The removal fails: the next candidate would wait behind that key for as long as the lease lives.
         assertThat(on(new CandidacyEvent.Failed(0), 13_020)).isEmpty();
-        assertThat(on(new CandidacyEvent.Tick(), 26_000)).containsExactly(new CandidacyEffect.Look(5, Purpose.CHECK));
+        assertThat(on(new CandidacyEvent.Tick(), 26_000)).containsExactly(new CandidacyEffect.Poll(5, Purpose.CHECK));
     }
 
     @Test
     void answersToAbandonedRequestsAreIgnored() {
         lead();
         on(new CandidacyEvent.WorkReturned(false), 50);
-        assertThat(on(looked(2), 60)).isEmpty();
+        assertThat(on(polled(2), 60)).isEmpty();
         assertThat(on(new CandidacyEvent.Entered(1, 40), 60)).isEmpty();
         assertThat(on(new CandidacyEvent.Removed(2), 60)).isEmpty();
         assertThat(on(new CandidacyEvent.TermOver(39, TermEnd.SUPERSEDED), 60)).isEmpty();

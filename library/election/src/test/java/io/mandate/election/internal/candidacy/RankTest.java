@@ -17,8 +17,8 @@ class RankTest {
         "7,3,true,-w3-t7-p100",
         "0,0,true,-t0-p100"
     })
-    void aKeyHasItsRank(int priority, int weight, boolean turn, String suffix) {
-        Rank rank = new Rank(priority, weight, OptionalInt.empty(), turn);
+    void aKeyHasItsRank(int priority, int weight, boolean requestsHandOver, String suffix) {
+        Rank rank = new Rank(priority, weight, OptionalInt.empty(), requestsHandOver);
         assertThat(rank.suffix()).isEqualTo(suffix);
         assertThat(Rank.of("shop-w9-p9/abc-7-1" + suffix)).isEqualTo(rank);
     }

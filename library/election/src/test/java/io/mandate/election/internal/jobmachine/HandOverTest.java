@@ -79,11 +79,11 @@ class HandOverTest {
     }
 
     @Test
-    void aFollowerAsksForATurnWhileOneOfItsJobsWantsOne() {
+    void aFollowerRequestsAHandOverWhileOneOfItsJobsWantsOne() {
         script.open("a", true).open("b", true).second(12).answerAll();
-        assertThat(script.second(14).answerAll().effects()).containsOnlyOnce("AskForTurn");
+        assertThat(script.second(14).answerAll().effects()).containsOnlyOnce("RequestHandOver");
         assertThat(script.on(new JobsEvent.Closing("a")).effects()).isEqualTo("Stop");
-        assertThat(script.lead().effects()).isEqualTo("AskForTurn");
+        assertThat(script.lead().effects()).isEqualTo("RequestHandOver");
     }
 
     @Test

@@ -64,17 +64,17 @@ class JobTransitionsTest {
             new Story(
                     "a follower registers a new job",
                     script -> script.open("a", true).second(1).answerAll(),
-                    "Following Looking Registering Following",
+                    "Following Polling Registering Following",
                     "Campaign WriteListing"),
             new Story(
-                    "a follower asks for a turn",
+                    "a follower requests a hand-over",
                     script -> script.open("a", true)
                             .second(12)
                             .answerAll()
                             .second(14)
                             .answerAll(),
-                    "Following Looking Registering FindingLeader Following Looking FindingLeader Following",
-                    "Campaign WriteListing asksForTurn AskForTurn"),
+                    "Following Polling Registering FindingLeader Following Polling FindingLeader Following",
+                    "Campaign WriteListing requestsHandOver RequestHandOver"),
             new Story(
                     "a follower leaves a paused job",
                     script -> script.open("a", true)
@@ -84,10 +84,10 @@ class JobTransitionsTest {
                             .edit(job -> job.with(job.control().pause(Instant.EPOCH)))
                             .second(12)
                             .answerAll(),
-                    "Following Looking Following",
+                    "Following Polling Following",
                     ""),
             new Story(
-                    "a follower looks into the holder's election",
+                    "a follower checks the holder's election",
                     script -> script.open("a", true)
                             .second(1)
                             .answerAll()
@@ -95,7 +95,7 @@ class JobTransitionsTest {
                             .edit(job -> job.heldBy("other", 3))
                             .second(12)
                             .answerAll(),
-                    "Following Looking FindingLeader FindingHolder Following",
+                    "Following Polling FindingLeader FindingHolder Following",
                     ""),
             new Story(
                     "a leader yields to another election",

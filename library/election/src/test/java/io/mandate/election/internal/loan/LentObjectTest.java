@@ -163,7 +163,7 @@ class LentObjectTest {
     @Test
     void whateverAMethodReturnsThatIsOfJdbcIsLent() throws Throwable {
         assertThat(INTERFACES).contains(ResultSet.class, Statement.class, Blob.class, RowId.class);
-        int looked = 0;
+        int checked = 0;
         for (Class<?> each : INTERFACES) {
             ofObject = each;
             for (Class<?> type : INTERFACES) {
@@ -178,12 +178,12 @@ class LentObjectTest {
                         if (first instanceof Connection) {
                             assertThat(first).as(method.toString()).isSameAs(loan.connection());
                         }
-                        looked++;
+                        checked++;
                     }
                 }
             }
         }
-        assertThat(looked).isGreaterThan(1_000);
+        assertThat(checked).isGreaterThan(1_000);
     }
 
     @Test

@@ -18,16 +18,16 @@ class NamesTest {
     void anEmptyPartIsRefused(String name) {
         assertThatThrownBy(() -> Names.requireElection(name))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContainingAll("name of an election '" + name + "'", "slash", "leave it away");
+                .hasMessageContainingAll("name of an election '" + name + "'", "slash", "omit it");
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {" ", " billing", "billing ", "billing/ eu", "billing /eu", "billing\u00a0", "\u3000billing"})
-    void aBlankAtTheEdgeOfAPartIsRefused(String name) {
+    void aSpaceAtTheEdgeOfAPartIsRefused(String name) {
         assertThatThrownBy(() -> Names.requireElection(name))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContainingAll("name of an election '" + name + "'", "blank", "leave it away");
+                .hasMessageContainingAll("name of an election '" + name + "'", "space", "omit it");
     }
 
     @ParameterizedTest

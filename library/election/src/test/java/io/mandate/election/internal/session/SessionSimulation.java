@@ -55,7 +55,7 @@ final class SessionSimulation {
     private long heldLease;
     private @Nullable Deadline deadline;
 
-    int looksWhileHeld;
+    int checksWhileHeld;
     int ends;
 
     @Nullable
@@ -71,7 +71,7 @@ final class SessionSimulation {
     void run() {
         at(0, () -> send(new SessionEvent.Open()));
         at(millis(50), this::plantFaults);
-        at(millis(10), this::look);
+        at(millis(10), this::checkRegularly);
         while (broken == null && !events.isEmpty() && events.peek().timeNanos < LENGTH_NANOS) {
             Event next = events.remove();
             timeNanos = next.timeNanos;
@@ -130,10 +130,10 @@ final class SessionSimulation {
     }
 
     /** The holder, or its work, may check the deadline whenever it runs. */
-    private void look() {
+    private void checkRegularly() {
         whenAwake(() -> {
             check();
-            at(millis(20), this::look);
+            at(millis(20), this::checkRegularly);
         });
     }
 
@@ -141,7 +141,7 @@ final class SessionSimulation {
         if (heldLease == 0 || deadline == null || deadline.hasPassed(now())) {
             return;
         }
-        looksWhileHeld++;
+        checksWhileHeld++;
         Long expiry = expiryByLease.get(heldLease);
         if (expiry == null || expiry <= timeNanos) {
             broken = "at " + timeNanos / MILLI + " ms the holder sees " + deadline.remainingNanos(now()) / MILLI

@@ -10,16 +10,16 @@ class SessionSimulationTest {
 
     @Test
     void theHolderNeverSeesTimeLeftOfALeaseThatTheStoreHasEnded() {
-        long looks = 0;
+        long checks = 0;
         long ends = 0;
         for (long seed = 1; seed <= SEEDS; seed++) {
             SessionSimulation simulation = new SessionSimulation(seed, SessionSimulation.Counting.FROM_THE_REQUEST);
             simulation.run();
             assertThat(simulation.broken).as("seed %d", seed).isNull();
-            looks += simulation.looksWhileHeld;
+            checks += simulation.checksWhileHeld;
             ends += simulation.ends;
         }
-        assertThat(looks).as("looks at a deadline with time left").isGreaterThan(1_000L * SEEDS);
+        assertThat(checks).as("checks of a deadline with time left").isGreaterThan(1_000L * SEEDS);
         assertThat(ends).as("leases that ended").isGreaterThan(5L * SEEDS);
     }
 

@@ -163,7 +163,7 @@ final class Application {
         forgottenMoves.remove(name);
     }
 
-    /** The store has gone back, and may have lost its record of any move. */
+    /** The store has been rolled back, and may have lost its record of any move. */
     void forgetMoves() {
         forgottenMoves.addAll(madeMoves);
     }

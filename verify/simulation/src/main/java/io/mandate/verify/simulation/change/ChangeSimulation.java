@@ -32,11 +32,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>E12: a resource never accepts a term again after another one.
- *   <li>Turns: a store or election that has lost a resource gets it back only by a move.
+ *   <li>Flapping: a store or election that has lost a resource gets it back only by a move.
  *   <li>Back-off: a candidate that is refused begins few terms.
  *   <li>Slot twice, Slot lost: through a move each slot is written once, but for what its policy makes of a run that a
  *       fault has cut off. {@code CATCH_UP} loses no slot while the job's records exist.
- *   <li>Own slot: a process never repeats its own slot, even if the store goes back.
+ *   <li>Own slot: a process never repeats its own slot, even if the store is rolled back.
  *   <li>Once: an operation takes effect once, whatever changes.
  *   <li>Progress: when the move is made and the faults have ended, every resource is written within a bound.
  *   <li>Exclusion, Lock refused: a lock never has two valid holders, and its guard accepts each.
@@ -221,7 +221,7 @@ public final class ChangeSimulation {
     private void deployWithoutMove(Deployment next) {
         announce("deployments without a move", next);
         Deployment before = deployment;
-        application.jobs().forEach(GuardedJob::doubt);
+        application.jobs().forEach(GuardedJob::allowRepeats);
         roll(next, false);
         pass(10);
         if (scene.oneIn(3)) {
@@ -247,7 +247,7 @@ public final class ChangeSimulation {
     /** The move takes the old store for lost, although its leader goes on. */
     private void abandonStore() {
         announce("abandoned stores", deployment.store());
-        application.jobs().forEach(GuardedJob::doubt);
+        application.jobs().forEach(GuardedJob::allowRepeats);
         moveWithoutSource(new Deployment(otherStore(), deployment.election(), deployment.spread(), Optional.empty()));
         settle(true);
     }
@@ -266,7 +266,7 @@ public final class ChangeSimulation {
 
     private void goBack(String what, Backup backup) {
         announce(what, deployment.store());
-        application.jobs().forEach(GuardedJob::doubt);
+        application.jobs().forEach(GuardedJob::allowRepeats);
         // The backup may be from before a change of the spreading, and the instances make their move again.
         application.resources().forEach(resource -> resource.invite(deployment));
         application.forgetMoves();
@@ -404,7 +404,7 @@ public final class ChangeSimulation {
         }
     }
 
-    /** Looks four times in a second, which is cheaper than after each event. */
+    /** Polls four times in a second, which is cheaper than after each event. */
     private boolean await(BooleanSupplier condition, Duration bound) {
         long endNanos = time.nanos() + bound.toNanos();
         while (!condition.getAsBoolean() && time.nanos() < endNanos) {

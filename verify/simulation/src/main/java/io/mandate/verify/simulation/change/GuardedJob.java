@@ -20,8 +20,8 @@ final class GuardedJob {
     private static final long PERIOD_SECONDS = 2;
 
     /**
-     * Without faults, so late a slot may be in a change. A follower takes some seconds to ask for a turn. After the
-     * death of a mover, its lease has to end and the move is made again.
+     * Without faults, so late a slot may be in a change. A follower takes some seconds to request a hand-over. After
+     * the death of a mover, its lease has to end and the move is made again.
      */
     private static final long LATE_SECONDS_MAX = 10;
 
@@ -37,9 +37,9 @@ final class GuardedJob {
     private final Map<Long, Integer> unfinished = new HashMap<>();
 
     private final Set<Long> excused = new HashSet<>();
-    private boolean inDoubt;
+    private boolean repeatsAllowed;
     /** A process whose clock was ahead has run slots that others repeat only when their time has come. */
-    private long doubtedThrough = Long.MIN_VALUE;
+    private long repeatableThrough = Long.MIN_VALUE;
 
     private long lastSlot;
     private long lastRunNanos;
@@ -75,19 +75,19 @@ final class GuardedJob {
         if (before == null) {
             long late = scene.time().nanos() / Scene.SECOND - slot;
             if (scene.quiet()
-                    && !inDoubt
+                    && !repeatsAllowed
                     && late > LATE_SECONDS_MAX * (scene.counts().containsKey(FailedMoves.DEATHS) ? 3 : 1)) {
                 violated("Progress", "runs slot " + slot + " after " + late + " s, without any fault");
             }
         } else if (missed == MissedRuns.CATCH_UP
                 && !before.equals(term)
                 && unfinished.getOrDefault(slot, 0) > 0
-                && (inDoubt || !scene.quiet())) {
+                && (repeatsAllowed || !scene.quiet())) {
             unfinished.merge(slot, -1, Integer::sum);
         } else if (before.candidate().equals(term.candidate())) {
             violated("Own slot", "runs slot " + slot + " in " + term + ", and has run it in " + before);
-        } else if (inDoubt || slot <= doubtedThrough) {
-            scene.count("slots repeated without a move or after a store went back");
+        } else if (repeatsAllowed || slot <= repeatableThrough) {
+            scene.count("slots repeated without a move or after a store was rolled back");
         } else {
             violated("Slot twice", "runs slot " + slot + " in " + term + ", after " + before);
         }
@@ -114,8 +114,8 @@ final class GuardedJob {
     }
 
     /** The store may not show any more what has run, so slots may run again until {@link #settled}. */
-    void doubt() {
-        inDoubt = true;
+    void allowRepeats() {
+        repeatsAllowed = true;
     }
 
     /**
@@ -132,16 +132,16 @@ final class GuardedJob {
      * @param forgotten whether the job's records may be lost, so that nobody knows which slots are due
      */
     void settled(boolean forgotten) {
-        boolean mayLose = inDoubt && (forgotten || missed == MissedRuns.SKIP);
+        boolean mayLose = repeatsAllowed && (forgotten || missed == MissedRuns.SKIP);
         for (long slot = done.firstKey(); slot < done.lastKey(); slot += PERIOD_SECONDS) {
             if (!done.containsKey(slot) && excused.add(slot) && !mayLose) {
                 violated("Slot lost", "has not written slot " + slot);
             }
         }
-        if (inDoubt) {
-            doubtedThrough = done.lastKey();
+        if (repeatsAllowed) {
+            repeatableThrough = done.lastKey();
         }
-        inDoubt = false;
+        repeatsAllowed = false;
     }
 
     private void violated(String invariant, String what) {

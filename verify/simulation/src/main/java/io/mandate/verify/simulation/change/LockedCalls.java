@@ -28,7 +28,7 @@ final class LockedCalls {
     /** Less than the second between the closing of a source and the opening of its target. */
     private static final long IDLE_NANOS_MAX = 500_000_000;
 
-    /** A caller behind a holder in the former store looks again after up to this time. */
+    /** A caller behind a holder in the former store polls again after up to this time. */
     private static final long BACK_OFF_NANOS = 1_300_000_000;
 
     private record Call(Instance instance, VirtualScheduler process, Lock lock, long beganNanos) {

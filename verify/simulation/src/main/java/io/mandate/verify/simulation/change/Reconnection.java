@@ -17,7 +17,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** The connection of a process to a {@link RestorableStore}. It breaks when the store goes back, and is made again. */
+/**
+ * The connection of a process to a {@link RestorableStore}. It breaks when the store is rolled back, and is made again.
+ */
 final class Reconnection implements LeaseStore {
     private final VirtualScheduler process;
     /** The open watches, by what opens them. */
@@ -31,7 +33,7 @@ final class Reconnection implements LeaseStore {
         this.present = store.client(process);
     }
 
-    void turnTo(SimulatedStore store) {
+    void switchTo(SimulatedStore store) {
         if (!present.isClosed()) {
             present.close();
             present = store.client(process);

@@ -101,9 +101,9 @@ final class Resource {
             takenWithoutMove |= uninvited || !Counters.isAfterMove(term);
             boolean returns = uninvited && replaced.contains(place);
             if (returns && Counters.haveOneId(term, last)) {
-                scene.count("turns of two counters with one id");
+                scene.count("alternations of two counters with one id");
             } else if (returns) {
-                scene.violations().add("Turns: " + place + " takes " + name + " back from " + lastPlace);
+                scene.violations().add("Flapping: " + place + " takes " + name + " back from " + lastPlace);
             }
         }
         last = term;

@@ -54,7 +54,7 @@ final class RestorableStore {
         return emulated;
     }
 
-    /** How often the store has gone back. */
+    /** How often the store has been rolled back. */
     long epoch() {
         return epoch;
     }
@@ -119,7 +119,7 @@ final class RestorableStore {
         next.faults(faults);
         present = next;
         epoch++;
-        connections.forEach(connection -> connection.turnTo(next));
+        connections.forEach(connection -> connection.switchTo(next));
     }
 
     /** Takes the ids of all leases that clients have got, also meanwhile, and returns the last one. */

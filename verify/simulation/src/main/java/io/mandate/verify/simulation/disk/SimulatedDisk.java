@@ -66,7 +66,7 @@ public final class SimulatedDisk extends FileSystem {
         beforeEachChange = failure;
     }
 
-    /** Lets a witness read what was written, whichever bits have flipped since. */
+    /** Lets a checker read what was written, whichever bits have flipped since. */
     public <T> T asWritten(Supplier<T> reader) {
         readsAsWritten = true;
         try {

@@ -15,7 +15,7 @@ import io.mandate.verify.simulation.lease.EarlyTakeOvers;
 import io.mandate.verify.simulation.lease.SimulatedLeases;
 import io.mandate.verify.simulation.shared.Outcome;
 import io.mandate.verify.simulation.shared.Preemptions;
-import io.mandate.verify.simulation.shared.TermWitness;
+import io.mandate.verify.simulation.shared.TermChecker;
 import io.mandate.verify.simulation.shared.Trace;
 import io.mandate.verify.simulation.shared.Violations;
 import io.mandate.verify.simulation.shared.World;
@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>E6: no callback runs on the loop; each term's begin and end are reported once and in order.
  *   <li>E7: while work runs in a term that is not over, its key is in the store, even after a request to resign.
  *   <li>E8: a candidate that lost its term campaigns again by itself: after all faults have ended there are leaders.
- *   <li>E9: no two terms of an election are valid at one instant: see {@link TermWitness}.
+ *   <li>E9: no two terms of an election are valid at one instant: see {@link TermChecker}.
  *   <li>Exception: see {@link Violations}.
  * </ul>
  *
@@ -83,7 +83,7 @@ public final class ElectionSimulation {
     private final Set<Key> deletedByOperator = new HashSet<>();
     private final Violations violations;
     private final Preemptions preemptions;
-    private final TermWitness witness;
+    private final TermChecker checker;
     private final GuardedWrites writes;
     private final EarlyTakeOvers takeOvers;
     /**
@@ -132,7 +132,7 @@ public final class ElectionSimulation {
         Preemptions.Clocks clocks = suspends ? Preemptions.Clocks.SUSPENDED : Preemptions.Clocks.SET_BACK;
         this.preemptions =
                 new Preemptions(random.split(), this.trace, TTL, clocks, leases == SimulatedLeases.Kind.STORE);
-        this.witness = new TermWitness(violations, preemptions, this::isDeletedByOperator, takeOvers);
+        this.checker = new TermChecker(violations, preemptions, this::isDeletedByOperator, takeOvers);
     }
 
     /** Each costs as much as the first, so most seeds have few. */
@@ -160,7 +160,7 @@ public final class ElectionSimulation {
         }
         Outcome outcome = new Outcome(
                 violations.all(),
-                witness.terms(),
+                checker.terms(),
                 preemptions.pauses(),
                 preemptions.jumps(),
                 takeOvers.counts(writes.counts()));
@@ -388,7 +388,7 @@ public final class ElectionSimulation {
                 .findFirst()
                 .map(entry -> entry.creation() == token)
                 .orElse(false);
-        if (!witness.began(host, term) || isDeletedByOperator(term)) {
+        if (!checker.began(host, term) || isDeletedByOperator(term)) {
             return;
         }
         if (first && token < Collections.max(tokens(term.election()))) {
@@ -406,8 +406,8 @@ public final class ElectionSimulation {
      */
     void acts(VirtualScheduler host, Term term, long askedNanos) {
         acts++;
-        if ((askedNanos == time.nanos() || witness.isValid(host, term)) && !takeOvers.mayBeDeposed(host)) {
-            witness.foundValid(term);
+        if ((askedNanos == time.nanos() || checker.isValid(host, term)) && !takeOvers.mayBeDeposed(host)) {
+            checker.foundValid(term);
             boolean there =
                     leases.entries(term.election() + "/").stream().anyMatch(entry -> entry.creation() == term.token());
             if (!there && !isDeletedByOperator(term)) {

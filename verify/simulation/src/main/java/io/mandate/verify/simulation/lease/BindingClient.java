@@ -111,7 +111,7 @@ final class BindingClient extends InterceptedStore {
     }
 
     /** The store as the library uses it: an acknowledged renewal makes up for the connections lost before it. */
-    LeaseStore witnessed(LeaseStore leases) {
+    LeaseStore checked(LeaseStore leases) {
         return new InterceptedStore(leases) {
             @Override
             protected <A> CompletionStage<A> intercept(Request request, Supplier<CompletionStage<A>> send) {

@@ -8,7 +8,7 @@ import io.mandate.testkit.time.VirtualTime;
 import io.mandate.verify.simulation.guard.GuardedWrites;
 import io.mandate.verify.simulation.lease.KeptConnections.Connection;
 import io.mandate.verify.simulation.shared.Outcome;
-import io.mandate.verify.simulation.shared.TermWitness;
+import io.mandate.verify.simulation.shared.TermChecker;
 import io.mandate.verify.simulation.shared.Trace;
 import io.mandate.verify.simulation.shared.World;
 import java.time.Duration;
@@ -33,7 +33,7 @@ import java.util.random.RandomGenerator;
  * <p>Latencies here often exceed the grace, so the counts of take-overs and overlaps say nothing about their rates in
  * production.
  */
-public final class EarlyTakeOvers implements TermWitness.Deposals {
+public final class EarlyTakeOvers implements TermChecker.Deposals {
     /** Whether three processes in four have the setting, or none. */
     public enum Setting {
         OFF,
@@ -83,7 +83,7 @@ public final class EarlyTakeOvers implements TermWitness.Deposals {
         trace.event(process, "has a grace of %d ms", millis);
         BindingClient client = new BindingClient(connection, connections, process, Duration.ofMillis(millis));
         clients.put(process, client);
-        return client.witnessed(withLeases.apply(client));
+        return client.checked(withLeases.apply(client));
     }
 
     private BindingClient clientOf(VirtualScheduler process) {

@@ -29,7 +29,7 @@ final class HostLeases implements SimulatedLeases {
     /** Six times the TTL of the hosts' leases, which last five if their holder waits. */
     private static final Duration EXPIRY_MAX = World.TTL.multipliedBy(6);
 
-    private static final Duration LOOK = World.TTL.dividedBy(2);
+    private static final Duration POLL = World.TTL.dividedBy(2);
 
     private final SimulatedStore store;
     private final VirtualTime time;
@@ -56,7 +56,7 @@ final class HostLeases implements SimulatedLeases {
         return observer.emulatedLeases(new RecordsInKeys(connection, forgetful, seed % 2 == 0), driftBound, seed);
     }
 
-    /** For the operator, only the records decide: he looks again when one has changed. */
+    /** For the operator, only the records decide: the operator checks again when one has changed. */
     @Override
     public List<Entry> entries(String prefix) {
         if (store.revision() != seenRevision) {
@@ -83,18 +83,18 @@ final class HostLeases implements SimulatedLeases {
         atOnce(operator.delete(entry.key(), entry.creation()));
     }
 
-    /** Nobody ends a lease that nobody looks at, so another client looks. */
+    /** Nobody ends a lease that nobody polls, so another client polls. */
     @Override
     public void awaitExpiry(List<String> prefixes) {
         store.faults(StoreFaults.NONE);
         VirtualScheduler process = new VirtualScheduler(time, "the last");
         LeaseStore observer = client(store.client(process), process, 0, 0);
-        for (Duration passed = Duration.ZERO; passed.compareTo(EXPIRY_MAX) < 0; passed = passed.plus(LOOK)) {
+        for (Duration passed = Duration.ZERO; passed.compareTo(EXPIRY_MAX) < 0; passed = passed.plus(POLL)) {
             if (prefixes.stream().allMatch(prefix -> entries(prefix).isEmpty())) {
                 return;
             }
             prefixes.forEach(prefix -> observer.list(prefix, LeaseStore.LIST_MAX));
-            time.runFor(LOOK);
+            time.runFor(POLL);
         }
     }
 

@@ -77,12 +77,12 @@ public final class RecordsInKeys implements CasStore {
         return checksWitness;
     }
 
-    /** The witness is read some time before the write, which is the least that the contract promises. */
+    /** The precondition's record is read some time before the write, which is the least that the contract promises. */
     @Override
     public CompletionStage<Optional<String>> compareAndSet(
-            String name, String expectedVersion, String content, String summary, Witness witness) {
-        return read(witness.name())
-                .thenCompose(found -> found.version().equals(witness.version())
+            String name, String expectedVersion, String content, String summary, Witness precondition) {
+        return read(precondition.name())
+                .thenCompose(found -> found.version().equals(precondition.version())
                         ? compareAndSet(name, expectedVersion, content, summary)
                         : CompletableFuture.completedFuture(Optional.empty()));
     }

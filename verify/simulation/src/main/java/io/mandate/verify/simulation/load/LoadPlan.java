@@ -61,7 +61,7 @@ record LoadPlan(
                 random.nextBoolean() ? 1_000 : 50,
                 Duration.ofSeconds(1),
                 true,
-                random.nextBoolean() ? ServiceQueue.Leases.FIRST : ServiceQueue.Leases.IN_TURN,
+                random.nextBoolean() ? ServiceQueue.Leases.FIRST : ServiceQueue.Leases.IN_ORDER,
                 0.01);
     }
 

@@ -11,7 +11,7 @@ import io.mandate.testkit.time.VirtualTime;
 import io.mandate.verify.simulation.lease.RecordsInKeys;
 import io.mandate.verify.simulation.shared.Outcome;
 import io.mandate.verify.simulation.shared.Preemptions;
-import io.mandate.verify.simulation.shared.TermWitness;
+import io.mandate.verify.simulation.shared.TermChecker;
 import io.mandate.verify.simulation.shared.Trace;
 import io.mandate.verify.simulation.shared.Violations;
 import java.time.Duration;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>E11, recovery: after the outage, all partitions are owned again within twice the <i>time for the work</i>, plus
  *       the <i>fixed delays</i>. They are owned at the end, too.
  *   <li>E11, leases: no term is lost before the outage, or more than a TTL after it.
- *   <li>E9: see {@link TermWitness}.
+ *   <li>E9: see {@link TermChecker}.
  *   <li>Exception: see {@link Violations}.
  * </ul>
  *
@@ -66,7 +66,7 @@ public final class LoadSimulation {
     private final LoadPlan plan;
     private final SimulatedStore store;
     private final Violations violations;
-    private final TermWitness witness;
+    private final TermChecker checker;
     private final List<ServiceQueue> queues = new ArrayList<>();
     /** The term under which each partition is worked on. */
     private final @Nullable Term[] owners;
@@ -90,7 +90,7 @@ public final class LoadSimulation {
         this.store = new SimulatedStore(time, random.nextLong());
         this.violations = new Violations(this.trace);
         Preemptions none = new Preemptions(random.split(), this.trace, TTL, Preemptions.Clocks.FORWARD, false);
-        this.witness = new TermWitness(violations, none, term -> false);
+        this.checker = new TermChecker(violations, none, term -> false);
         this.owners = new Term[plan.partitions()];
     }
 
@@ -110,7 +110,7 @@ public final class LoadSimulation {
     /** Runs all phases, or to the first violation. */
     public Result run() {
         violations.watch(this::simulate);
-        return new Result(new Outcome(violations.all(), witness.terms(), 0, 0), headroom, usedOfAllowed);
+        return new Result(new Outcome(violations.all(), checker.terms(), 0, 0), headroom, usedOfAllowed);
     }
 
     private void simulate() {
@@ -230,7 +230,7 @@ public final class LoadSimulation {
         Term term = partition.term();
         int index = partition.index();
         trace.event(process, "OWNS partition %d, token %d", index, term.token());
-        if (witness.began(process, term)) {
+        if (checker.began(process, term)) {
             owned += owners[index] == null ? 1 : 0;
             owners[index] = term;
         }

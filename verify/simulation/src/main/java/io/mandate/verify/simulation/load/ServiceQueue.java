@@ -28,8 +28,8 @@ final class ServiceQueue {
         APART,
         /** By the next server that is free. */
         FIRST,
-        /** In their turn. */
-        IN_TURN
+        /** In the order of their arrival. */
+        IN_ORDER
     }
 
     /**
@@ -110,13 +110,13 @@ final class ServiceQueue {
     private <A> CompletionStage<A> ask(
             VirtualScheduler process, InterceptedStore.Request request, Supplier<CompletionStage<A>> send) {
         CompletableFuture<A> answer = new CompletableFuture<>();
-        Leases served = isAboutLease(request) ? model.leases : Leases.IN_TURN;
+        Leases served = isAboutLease(request) ? model.leases : Leases.IN_ORDER;
         double cost = served == Leases.APART ? 0 : 1 + model.unitsPerKey * (request.keys() - 1);
         units += cost;
         leaseUnits += isAboutLease(request) ? cost : 0;
         if (refuses && time.nanos() < stoppedUntilNanos) {
             fail(process, World.MILLI, answer, "the connection was refused");
-        } else if (served == Leases.IN_TURN && waiting.size() >= model.waitingMax) {
+        } else if (served == Leases.IN_ORDER && waiting.size() >= model.waitingMax) {
             fail(process, 0, answer, "too many requests wait");
         } else {
             Scheduler.Timer timeout = fail(process, model.timeout.toNanos(), answer, "no answer in time");

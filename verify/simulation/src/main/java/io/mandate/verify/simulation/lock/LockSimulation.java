@@ -11,7 +11,7 @@ import io.mandate.verify.simulation.lease.PlantedLeaseFault;
 import io.mandate.verify.simulation.lease.SimulatedLeases;
 import io.mandate.verify.simulation.shared.Outcome;
 import io.mandate.verify.simulation.shared.Preemptions;
-import io.mandate.verify.simulation.shared.TermWitness;
+import io.mandate.verify.simulation.shared.TermChecker;
 import io.mandate.verify.simulation.shared.Trace;
 import io.mandate.verify.simulation.shared.Violations;
 import io.mandate.verify.simulation.shared.World;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>E1: a term that begins with time left has a larger token than all before.
  *   <li>E3: while a term has time left, its key is the first in the queue.
- *   <li>E9: no two terms are valid at one instant: see {@link TermWitness}.
+ *   <li>E9: no two terms are valid at one instant: see {@link TermChecker}.
  *   <li>Dead holder: without faults, a visitor gets the lock, and is told of no leader, unless a dead process has a key
  *       whose lease {@linkplain Visitor#maySeemAliveTo may seem alive}. It gets its answer within {@link #ANSWER}.
  *   <li>Living holder: a visitor that asks for the leader is told the holder whose term is valid all the while.
@@ -63,7 +63,7 @@ public final class LockSimulation {
     private final SimulatedLeases leases;
     private final Violations violations;
     private final Preemptions preemptions;
-    private final TermWitness witness;
+    private final TermChecker checker;
     private final long skewMillis;
     private final Map<String, Visitor> visitors = new LinkedHashMap<>();
     private boolean faulty = true;
@@ -87,7 +87,7 @@ public final class LockSimulation {
         this.violations = new Violations(this.trace);
         Preemptions.Clocks clocks = random.nextBoolean() ? Preemptions.Clocks.SUSPENDED : Preemptions.Clocks.SET_BACK;
         this.preemptions = new Preemptions(random.split(), this.trace, TTL, clocks, ofStore);
-        this.witness = new TermWitness(violations, preemptions, term -> false);
+        this.checker = new TermChecker(violations, preemptions, term -> false);
         this.skewMillis = SKEWS_MILLIS[random.nextInt(SKEWS_MILLIS.length)];
         this.trace.event("store", "%s leases, wall clocks off by up to %d ms", ofStore ? "has" : "has no", skewMillis);
     }
@@ -107,7 +107,7 @@ public final class LockSimulation {
     /** Runs all phases. */
     public Result run() {
         violations.watch(this::simulate);
-        Outcome outcome = new Outcome(violations.all(), witness.terms(), preemptions.pauses(), preemptions.jumps());
+        Outcome outcome = new Outcome(violations.all(), checker.terms(), preemptions.pauses(), preemptions.jumps());
         return new Result(outcome, takenFromTheDead);
     }
 
@@ -203,7 +203,7 @@ public final class LockSimulation {
     /** Checks a term that has begun. */
     void began(Visitor visitor, Term term) {
         trace.event(visitor, "HOLDS, token %d", term.token());
-        if (witness.began(visitor.process(), term)) {
+        if (checker.began(visitor.process(), term)) {
             if (term.token() <= largestToken) {
                 violations.add("E1: " + term + " begins with time left after token " + largestToken);
             }
@@ -214,10 +214,10 @@ public final class LockSimulation {
 
     /** Checks a term at this instant, and returns whether it is valid. */
     boolean holds(Visitor visitor, Term term) {
-        if (!witness.isValid(visitor.process(), term)) {
+        if (!checker.isValid(visitor.process(), term)) {
             return false;
         }
-        witness.foundValid(term);
+        checker.foundValid(term);
         if (queue().stream().limit(1).noneMatch(entry -> entry.creation() == term.token())) {
             violations.add("E3: " + term + " has time left, but its key is not the first in the queue");
         }

@@ -15,7 +15,7 @@ import io.mandate.verify.simulation.guard.GuardedWrites;
 import io.mandate.verify.simulation.lease.EarlyTakeOvers;
 import io.mandate.verify.simulation.shared.Outcome;
 import io.mandate.verify.simulation.shared.Preemptions;
-import io.mandate.verify.simulation.shared.TermWitness;
+import io.mandate.verify.simulation.shared.TermChecker;
 import io.mandate.verify.simulation.shared.Trace;
 import io.mandate.verify.simulation.shared.Violations;
 import io.mandate.verify.simulation.shared.World;
@@ -42,11 +42,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>E2: see {@link GuardedWrites}; the first partitions have a resource each.
- *   <li>E9: no two terms of a partition are valid at one instant: see {@link TermWitness}.
+ *   <li>E9: no two terms of a partition are valid at one instant: see {@link TermChecker}.
  *   <li>Exception: see {@link Violations}.
  *   <li>P1: while an owner has time left, its key is the first in the partition's queue. A term that begins with time
  *       left has a larger token than all before.
- *   <li>P2: see {@link PlanWitness}, after each event.
+ *   <li>P2: see {@link PlanChecker}, after each event.
  *   <li>P3: when a term begins, the work of the term before has returned, or that term was lost, or its drain was
  *       overdue.
  *   <li>P4: each registration has a lease; after all faults have ended there is one lease for each member.
@@ -98,7 +98,7 @@ public final class PartitionSimulation {
     private final SimulatedStore store;
     private final boolean large;
     private final int partitions;
-    private final PlanWitness witness;
+    private final PlanChecker checker;
     private final PartitionAdmin operator;
     /** Whether members differ only in their names and nothing is pinned: then the plan guarantees the most. */
     private final boolean equalMembers;
@@ -110,7 +110,7 @@ public final class PartitionSimulation {
     private final EarlyTakeOvers takeOvers;
     private final Violations violations;
     private final Preemptions preemptions;
-    private final TermWitness terms;
+    private final TermChecker terms;
     private final TreeMap<String, Long> fired = new TreeMap<>();
     private boolean calm = true;
     private int processes;
@@ -143,10 +143,10 @@ public final class PartitionSimulation {
         this.violations = new Violations(this.trace);
         Preemptions.Clocks clocks = random.nextBoolean() ? Preemptions.Clocks.SUSPENDED : Preemptions.Clocks.FORWARD;
         this.preemptions = new Preemptions(random.split(), this.trace, TTL, clocks, true);
-        this.terms = new TermWitness(violations, preemptions, term -> false, takeOvers);
+        this.terms = new TermChecker(violations, preemptions, term -> false, takeOvers);
         this.equalMembers = random.nextInt(8) == 0;
         VirtualScheduler console = new VirtualScheduler(time, "operator");
-        this.witness = new PlanWitness(store, store.client(console), partitions);
+        this.checker = new PlanChecker(store, store.client(console), partitions);
         this.operator = PartitionedWorkload.admin(store.client(console), WORKLOAD);
     }
 
@@ -189,8 +189,8 @@ public final class PartitionSimulation {
                         preemptions.pauses(),
                         preemptions.jumps(),
                         takeOvers.counts(writes.counts())),
-                witness.plans(),
-                witness.moves(),
+                checker.plans(),
+                checker.moves(),
                 acts,
                 writes.counts(),
                 requests,
@@ -238,7 +238,7 @@ public final class PartitionSimulation {
     }
 
     private boolean isViolated() {
-        witness.check().ifPresent(this::violated);
+        checker.check().ifPresent(this::violated);
         return violations.any();
     }
 
@@ -265,16 +265,16 @@ public final class PartitionSimulation {
     }
 
     private void steady() {
-        long version = witness.planVersion();
+        long version = checker.planVersion();
         int begun = tokens.size();
         pass(STEADY, () -> false);
-        if (!violations.any() && (version != witness.planVersion() || begun != tokens.size())) {
+        if (!violations.any() && (version != checker.planVersion() || begun != tokens.size())) {
             violated("Convergence: every partition is owned as planned, but another plan or term has followed");
         }
     }
 
     private void restartAll() {
-        witness.takeChanges();
+        checker.takeChanges();
         for (SimulatedMember member : living()) {
             member.leave();
             if (!pass(LEAVING, member::hasLeft)) {
@@ -284,7 +284,7 @@ public final class PartitionSimulation {
             join(member.traits());
             converge(member + " is back");
         }
-        int[] changes = witness.takeChanges();
+        int[] changes = checker.takeChanges();
         for (int partition = 0; partition < partitions; partition++) {
             if (changes[partition] > 2) {
                 violated("Movement: a restart of all members moved partition " + partition + " " + changes[partition]
@@ -309,8 +309,8 @@ public final class PartitionSimulation {
     /** What is not as planned, if anything. */
     private Optional<String> misplaced() {
         List<SimulatedMember> living = living();
-        PlanWitness.PlanInput present = witness.now();
-        Plan plan = witness.plan();
+        PlanChecker.PlanInput present = checker.now();
+        Plan plan = checker.plan();
         List<String> names =
                 present.members().members().stream().map(PlanMember::name).toList();
         if (!names.equals(living.stream().map(SimulatedMember::name).sorted().toList())) {
@@ -468,7 +468,7 @@ public final class PartitionSimulation {
     }
 
     private void operate(SimulatedMember member) {
-        if (witness.planVersion() == 0 || member.isDead() || member.isLeaving()) {
+        if (checker.planVersion() == 0 || member.isDead() || member.isLeaving()) {
             return;
         }
         int what = random.nextInt(7);

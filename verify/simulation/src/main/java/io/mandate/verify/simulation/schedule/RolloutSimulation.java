@@ -58,7 +58,7 @@ public final class RolloutSimulation {
     /** The time that an orderly stop gets before the process is killed. */
     private static final long STOP_MILLIS = 60_000;
 
-    /** For a dead key, a turn and a retry. */
+    /** For a dead key, a hand-over and a retry. */
     private static final long UNJUDGED_MILLIS = 70_000;
 
     private static final long SKEW_MILLIS_MAX = 1_000;

@@ -64,7 +64,7 @@ public final class ScheduleSimulation {
     private static final long CALM = 70;
 
     private static final long END = 140;
-    /** So long a slot may wait for its turn, and a clock may be wrong. */
+    /** How long a slot may wait for a hand-over, and a clock may be wrong. */
     private static final long UNJUDGED = 40;
 
     private static final long CLOCK_ERROR_MAX = 10;
@@ -81,7 +81,7 @@ public final class ScheduleSimulation {
     private final SimulatedLeases leases;
     private final Instant change;
     private final boolean orderly;
-    /** Whether all instances have all jobs. Only then may a run be stuck for good: it keeps others from their turns. */
+    /** Whether all instances have all jobs. Only then may a run be stuck for good: it blocks hand-overs to others. */
     private final boolean uniform;
 
     private final boolean weighted;
@@ -95,7 +95,7 @@ public final class ScheduleSimulation {
     private boolean stalling;
     private boolean steering;
     private int skips;
-    private int turns;
+    private int handOverRequests;
 
     /** @param seed determines all events */
     public ScheduleSimulation(long seed) {
@@ -128,9 +128,9 @@ public final class ScheduleSimulation {
     /**
      * The result of a run.
      *
-     * @param turns how often an instance asked for a turn, at most once in a minute for each job
+     * @param handOverRequests how often an instance requested a hand-over, at most once in a minute for each job
      */
-    public record Result(Outcome outcome, int runs, int skips, int turns) {
+    public record Result(Outcome outcome, int runs, int skips, int handOverRequests) {
         @Nullable
         String violation() {
             return outcome.violation();
@@ -141,7 +141,7 @@ public final class ScheduleSimulation {
         violations.watch(this::simulate);
         Thread.interrupted(); // by the end of a term, while a run took its time
         int runs = jobs.values().stream().mapToInt(SimulatedJob::runs).sum();
-        return new Result(new Outcome(violations.all(), terms.size(), 0, 0), runs, skips, turns);
+        return new Result(new Outcome(violations.all(), terms.size(), 0, 0), runs, skips, handOverRequests);
     }
 
     private void simulate() {
@@ -308,7 +308,7 @@ public final class ScheduleSimulation {
     }
 
     private void logged(String format, Supplier<String> line) {
-        turns += format.startsWith("schedule-asks-for-turn") ? 1 : 0;
+        handOverRequests += format.startsWith("schedule-asks-for-turn") ? 1 : 0;
         if (!format.startsWith("schedule-skipped") && !format.startsWith("scheduled-run-stuck")) {
             return;
         }

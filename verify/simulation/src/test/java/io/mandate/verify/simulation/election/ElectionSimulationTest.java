@@ -6,7 +6,7 @@ import io.mandate.verify.simulation.guard.GuardActivity;
 import io.mandate.verify.simulation.guard.GuardedWrites;
 import io.mandate.verify.simulation.guard.PlantedGuardFault;
 import io.mandate.verify.simulation.lease.SimulatedLeases;
-import io.mandate.verify.simulation.shared.Convictions;
+import io.mandate.verify.simulation.shared.Detections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -34,7 +34,7 @@ class ElectionSimulationTest {
      * The rarest fault of a guard shows in about one of twenty seeds. Each change of the library's timing draws another
      * sample, so the bound leaves room for chance.
      */
-    private static final int SEEDS_PER_CONVICTION_MAX = 50;
+    private static final int SEEDS_PER_DETECTION_MAX = 50;
 
     private static String replay(long seed, SimulatedLeases.Kind leases) {
         return "./dev seed " + (leases == SimulatedLeases.Kind.STORE ? "election " : "emulated ") + seed;
@@ -116,7 +116,7 @@ class ElectionSimulationTest {
     @Tag("mistakes")
     void aPlantedFaultViolatesItsInvariant(PlantedElectionFault fault, String invariant) {
         assertViolates(SimulatedLeases.Kind.STORE, fault, invariant);
-        // Hosts look at a lease now and then, and so end it later than a holder who counts a little too long.
+        // Hosts poll a lease now and then, and so end it later than a holder who counts a little too long.
         if (fault != PlantedElectionFault.DEADLINE_FROM_THE_ANSWER) {
             assertViolates(SimulatedLeases.Kind.HOSTS, fault, invariant);
         }
@@ -129,16 +129,16 @@ class ElectionSimulationTest {
                 .mapToObj(seed -> run(seed, leases, fault))
                 .toList();
         if (!ofGuard) {
-            convictions(results).assertOnly(fault + " on leases of the " + leases, invariant, 2);
+            detections(results).assertOnly(fault + " on leases of the " + leases, invariant, 2);
             return;
         }
         for (GuardedWrites.Kind kind : GuardedWrites.Kind.values()) {
             List<ElectionSimulation.Result> ofKind = results.stream()
                     .filter(result -> result.writes().kind() == kind)
                     .toList();
-            convictions(ofKind)
+            detections(ofKind)
                     .assertOnly(
-                            fault + " at a " + kind, invariant, Math.max(1, ofKind.size() / SEEDS_PER_CONVICTION_MAX));
+                            fault + " at a " + kind, invariant, Math.max(1, ofKind.size() / SEEDS_PER_DETECTION_MAX));
         }
     }
 
@@ -154,8 +154,8 @@ class ElectionSimulationTest {
                 .isTrue();
     }
 
-    private static Convictions convictions(List<ElectionSimulation.Result> results) {
-        return new Convictions(
+    private static Detections detections(List<ElectionSimulation.Result> results) {
+        return new Detections(
                 results.stream().map(ElectionSimulation.Result::violation).collect(Collectors.toList()));
     }
 

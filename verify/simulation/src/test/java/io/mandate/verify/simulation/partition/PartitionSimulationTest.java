@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.verify.simulation.guard.GuardActivity;
 import io.mandate.verify.simulation.partition.PartitionSimulation.Result;
-import io.mandate.verify.simulation.shared.Convictions;
+import io.mandate.verify.simulation.shared.Detections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
@@ -134,7 +134,7 @@ class PartitionSimulationTest {
                 .parallel()
                 .mapToObj(seed -> run(seed, fault).violation())
                 .collect(Collectors.toList());
-        new Convictions(violations).assertOnly(fault.toString(), invariant, 2);
+        new Detections(violations).assertOnly(fault.toString(), invariant, 2);
     }
 
     @Test

@@ -41,14 +41,16 @@ class ScheduleSimulationTest {
         long runs = results.stream().mapToLong(ScheduleSimulation.Result::runs).sum();
         long skips =
                 results.stream().mapToLong(ScheduleSimulation.Result::skips).sum();
-        long turns =
-                results.stream().mapToLong(ScheduleSimulation.Result::turns).sum();
+        long handOverRequests = results.stream()
+                .mapToLong(ScheduleSimulation.Result::handOverRequests)
+                .sum();
         System.out.printf(
-                "%,d seeds: %,d slots run, %,d skips logged, %,d turns asked for%n", seeds, runs, skips, turns);
+                "%,d seeds: %,d slots run, %,d skips logged, %,d hand-overs requested%n",
+                seeds, runs, skips, handOverRequests);
         // Too few events would test too little. Smaller numbers of seeds are for those who examine a failure.
         if (seeds >= 60) {
             assertThat(runs).isGreaterThan(10 * seeds);
-            assertThat(Math.min(skips, turns)).isGreaterThan(seeds / 5);
+            assertThat(Math.min(skips, handOverRequests)).isGreaterThan(seeds / 5);
         }
     }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * members and settings that existed after that plan was written. Members read the two one after the other, so they may
  * be from different moments. Of P4, it checks that each registration has a lease.
  */
-final class PlanWitness {
+final class PlanChecker {
     /** The input of a plan: the members, and whether rebalancing is paused. */
     record PlanInput(Members members, boolean paused) {
         boolean makes(Plan before, Plan after) {
@@ -47,7 +47,7 @@ final class PlanWitness {
     private int plans;
     private int moves;
 
-    PlanWitness(SimulatedStore store, LeaseStore guaranteed, int partitions) {
+    PlanChecker(SimulatedStore store, LeaseStore guaranteed, int partitions) {
         this.store = store;
         this.guaranteed = guaranteed;
         this.plan = Plan.empty(partitions);

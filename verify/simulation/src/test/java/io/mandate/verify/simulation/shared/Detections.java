@@ -8,12 +8,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The invariants that were first violated in many seeds, by the name at the beginning of each message. */
-public final class Convictions {
+public final class Detections {
     private final Map<String, Integer> seedsByInvariant = new TreeMap<>();
     private final int seeds;
 
     /** @param violations one for each seed; null for none */
-    public Convictions(List<? extends @Nullable Object> violations) {
+    public Detections(List<? extends @Nullable Object> violations) {
         this.seeds = violations.size();
         violations.forEach(message -> seedsByInvariant.merge(invariant(message), 1, Integer::sum));
     }

@@ -19,11 +19,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * All elections that one try of a move holds or waits for. The try is over when one of their terms ends. Thread-safe.
+ * The elections that one {@link MoveAttempt} leads or is waiting to lead, each through an {@link ElectionHold}. They
+ * act as the attempt's locks: if it loses any of these terms, the attempt fails. Thread-safe.
  */
-final class Turns {
-    /** How long an election that has handed over stays without a leader while another has not. */
-    private static final long PATIENCE_NANOS = 4_000_000_000L;
+final class ElectionHolds {
+    /** How long acquired elections are kept idle while others are awaited, before they are given back. */
+    private static final long IDLE_TIMEOUT_NANOS = 4_000_000_000L;
 
     /** An election in one of the stores. */
     record Key(LeaseStore store, String election) {
@@ -33,7 +34,7 @@ final class Turns {
     }
 
     private final ElectionSettings mover;
-    private final Map<Key, Turn> turns = new LinkedHashMap<>();
+    private final Map<Key, ElectionHold> holds = new LinkedHashMap<>();
     private final Scheduler loop;
 
     /** Fails when one of the terms ends, and never succeeds. */
@@ -41,7 +42,7 @@ final class Turns {
 
     private boolean released;
 
-    Turns(ElectionSettings mover, Scheduler loop) {
+    ElectionHolds(ElectionSettings mover, Scheduler loop) {
         this.loop = loop;
         this.mover = mover;
     }
@@ -65,7 +66,7 @@ final class Turns {
     CompletionStage<Void> holdAll(List<Key> elections) {
         return Steps.forAll(elections, this::hold)
                 .applyToEither(
-                        Steps.pause(loop, PATIENCE_NANOS),
+                        Steps.pause(loop, IDLE_TIMEOUT_NANOS),
                         either -> elections.stream()
                                 .collect(Collectors.partitioningBy(
                                         key -> hold(key).isDone())))
@@ -80,49 +81,49 @@ final class Turns {
                 });
     }
 
-    private Turn ask(Key key) {
+    private ElectionHold ask(Key key) {
         requireValid();
-        Turn turn = Turn.ask(mover.ofMove(key.store, key.election));
-        if (!add(key, turn)) {
-            turn.close();
-            return present(key).orElse(turn);
+        ElectionHold hold = ElectionHold.ask(mover.ofMove(key.store, key.election));
+        if (!add(key, hold)) {
+            hold.close();
+            return present(key).orElse(hold);
         }
-        turn.term()
+        hold.term()
                 .thenAccept(term -> term.ended()
                         .thenAccept(why -> present(key)
-                                .filter(turn::equals)
+                                .filter(hold::equals)
                                 .ifPresent(needed -> lost.completeExceptionally(
                                         new TermEndedException(term + " is over: " + why, why)))));
-        return turn;
+        return hold;
     }
 
-    private synchronized boolean add(Key key, Turn turn) {
-        return !released && turns.putIfAbsent(key, turn) == null;
+    private synchronized boolean add(Key key, ElectionHold hold) {
+        return !released && holds.putIfAbsent(key, hold) == null;
     }
 
-    private synchronized Optional<Turn> present(Key key) {
-        return Optional.ofNullable(turns.get(key));
+    private synchronized Optional<ElectionHold> present(Key key) {
+        return Optional.ofNullable(holds.get(key));
     }
 
-    private synchronized Turn remove(Key key) {
-        return Objects.requireNonNull(turns.remove(key), "only what is held is given back");
+    private synchronized ElectionHold remove(Key key) {
+        return Objects.requireNonNull(holds.remove(key), "only what is held is given back");
     }
 
-    /** Returns if the try still holds all that it has got. */
+    /** Throws if the attempt has lost or released any election that it had acquired. */
     synchronized void requireValid() {
         if (released) {
             throw new StoreException("the move has given up its elections");
         }
-        List.copyOf(turns.values()).stream()
-                .map(Turn::term)
+        List.copyOf(holds.values()).stream()
+                .map(ElectionHold::term)
                 .filter(CompletableFuture::isDone)
                 .forEach(term -> term.join().requireValid(Duration.ZERO));
     }
 
     /** Names the elections that are asked for and not held yet. */
     synchronized List<String> awaited() {
-        return turns.entrySet().stream()
-                .filter(turn -> !turn.getValue().term().isDone())
+        return holds.entrySet().stream()
+                .filter(hold -> !hold.getValue().term().isDone())
                 .map(Map.Entry::getKey)
                 .map(key -> (key.election.startsWith(Origins.PREFIX) ? "the queue of movers" : key.election) + " in "
                         + key.store.guarantees().store())
@@ -132,11 +133,11 @@ final class Turns {
 
     /** Releases all elections, and makes every further step fail. */
     CompletableFuture<Void> release() {
-        List<Turn> held;
+        List<ElectionHold> held;
         synchronized (this) {
             released = true;
-            held = List.copyOf(turns.values());
+            held = List.copyOf(holds.values());
         }
-        return CompletableFuture.allOf(held.stream().map(Turn::close).toArray(CompletableFuture<?>[]::new));
+        return CompletableFuture.allOf(held.stream().map(ElectionHold::close).toArray(CompletableFuture<?>[]::new));
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A store loses the last writes of a job, as in a failover to an asynchronous standby. In virtual time. */
-class StoreWentBackTest {
+class StoreRollbackTest {
     private final VirtualFleet fleet = new VirtualFleet();
 
     @AfterEach

@@ -9,28 +9,29 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds one election during a move. It asks for a turn as a follower with an overdue job does, so a leader of jobs
- * hands over when none of its runs is under way, and any other leader is asked to finish. Thread-safe.
+ * Makes a move the leader of one election, so that no application work runs there while its records are copied. It
+ * campaigns with a hand-over request and the highest priority. A leader of scheduled jobs then hands over once none is
+ * running, and any other leader is asked to finish. Thread-safe.
  */
-final class Turn extends Campaign {
+final class ElectionHold extends Campaign {
     private final ElectionDriver election;
     private final Candidate candidate;
     private final CompletableFuture<HeldTerm> first = new CompletableFuture<>();
     /** Confined to the loop. */
     private @Nullable HeldTerm term;
 
-    private Turn(ElectionDriver election) {
+    private ElectionHold(ElectionDriver election) {
         super(election.candidate().threads());
         this.election = election;
         this.candidate = election.candidate();
     }
 
     /** Begins to campaign. */
-    static Turn ask(ElectionSettings settings) {
-        Turn turn = new Turn(ElectionDriver.open(settings));
-        turn.election.loop().scheduler().execute(() -> turn.candidate.askForTurn(true));
-        turn.election.campaignEndlessly(turn);
-        return turn;
+    static ElectionHold ask(ElectionSettings settings) {
+        ElectionHold hold = new ElectionHold(ElectionDriver.open(settings));
+        hold.election.loop().scheduler().execute(() -> hold.candidate.requestHandOver(true));
+        hold.election.campaignEndlessly(hold);
+        return hold;
     }
 
     /** Completes on the loop with the first term. */

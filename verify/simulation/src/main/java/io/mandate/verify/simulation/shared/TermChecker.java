@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * <p>A term is valid without a gap from its begin to its end. So it is enough to ask the earlier terms when one begins,
  * also those of paused processes, and to see that no term is found valid again after a later one was.
  */
-public final class TermWitness {
+public final class TermChecker {
     /** The exception that early take-over makes. */
     public interface Deposals {
         /** Whether the terms of a process may have successors now, although they are valid. */
@@ -39,11 +39,11 @@ public final class TermWitness {
     /**
      * @param takenByOperator whether an operator has deleted the key of a term, which its holder cannot know at once
      */
-    public TermWitness(Violations violations, Preemptions preemptions, Predicate<Term> takenByOperator) {
+    public TermChecker(Violations violations, Preemptions preemptions, Predicate<Term> takenByOperator) {
         this(violations, preemptions, takenByOperator, holder -> false);
     }
 
-    public TermWitness(
+    public TermChecker(
             Violations violations, Preemptions preemptions, Predicate<Term> takenByOperator, Deposals deposals) {
         this.deposals = deposals;
         this.violations = violations;
@@ -57,7 +57,7 @@ public final class TermWitness {
 
     /** Whether a term is valid at this instant: no time passes while it is asked. */
     public boolean isValid(VirtualScheduler process, Term term) {
-        // A term that finds its deadline passed ends itself. The deadline comes first, lest the witness do that for it.
+        // Read the deadline first, because checking a term after its deadline would end it.
         return preemptions.without(() -> term.deadline().isAfter(process.now().wallTime())
                 && !term.remaining().isZero());
     }

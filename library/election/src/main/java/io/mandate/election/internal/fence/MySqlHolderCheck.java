@@ -9,20 +9,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds and ends a predecessor on MySQL and MariaDB, on a connection that has no transaction. Named locks outlive a
- * transaction there, and the lists of transactions need a privilege. So the tag is an uncommitted change of the
- * {@link HolderRow}, which READ UNCOMMITTED shows to every user.
+ * Finds and kills the session of a former leader that keeps a fence row locked on MySQL or MariaDB. It needs a
+ * connection without an open transaction.
  *
- * <p>The isolation is changed for the session, and put back. Proxies do not keep a change for one transaction apart
- * from that. Confined to its thread.
+ * <p>The session is identified by its uncommitted change of the {@link HolderRow}, which every user can see at READ
+ * UNCOMMITTED. Named locks would outlive the transaction, and the server's lists of transactions need a privilege.
+ *
+ * <p>The isolation level is changed for the whole session and restored on closing, because proxies do not distinguish
+ * that from a change for one transaction. Confined to its thread.
  */
-final class MySqlLook implements AutoCloseable {
+final class MySqlHolderCheck implements AutoCloseable {
     private static final int NO_SUCH_SESSION = 1094;
 
     /** The server's clock, in seconds with six decimals. */
     private static final String NOW = "UNIX_TIMESTAMP(NOW(6))";
 
-    /** How long after a look its KILL may arrive: the first try gets the least, and each further one twice as much. */
+    /** How long after a check its KILL may arrive: the first try gets the least, and each further one twice as much. */
     private static final long DELAY_MICROS_MIN = 250;
 
     private static final long DELAY_MICROS_MAX = 1_024_000;
@@ -35,7 +37,7 @@ final class MySqlLook implements AutoCloseable {
     private final String isolationBefore;
     private String isolation;
 
-    MySqlLook(FenceTable table, Term term) throws SQLException {
+    MySqlHolderCheck(FenceTable table, Term term) throws SQLException {
         this.fences = table;
         this.holders = table.of(HolderRow.name(table.resource()));
         this.term = term;
@@ -52,7 +54,7 @@ final class MySqlLook implements AutoCloseable {
 
     /**
      * Returns the predecessor that holds the row, if the committed fence admits the term. A holder's row is uncommitted
-     * if it is seen before and after a committed one that differs; {@link #end} takes the second look.
+     * if it is seen before and after a committed one that differs; {@link #end} takes the second check.
      */
     @Nullable
     HolderRow predecessor() throws SQLException {
@@ -82,7 +84,7 @@ final class MySqlLook implements AutoCloseable {
      */
     boolean end(HolderRow predecessor) throws SQLException {
         for (long delay = DELAY_MICROS_MIN; delay <= DELAY_MICROS_MAX; delay *= 2) {
-            // A commit leaves the row as READ UNCOMMITTED has shown it, so each try looks at both.
+            // A commit leaves the row as READ UNCOMMITTED has shown it, so each try reads both.
             Sighting committed = read(holders, "COMMITTED");
             if (committed != null && committed.holder().equals(predecessor)) {
                 return false;
@@ -95,11 +97,10 @@ final class MySqlLook implements AutoCloseable {
                         || term.remaining().isZero()) {
                     return false;
                 }
-                BigDecimal lookedAt = (committed != null ? committed : seen).seconds();
-                // Keep this to comparisons of numbers: MySQL 9.6 crashes on some other expressions if it prepares a
-                // KILL.
+                BigDecimal checkedAt = (committed != null ? committed : seen).seconds();
+                // Only compare numbers here: MySQL 9.6 crashes when it prepares a KILL with some other expressions.
                 execute("KILL CONNECTION IF(NOT @@read_only AND @@server_id = " + seen.server() + " AND " + NOW + " < "
-                        + lookedAt.add(BigDecimal.valueOf(delay, 6)).toPlainString() + ", "
+                        + checkedAt.add(BigDecimal.valueOf(delay, 6)).toPlainString() + ", "
                         + predecessor.session() + ", 0)");
                 Eviction.logEnded(fences, term, predecessor.token(), predecessor.session());
                 return true;
