@@ -20,9 +20,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JVM's checks of a chain of certificates, corrected where Go, and so etcd, judges otherwise: an authority counts
- * only while it is valid and within {@linkplain AuthorityLimits its limits}, the key usage of the other side's own
- * certificate does not count (its extended key usage does), and a host's name may have an underscore. Thread-safe.
+ * A trust manager that accepts the same certificate chains as Go, and therefore as etcd. It delegates to the JVM's
+ * trust manager, with three corrections. A CA is trusted only during its validity period and within {@linkplain
+ * AuthorityLimits its constraints}. The key usage of the peer's certificate is ignored, though its extended key usage
+ * is checked. A host name may contain an underscore. Thread-safe.
  */
 final class Authorities extends X509ExtendedTrustManager {
     static final Pattern ADDRESS = Pattern.compile("\\d+(\\.\\d+){3}|.*:.*");
@@ -89,7 +90,9 @@ final class Authorities extends X509ExtendedTrustManager {
                 && !now.isAfter(authority.getNotAfter().toInstant());
     }
 
-    /** The JVM says only that it finds no path. */
+    /**
+     * Names an expired CA in the failure, because the JVM reports only that it found no certification path.
+     */
     private CertificateException explained(GeneralSecurityException refused, X509Certificate[] chain, Instant now) {
         for (X509Certificate authority : all) {
             if (!isValid(authority, now)
@@ -162,7 +165,9 @@ final class Authorities extends X509ExtendedTrustManager {
         return all.toArray(X509Certificate[]::new);
     }
 
-    /** Hides the key usage, and Netscape's forerunner of it. */
+    /**
+     * Hides a certificate's key usage extension and the older Netscape certificate type from the JVM's checks.
+     */
     private static final class AnyKeyUsage extends ForwardingCertificate {
         private static final String NETSCAPE_TYPE = "2.16.840.1.113730.1.1";
 

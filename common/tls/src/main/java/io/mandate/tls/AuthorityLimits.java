@@ -9,17 +9,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds a chain to the limits in its authorities' certificates: names, extended key usages and the length of the path.
- * The JDK skips all of a trusted authority's, and the usages of every other. It does not tell which path it has found,
- * so this looks for one that keeps them. For one chain; not thread-safe.
+ * Checks one certificate chain against the constraints in its CA certificates: name constraints, extended key usages
+ * and path length. The JDK ignores all constraints of a trusted CA, and the extended key usages of intermediate CAs. It
+ * also does not reveal which certification path it accepted, so this class searches for a path that satisfies the
+ * constraints. Not thread-safe.
  */
 final class AuthorityLimits {
-    /** As in Go. A chain of authorities that have signed each other has very many paths. */
+    /**
+     * Limits the signature checks of one search, as Go does. Cross-signed CAs can form very many paths.
+     */
     private static final int SIGNATURES_MAX = 100;
 
     private static final String ANY_USAGE = "2.5.29.37.0";
 
-    /** What the other side does with its certificate. */
+    /**
+     * The extended key usage that the peer needs for its role in the handshake.
+     */
     enum Usage {
         SERVER("serverAuth", "1.3.6.1.5.5.7.3.1"),
         CLIENT("clientAuth", "1.3.6.1.5.5.7.3.2");
@@ -54,7 +59,7 @@ final class AuthorityLimits {
     /**
      * Checks a chain that the JVM has accepted.
      *
-     * @param host the name by which a server is called, unless that is an address
+     * @param host the server's host name; null for an IP address or a client
      */
     static void check(List<X509Certificate> trusted, List<X509Certificate> chain, Usage usage, @Nullable String host)
             throws CertificateException {
@@ -70,7 +75,9 @@ final class AuthorityLimits {
         }
     }
 
-    /** A certificate that is no authority stays trusted when it is renewed with its subject and key. */
+    /**
+     * A trusted certificate that is not a CA stays trusted when it is renewed with the same subject and key.
+     */
     private static boolean isTrustedAs(X509Certificate own, X509Certificate known) {
         return known.equals(own)
                 || (known.getBasicConstraints() < 0

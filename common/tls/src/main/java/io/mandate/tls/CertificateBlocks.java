@@ -8,11 +8,16 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads all certificates in a text, or none: one that is left out would show only when its clients are refused. */
+/**
+ * Parses the certificates in a PEM text. One damaged block fails the whole text, because a silently skipped CA
+ * certificate would be noticed only when that CA's clients are refused.
+ */
 final class CertificateBlocks {
     private static final Pattern COMMENT = Pattern.compile("(?m)^#.*");
 
-    /** A whole block, or else what is left of one: a boundary by itself, perhaps with an editor's long dashes. */
+    /**
+     * Matches a complete block, or the stray BEGIN or END line of a damaged one, even with typographic dashes.
+     */
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN CERTIFICATE-----(?<content>[^-]*+)-----END CERTIFICATE-----"
                     + "|\\p{Pd} ?BEGIN (?<other>TRUSTED CERTIFICATE|X509 CERTIFICATE|PKCS7)"

@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Values of DER (X.690): a byte for the type, the length, and the content. Reading a value that is cut off throws a
- * {@link BufferUnderflowException}.
+ * Reads and writes values in DER (X.690), the binary encoding of certificates and keys. A value consists of a tag byte,
+ * a length and the content. Reading a truncated value throws a {@link BufferUnderflowException}.
  */
 final class Der {
     static final byte SEQUENCE_TAG = 0x30;

@@ -15,8 +15,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names for which an authority may vouch (RFC 5280 §4.2.1.10). As in Go, they bound hosts, addresses, mailboxes and
- * URIs, and no subject. The JDK's own check would take a user's common name for a host.
+ * Checks a CA's name constraints (RFC 5280 §4.2.1.10), which limit the names that the CA may certify. As in Go, they
+ * apply to DNS names, IP addresses, email addresses and URIs, but not to the subject. The JDK's own check would treat
+ * the user name in a client certificate's common name as a host name.
  */
 final class NameConstraints {
     private static final String CONSTRAINTS = "2.5.29.30";
@@ -53,9 +54,9 @@ final class NameConstraints {
     }
 
     /**
-     * Checks the alternative names of the certificates below an authority.
+     * Checks the subject alternative names of the certificates below a CA.
      *
-     * @param host the name by which a server is called; it counts if only the first certificate's subject can have it
+     * @param host the server's host name, which is checked too if the first certificate has no DNS name
      */
     static void check(X509Certificate authority, List<X509Certificate> below, @Nullable String host)
             throws CertificateException {

@@ -13,9 +13,9 @@ import java.util.List;
 import javax.security.auth.x500.X500Principal;
 
 /**
- * A certificate whose issuer or subject is empty, as cert-manager makes by default when it signs with the certificate's
- * own key. Go reads it and the JDK does not, so the JDK reads a copy that has names. It can be presented, and be
- * trusted as itself, but no authority can vouch for it. Immutable.
+ * A certificate with an empty issuer or subject, which cert-manager's self-signed issuer creates by default. Go parses
+ * such a certificate but the JDK refuses it, so this class wraps a copy with placeholder names and returns the original
+ * encoding. The certificate can be presented and trusted directly, but cannot be verified through a CA. Immutable.
  */
 final class NamelessCertificate extends ForwardingCertificate {
     private static final byte[] NO_NAME = new X500Principal("").getEncoded();

@@ -19,15 +19,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the JDK's handshakes read a {@link NamelessCertificate} that is trusted. They ask the JVM's first factory of
- * certificates, so that is replaced, but only once such a certificate is trusted. The replacement differs in nothing
- * but those very certificates. Thread-safe.
+ * A security provider that lets the JDK's TLS handshake parse a trusted {@link NamelessCertificate}, whose issuer or
+ * subject is empty. The handshake uses the JVM's first X.509 {@link CertificateFactory}, so this provider installs
+ * itself in first place, but only once such a certificate is trusted. All other certificates are parsed as before.
+ * Thread-safe.
  */
 final class NamelessInHandshakes extends Provider {
     private static final String NAME = "MandateNamelessCertificates";
     private static final String X509 = "X.509";
 
-    /** The most recent ones count; a certificate that is renewed daily would otherwise pile up. */
+    /**
+     * Only the most recent certificates are kept, because daily renewals would otherwise accumulate.
+     */
     private static final int KNOWN_MAX = 256;
 
     private static volatile List<NamelessCertificate> known = List.of();

@@ -25,8 +25,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Private keys in PEM. The JVM reads PKCS #8 (RFC 5208) only, but the tools that set up clusters write PKCS #1 (RFC
- * 8017) or SEC 1 (RFC 5915).
+ * Parses private keys in PEM. The JVM reads only PKCS #8 (RFC 5208), so this class also converts PKCS #1 (RFC 8017) and
+ * SEC 1 (RFC 5915), which the tools that set up clusters write.
  */
 public final class PrivateKeys {
     private static final Pattern PEM =

@@ -5,9 +5,10 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Something that is made of files, and again when they change. While they cannot be used, as between the exchange of a
- * certificate and that of its key, the last good value stays. Contents are compared, because times of files do not show
- * every change. Thread-safe.
+ * Holds a value that is loaded from files, such as a key manager, and loads it again when {@link #reload} finds that
+ * the files have changed. While the files are unusable, for example when a certificate has been replaced but its key
+ * has not, the last good value stays. File contents are compared, because modification times do not show every change.
+ * Thread-safe.
  */
 public final class Reloading<T> {
     private final List<Path> files;

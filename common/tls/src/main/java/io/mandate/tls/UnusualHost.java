@@ -11,8 +11,8 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server's name that the JVM matches with no certificate, such as {@code stack_etcd}, or not with one whose names end
- * with a dot.
+ * Verifies a server's host name against its certificate in the cases that the JVM refuses: a host name with an
+ * underscore, such as {@code stack_etcd}, and a certificate with a DNS name that ends with a dot.
  */
 record UnusualHost(String name) {
     /** The kind of an alternative name, RFC 5280 §4.2.1.6. */

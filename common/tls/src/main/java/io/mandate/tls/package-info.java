@@ -1,4 +1,6 @@
-/** Certificates and keys in PEM, for the server and for the adapters of stores. Not for users. */
+/**
+ * Loads and verifies PEM certificates and keys for the server and the store adapters. It is not public API.
+ */
 @NullMarked
 package io.mandate.tls;
 

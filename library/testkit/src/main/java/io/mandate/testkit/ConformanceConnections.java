@@ -19,7 +19,10 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** Two connections to the store under test, and a prefix for keys that nothing else uses. */
+/**
+ * The base class of the tests in {@link StoreConformance}. It gives each test two connections to the store and a unique
+ * key prefix, and removes the test's keys and leases afterwards.
+ */
 abstract class ConformanceConnections {
     /** Shorter leases could expire in a pause of a busy machine, and the test would prove nothing. */
     private static final long TTL_MILLIS_MIN = 500;

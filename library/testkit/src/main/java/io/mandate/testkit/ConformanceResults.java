@@ -12,9 +12,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestWatcher;
 
 /**
- * Writes what the checks of a test class have found into a file of its own. The first line is the store's title. Each
- * other line has a check's suite, its name, {@code passed}, {@code skipped} or {@code failed}, and the reason of a
- * skipped one, separated by tabs.
+ * A JUnit extension that writes the results of a conformance test class to a file, so that stores can be compared. The
+ * first line names the store. Each further line has these tab-separated fields: the suite, the test, its result ({@code
+ * passed}, {@code skipped} or {@code failed}), and the reason for a skip.
  */
 final class ConformanceResults implements BeforeTestExecutionCallback, TestWatcher, AfterAllCallback {
     /** The system property that names the directory; without it nothing is written. */

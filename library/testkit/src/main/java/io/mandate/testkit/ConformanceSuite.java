@@ -3,7 +3,10 @@ package io.mandate.testkit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A suite whose results can be compared between stores. */
+/**
+ * Marks a test class as a conformance suite, whose results {@link ConformanceResults} records under the name of the
+ * tested product.
+ */
 @Tag("conformance")
 @ExtendWith(ConformanceResults.class)
 interface ConformanceSuite {

@@ -10,7 +10,10 @@ import java.time.Duration;
 import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.Test;
 
-/** A job on the store, which another client shows and steers. */
+/**
+ * The part of {@link StoreConformance} that schedules a job through one connection, and then lists, pauses, runs and
+ * forgets it through another.
+ */
 abstract class JobConformance extends PartitionConformance {
     private static final String JOB = "März: =all";
 

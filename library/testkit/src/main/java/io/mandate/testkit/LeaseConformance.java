@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /**
- * The rules for leases. A lease may end late, so the tests wait for its end up to {@link #patience}. It must not end
- * early, by a clock that starts before the request is sent. If a lease ends because the machine was too slow for the
- * test, the test is aborted.
+ * The part of {@link StoreConformance} that tests leases. A lease may expire late, so the tests wait for that up to the
+ * {@linkplain #patience timeout}. It must never expire early, measured from before the request was sent. A test is
+ * aborted, not failed, if a lease expires because the machine was too slow.
  */
 abstract class LeaseConformance extends KeyConformance {
     private static long millisSince(long nanos) {

@@ -17,7 +17,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The keys and leases that a test has made in a store, to be removed after it. Thread-safe. */
+/**
+ * Records the keys and leases that a conformance test creates in a store, and removes them after the test. Thread-safe.
+ */
 final class Leftovers {
     /** Waits for an answer as long as the test does. */
     interface Waiting {

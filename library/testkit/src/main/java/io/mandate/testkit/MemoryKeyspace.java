@@ -18,9 +18,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys and leases of an in-memory store; time is passed to each operation. Every write has a larger revision than
- * the one before, and so has the end of a lease, which deletes all its keys at once. Each operation first ends the
- * leases that have expired. Confined to one thread.
+ * The keys and leases of the test kit's in-memory stores. It has no clock: each operation receives the current time,
+ * and first expires the leases that are due. Each write gets a new, larger revision, and so does the end of a lease,
+ * which deletes all its keys at once. Confined to one thread.
  */
 final class MemoryKeyspace {
     /** The limit of keys and of leases: more in a test are an endless loop. */

@@ -19,7 +19,10 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A partitioned workload on the store, from its first members to the death of one. */
+/**
+ * The part of {@link StoreConformance} that runs a partitioned workload. It tests that three members share the
+ * partitions, and take over those of a member that leaves or dies.
+ */
 abstract class PartitionConformance extends BatchConformance {
     private static final int PARTITIONS = 30;
     private static final Duration REBALANCE_DELAY = Duration.ofMillis(50);

@@ -1,6 +1,9 @@
 package io.mandate.testkit;
 
-/** The deprecated method of the stores in memory. */
+/**
+ * Holds the deprecated {@code plant} overload that {@link InMemoryStore} and {@link SimulatedStore} inherit, so that
+ * tests written for earlier releases keep working.
+ */
 abstract class PlantingForwards {
     abstract void plant(PlantedStoreFault fault);
 

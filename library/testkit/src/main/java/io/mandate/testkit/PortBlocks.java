@@ -11,11 +11,14 @@ import java.util.Deque;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Hands out loopback ports that no other test JVM gets. Nobody listens on a port between its choice and the start of
- * its server, so looking is not enough: a block of ports is reserved by keeping its first one bound. Thread-safe.
+ * Allocates loopback ports for test servers, without collisions between test JVMs that run in parallel. Checking that a
+ * port is free is not enough, because it stays unbound until its server starts. So each JVM reserves blocks of ports,
+ * by keeping the first port of each block bound. Thread-safe.
  */
 final class PortBlocks implements AutoCloseable {
-    /** Below the ports that the kernel gives to outgoing connections, which could take one while a server restarts. */
+    /**
+     * The lowest port. The range is below the ephemeral ports, which could be taken while a server restarts.
+     */
     private static final int FIRST = 27_000;
 
     private static final int BLOCK_PORTS = 25;

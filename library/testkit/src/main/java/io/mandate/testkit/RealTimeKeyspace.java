@@ -9,8 +9,8 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a keyspace on a thread of its own, by the monotonic clock of the machine. The thread ends when it is idle, so
- * there is nothing to close.
+ * The engine of {@link InMemoryStore}: it runs a {@link MemoryKeyspace} on a dedicated thread, and expires leases by
+ * the real monotonic clock. The thread exits while it is idle, so nothing needs to be closed.
  */
 final class RealTimeKeyspace {
     private static final long IDLE_MILLIS = 200;

@@ -2,7 +2,10 @@ package io.mandate.testkit;
 
 import io.mandate.election.store.Watch;
 
-/** A watch of one simulated connection. Several changes may cause one notification. */
+/**
+ * A watch on a key prefix of a {@link SimulatedStore}. Its notifications are subject to the simulated latency, losses
+ * and outages, and several changes may be merged into one notification.
+ */
 final class SimulatedWatch implements Watch {
     private final SimulatedStore store;
     private final SimulatedConnection connection;

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The id by which guards tell an in-memory store from others. Tests often share a database and have a new store each,
- * so a store takes over the id of one whose use had ended when it was made. Stores that are used side by side keep
- * different ids. Thread-safe.
+ * Assigns an in-memory store the id by which guards detect tokens from a different store. Tests often create a new
+ * store each but share a guarded database, whose guards would refuse a new id. So a new store inherits the id of an
+ * earlier store that is no longer in use. Stores that are in use at the same time get different ids. Thread-safe.
  */
 final class StoreIdentity {
     private static final int IDS = TermOrigin.TEST_COUNTER_MAX - TermOrigin.COUNTER_MAX;

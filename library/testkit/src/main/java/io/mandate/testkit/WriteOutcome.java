@@ -4,7 +4,10 @@ import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.OutcomeUnknownException;
 
-/** What a guard says of a write. */
+/**
+ * The outcome that a guard has reported for a write, derived from whether the call returned or which exception it
+ * threw. The conformance tests compare it with the resource's actual content.
+ */
 enum WriteOutcome {
     WRITTEN,
     NOT_WRITTEN,

@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** The files of the page. They hold no data, so they need no user. */
+/**
+ * Loads the static files of the web console (HTML, CSS and scripts) from the class path. They contain no data from the
+ * store, so they can be served without authentication.
+ */
 public final class ConsoleFiles {
     /** The content security policy of the page: nothing from other hosts, no inline script, and no frame around it. */
     public static final String POLICY =
@@ -37,7 +40,9 @@ public final class ConsoleFiles {
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
 
-    /** What serves the page. The page leaves out what that does not have. */
+    /**
+     * The kind of program that serves the console. The page hides the sections that this program does not offer.
+     */
     public enum Host {
         NODE,
         COMMAND,

@@ -11,19 +11,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Asks a store whether the terms that have taken jobs still last. Methods block, and throw a {@link StoreException}.
+ * Finds out whether a job's unfinished run is still in progress, by asking the store whether the term that started the
+ * run is still the election's current term. Methods block, and throw a {@link StoreException} if the store fails.
  */
 public final class Holders {
     private Holders() {}
 
-    /** Of the run that the record of a job has as under way. */
+    /**
+     * Returns the state of the run that the job's record lists as in progress.
+     */
     public static RunState stateOfRun(LeaseStore store, KeyLayout.Job job) {
         return Survey.await(store.read(job.key()))
                 .map(record -> stateOf(store, job.holder(record.value())))
                 .orElse(RunState.UNCONFIRMED);
     }
 
-    /** Of a run that this term has begun. */
+    /**
+     * Returns the state of a run that the given term has started.
+     */
     public static RunState stateOf(LeaseStore store, KeyLayout.Holder term) {
         Optional<Entry> leader = Survey.await(StoredElections.leader(store, term.election()));
         if (leader.isEmpty()) {
@@ -33,7 +38,9 @@ public final class Holders {
         return RunState.of(term.token(), token, isConfirmed(store, leader.get()));
     }
 
-    /** A store without leases of its own keeps the key of a dead leader until another candidate has outwaited it. */
+    /**
+     * Whether the leader's lease is live. With emulated leases, a dead leader's key stays until a rival removes it.
+     */
     private static boolean isConfirmed(LeaseStore store, Entry leader) {
         return !(store instanceof EmulatedLeases emulated)
                 || Survey.await(emulated.reader().leases(List.of(leader.leaseId()))).stream()

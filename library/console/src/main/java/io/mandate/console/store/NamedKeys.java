@@ -11,14 +11,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the keys of elections and workloads by their names, without a list of all keys. Reads once. */
+/**
+ * Reads the keys of the elections and partitioned workloads with given names into a {@link Snapshot}. It lists only
+ * their prefixes, so it also works where the store cannot list all keys or the user may not read them all. An instance
+ * serves one poll.
+ */
 final class NamedKeys {
     /** Returns the keys with any of some prefixes, by one request. */
     interface Lists {
         List<Entry> of(List<String> prefixes);
     }
 
-    /** The token of a line of a history. */
+    /**
+     * Matches the fencing token at the start of each line of an election's history.
+     */
     private static final Pattern TOKEN = Pattern.compile("^(\\d{1,18})\t", Pattern.MULTILINE);
 
     private static final int CAUSES_MAX = 16;
@@ -64,7 +70,10 @@ final class NamedKeys {
         return list(names.stream().flatMap(name -> KeyLayout.prefixesOf(name).stream()));
     }
 
-    /** Without its candidates, the history and the jobs of an election would say that it has no leader. */
+    /**
+     * Notes the prefixes of an election that the user may not read. If those include its candidates, its history and
+     * jobs are hidden too, because the election would appear to have no leader.
+     */
     private void examineRights(String name) {
         String candidates = name + "/";
         String history = KeyLayout.historyPrefix() + candidates;
@@ -120,7 +129,9 @@ final class NamedKeys {
         }
     }
 
-    /** Without a move, a token is a revision from before the history was written. */
+    /**
+     * Whether a history has a token above the history's own revision, which only a move can cause.
+     */
     private boolean hasMovedElection() {
         return into.entries(KeyLayout.historyPrefix()).anyMatch(history -> {
             Matcher token = TOKEN.matcher(history.value());

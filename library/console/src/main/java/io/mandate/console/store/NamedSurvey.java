@@ -4,9 +4,13 @@ import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import java.util.List;
 
-/** Reads named elections and workloads from a store that has leases of its own. */
+/**
+ * The {@link Survey} for a store with native leases. It reads only the elections and workloads whose names are given.
+ */
 public record NamedSurvey(LeaseStore store) implements Survey {
-    /** Of the keys with the prefix of one named election. */
+    /**
+     * The maximum number of keys that are read under one prefix.
+     */
     private static final int LISTED_MAX = 1_000;
 
     @Override

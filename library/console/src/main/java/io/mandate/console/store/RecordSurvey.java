@@ -13,9 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Reads a store without leases of its own. There the keys of a dead process stay until a client ends its lease, which
- * is a write. So the survey leaves out a lease that it has seen unchanged for as long as it lasts, as that client
- * would.
+ * The {@link Survey} for a store with emulated leases, such as a SQL database. In such a store, the keys of a dead
+ * process stay until another client revokes its lease, and the console must not write. So this class hides the keys of
+ * any lease that it has seen unrenewed for the lease's whole duration, which is the rule by which clients expire
+ * leases.
  */
 final class RecordSurvey implements Survey {
     /** The SQLStates of a database that has no table yet, and so no elections. */
@@ -24,13 +25,15 @@ final class RecordSurvey implements Survey {
     private record Known(String version, List<Entry> keys) {}
 
     /**
-     * A lease as it has been since some reading.
+     * The state of a lease, and the time at which a poll first saw that state.
      *
-     * @param renewed whether a reading shortly before had another state, so that its age needs no wall clock
+     * @param renewed whether a recent poll saw a different state, so that the age is known without a wall clock
      */
     private record Seen(RecordReader.Lease lease, long sinceNanos, boolean renewed) {}
 
-    /** What the readings have seen of the leases. It outlasts a connection, or a dead leader would lead again. */
+    /**
+     * The leases that earlier polls saw. It is kept across reconnections, or a dead leader would appear alive again.
+     */
     static final class Memory {
         private Map<Long, Seen> seen = Map.of();
         private long readNanos;
@@ -137,7 +140,9 @@ final class RecordSurvey implements Survey {
         into.dropKeysOfOtherLeases();
     }
 
-    /** Whether the holder has dated its last renewal, and within the time that the lease lasts. */
+    /**
+     * Whether the holder's wall-clock timestamp of its last renewal is younger than the lease's duration.
+     */
     static boolean isRecentByDate(RecordReader.Lease lease) {
         return lease.renewedAtMillis() + lease.lastsMillis() > System.currentTimeMillis();
     }

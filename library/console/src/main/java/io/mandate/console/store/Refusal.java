@@ -1,6 +1,8 @@
 package io.mandate.console.store;
 
-/** A request is answered with an error. The message is shown on the page. */
+/**
+ * Thrown to answer a console request with an HTTP error status. The browser shows the message to the user.
+ */
 public final class Refusal extends RuntimeException {
     public static final int BAD_REQUEST = 400;
     public static final int UNAUTHORIZED = 401;
@@ -19,7 +21,9 @@ public final class Refusal extends RuntimeException {
         this.status = status;
     }
 
-    /** Of HTTP. */
+    /**
+     * Returns the HTTP status code.
+     */
     public int status() {
         return status;
     }

@@ -13,8 +13,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one group of a store for all pages. It reads only when a page asks and the last reading is out of date, and
- * disconnects when no page has asked for a while. So without an open page the store gets nothing. Thread-safe.
+ * Polls a store (or one Raft group of a Mandate cluster) and shares the result among all browsers that show the
+ * console. It polls only when a browser asks and the cached result is stale, and disconnects after some seconds without
+ * requests. An unwatched console therefore puts no load on the store. Thread-safe.
  */
 final class SharedPoll implements AutoCloseable {
     private static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
@@ -26,9 +27,9 @@ final class SharedPoll implements AutoCloseable {
     private static final long IDLE_SECONDS = 5;
 
     /**
-     * What a reading has found.
+     * The result of one poll.
      *
-     * @param homeGroup where to look first: this group, unless it has none of the names
+     * @param homeGroup the group to show first: this group, unless it has none of the requested names
      */
     record Reading(String store, int groups, int homeGroup, Snapshot keys, ElectionIndex index, long atNanos) {}
 
@@ -78,7 +79,9 @@ final class SharedPoll implements AutoCloseable {
         return latest;
     }
 
-    /** After an action, whose effect the page should show at once. */
+    /**
+     * Marks the cached result as stale, so that the page shows the effect of an action at once.
+     */
     synchronized void outdate() {
         dueNanos = clock.getAsLong();
     }

@@ -3,7 +3,10 @@ package io.mandate.console.store;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 
-/** The store that a console shows. Each method throws a {@link StoreException} if it cannot reach the store. */
+/**
+ * Gives the console access to the store that it displays. The program that hosts the console implements it. Each method
+ * throws a {@link StoreException} if it cannot reach the store.
+ */
 public interface ShownStore {
     /** Opens a group of the store; any but Mandate's has only group 0. */
     LeaseStore open(int group);
@@ -18,17 +21,23 @@ public interface ShownStore {
         return new NamedSurvey(opened);
     }
 
-    /** Among how many groups the page may choose. */
+    /**
+     * Returns the number of Raft groups among which the user may choose.
+     */
     default int groups(LeaseStore opened) {
         return 1;
     }
 
-    /** The one of these groups that the name of an election or a workload stands for. */
+    /**
+     * Returns the group to which the name of an election or workload is assigned.
+     */
     default int homeOf(LeaseStore opened, String name) {
         return 0;
     }
 
-    /** Says that a group has nothing of this name; an empty text says nothing. */
+    /**
+     * Returns the notice to show if a group has no keys for this name, or an empty string for no notice.
+     */
     default String absenceOf(LeaseStore opened, int group, String name) {
         return "The store has no election or workload '" + name + "'.";
     }

@@ -17,9 +17,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The keys that one poll has found, within limits. One thread fills it; afterwards any thread may read it. */
+/**
+ * An in-memory copy of the keys and leases that one poll of the store has read, from which the console builds its
+ * views. Its size is limited, and it is marked as incomplete if keys did not fit. One thread fills it; afterwards any
+ * thread may read it.
+ */
 public final class Snapshot implements KeySource {
-    /** Of all keys and values together. */
+    /**
+     * The maximum total length of all keys and values.
+     */
     static final long CHARS_MAX = 32_000_000;
 
     private record Lease(long ttlMillis, long remainingMillis) {}
@@ -118,7 +124,9 @@ public final class Snapshot implements KeySource {
         return unconfirmed.contains(leaseId);
     }
 
-    /** Returns the row of a lease, so long after the poll. */
+    /**
+     * Returns the table row of a lease, with the remaining time reduced by the age of this snapshot.
+     */
     Optional<Fields> lease(long id, long ageMillis) {
         return Optional.ofNullable(leases.get(id))
                 .map(lease -> new Fields()

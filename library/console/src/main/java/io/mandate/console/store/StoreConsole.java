@@ -24,15 +24,25 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** The views of a store, and the actions of its jobs. Methods block, and throw a {@link Refusal}. Thread-safe. */
+/**
+ * The back end of a web console that runs outside a Mandate node. It returns JSON views of a store's elections,
+ * partitions and jobs, and runs, pauses or resumes jobs. Methods block, and report errors as a {@link Refusal}.
+ * Thread-safe.
+ */
 public final class StoreConsole implements AutoCloseable {
-    /** Of the names of elections and workloads. */
+    /**
+     * The maximum number of elections and workloads that are read by name.
+     */
     public static final int NAMES_MAX = 200;
 
-    /** Below the time after which the page gives up. */
+    /**
+     * The timeout for the store, which is shorter than the browser's timeout for the request.
+     */
     private static final long WAIT_SECONDS_MAX = 10;
 
-    /** Each has its own connection to the store. */
+    /**
+     * The maximum number of concurrent job actions, each of which opens a connection to the store.
+     */
     private static final int ACTIONS_MAX = 2;
 
     private record Everybody(boolean steers) implements Viewer {
@@ -102,7 +112,9 @@ public final class StoreConsole implements AutoCloseable {
         return new Fields().with("result", view).json();
     }
 
-    /** Group 0 says how many there are, which limits the polls. */
+    /**
+     * Returns the poller of a group. The number is checked first, so that requests cannot create unlimited pollers.
+     */
     private SharedPoll poll(int group) {
         if (group != 0 && !polls.containsKey(group)) {
             int groups = await(poll(0).reading()).groups();

@@ -6,7 +6,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
-/** Reads what the console shows from one kind of store, and writes nothing. Its methods block. Not thread-safe. */
+/**
+ * Reads the keys and leases that the console displays into a {@link Snapshot}, without writing to the store. Each kind
+ * of store has its own implementation. Methods block. Not thread-safe.
+ */
 public interface Survey extends AutoCloseable {
     /**
      * Adds the keys as they are now, and the times of their leases where those are known.

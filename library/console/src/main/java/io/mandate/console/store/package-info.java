@@ -1,9 +1,9 @@
 /**
- * Polls a store for a console that is not within a node. Only a request of the page starts a poll, so a closed page
- * leaves nothing to clean up.
+ * Polls a store for a web console that runs outside a Mandate node. Only a browser's request starts a poll, so a closed
+ * page leaves nothing to clean up.
  *
- * <p>A store without leases is read through {@code RecordReader}, because reads through a {@code LeaseStore} would test
- * the store, end dead leases and create the table.
+ * <p>A store with emulated leases is read through {@code RecordReader}, because a {@code LeaseStore} may write even
+ * when it is only read: it tests the store, revokes expired leases and creates the table.
  */
 @NullMarked
 package io.mandate.console.store;

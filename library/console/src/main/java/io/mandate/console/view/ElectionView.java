@@ -6,7 +6,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
 
-/** The elections and locks, and one of them with its candidates and history. */
+/**
+ * Builds the console's view of elections and locks: a table of them, and the candidates and history of the selected
+ * one.
+ */
 public final class ElectionView {
     /** Limits a view. No history is longer, but other programs may write to its key. */
     private static final int HISTORY_BYTES_MAX = 65_536;

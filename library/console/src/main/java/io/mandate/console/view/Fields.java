@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.StringJoiner;
 
 /**
- * A message of {@code console.proto}, in the JSON that a node's gateway makes of it: a long is a string, and zeros and
- * empty texts are left out. The generated classes would force their version of protobuf on an application. Not
- * thread-safe.
+ * Builds the JSON form of a {@code console.proto} message, in protobuf's JSON mapping as a node's HTTP gateway uses it:
+ * a long becomes a string, and zeros and empty strings are omitted. The generated protobuf classes are not used,
+ * because they would impose their protobuf version on the application. Not thread-safe.
  */
 public final class Fields {
     private final Map<String, String> values = new LinkedHashMap<>();

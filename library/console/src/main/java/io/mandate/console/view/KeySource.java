@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The keys that a console shows. No method waits for a network. */
+/**
+ * Read access to a store's keys, from which the console builds its views. No method waits for the network.
+ */
 public interface KeySource {
     /** Keys that are on a lease, in any order. */
     Stream<StoredKey> leased();

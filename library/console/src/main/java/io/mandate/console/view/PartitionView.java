@@ -6,7 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The workloads, and the owners of the partitions of one. */
+/**
+ * Builds the console's view of partitioned workloads: a table of them, and the owner of each partition of the selected
+ * one.
+ */
 public final class PartitionView {
     private static final int NO_OWNER = -1;
 

@@ -1,9 +1,10 @@
 package io.mandate.console.view;
 
 /**
- * What a page asks of a section.
+ * The parameters with which the browser requests a console view: a filter for the table, and the selected row.
  *
- * @param prefix what the names of the rows begin with
+ * @param prefix only rows whose names start with this prefix are listed
+ *
  * @param name the election, workload or {@code ELECTION/JOB} to show in detail
  */
 public record Query(String prefix, String name) {}

@@ -1,6 +1,9 @@
 package io.mandate.console.view;
 
-/** What has become of a run whose end is not recorded. Only a leader writes that end, so a dead one leaves none. */
+/**
+ * The state of a job's run that has a recorded start but no recorded end. A leader that dies cannot record the end, so
+ * the state is derived from whether the term that started the run is still current.
+ */
 public enum RunState {
     /** Its term is the election's current one. */
     RUNNING,

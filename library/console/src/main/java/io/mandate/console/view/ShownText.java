@@ -7,8 +7,9 @@ import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Bytes as text from which the page can tell them all. A byte that is no UTF-8 becomes one of the last 256 code points,
- * which are for private use; those themselves are sent as their four bytes.
+ * Converts the bytes of a key or value to text for the browser, without losing bytes that are not valid UTF-8. Each
+ * invalid byte is mapped to one of the last 256 Unicode code points, in the private use plane. If the input contains
+ * such a code point itself, its four bytes are mapped in the same way, so the result is unambiguous.
  */
 final class ShownText {
     /** Stands for the byte 0; elements.js has the same. */

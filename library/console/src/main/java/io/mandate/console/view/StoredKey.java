@@ -1,6 +1,9 @@
 package io.mandate.console.view;
 
-/** A key of any store. A node's keys need not be text, and are not copied, so nobody may change the arrays. */
+/**
+ * A key with its value and metadata, as the console reads it from any kind of store. Key and value are bytes, because a
+ * Mandate node also holds binary keys. The arrays are not copied, so callers must not modify them.
+ */
 public interface StoredKey {
     byte[] key();
 

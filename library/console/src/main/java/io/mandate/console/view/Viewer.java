@@ -1,6 +1,8 @@
 package io.mandate.console.view;
 
-/** What the person at a console may do. */
+/**
+ * The permissions of the console's user: which keys the user may read, and which jobs the user may control.
+ */
 public interface Viewer {
     boolean mayReadPrefix(String prefix);
 

@@ -1,6 +1,6 @@
 /**
- * The views of elections, partitions and jobs in the keys of any store. Views are small and are sent whole. This is no
- * API for applications.
+ * Builds the web console's JSON views of elections, partitions and jobs from the keys of any store. Views are small, so
+ * each is sent whole. This package is not public API.
  */
 @NullMarked
 package io.mandate.console.view;

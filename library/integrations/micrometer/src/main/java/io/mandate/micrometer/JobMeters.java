@@ -21,11 +21,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The meters of the jobs of one runtime in one registry. Counters exist from the first sight of a job on. */
+/**
+ * Records the runs, failures and skipped slots of one runtime's jobs as Micrometer meters. All counters of a job are
+ * registered at zero with the job's first event, so that monitoring sees their first increment.
+ */
 final class JobMeters {
     private static final String PREFIX = RuntimeMeters.PREFIX + "job.";
 
-    /** As many as one candidate may have. Further jobs share the meters named {@code other}, which have no gauges. */
+    /**
+     * The limit of jobs with their own meters. Further jobs share the meters named {@code other}, without gauges.
+     */
     private static final int JOBS_MAX = 1_000;
 
     private static final Job OTHER = new Job("other", "other");

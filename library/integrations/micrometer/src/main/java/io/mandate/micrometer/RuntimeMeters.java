@@ -22,7 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 
 /**
- * The meters of one runtime in one registry. Counters exist from the first campaign on, so that their first rise shows.
+ * Records the events of one election runtime, such as terms, hand-overs and lease renewals, as Micrometer meters. An
+ * election's counters are registered at zero with its first campaign, so that monitoring sees their first increment.
  */
 final class RuntimeMeters implements ElectionMonitor {
     private static final int NAMES_MAX = 100;
@@ -81,7 +82,7 @@ final class RuntimeMeters implements ElectionMonitor {
 
     private OfSubject register(Tags tags) {
         Set<Term> held = ConcurrentHashMap.newKeySet();
-        // By the terms' own deadlines: a process that wakes from a pause can be scraped before it hears of their end.
+        // Count by the terms' deadlines: after a pause, a process can be scraped before it is told that they ended.
         Gauge gauge = Gauge.builder(
                         PREFIX + "terms.held",
                         () -> held.stream()

@@ -11,8 +11,8 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A term as it appears to a holder that was stopped after its last check of the deadline: always valid, until a guard
- * refuses its token. For tests of guards. Thread-safe.
+ * A term that never expires, with which tests of guards simulate a leader that was paused just after checking its
+ * deadline. It stays valid until a guard refuses its token. Thread-safe.
  */
 public final class StoppedTerm implements TermState {
     private final String election;

@@ -1,4 +1,6 @@
-/** For the conformance suites and Mandate's own tests. It is not exported, and changes without notice. */
+/**
+ * Support classes for the conformance suites and Mandate's own tests. This package is not public API.
+ */
 @NullMarked
 package io.mandate.testkit.internal;
 

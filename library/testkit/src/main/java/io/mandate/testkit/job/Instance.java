@@ -10,7 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a job on a thread that stands for a process, and can stop before one of its steps. Thread-safe. */
+/**
+ * A simulated application instance in a {@link JobCheck}. It runs the job once on its own thread, and can be paused or
+ * crashed before a chosen SQL statement or commit. Thread-safe.
+ */
 final class Instance {
     static final int NEVER_STOPS = 0;
 

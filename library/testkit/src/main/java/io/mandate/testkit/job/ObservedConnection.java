@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/** Reports the statements and commits of a connection to the instance that has opened it. */
+/**
+ * Wraps a JDBC connection during a {@link JobCheck}, and reports each statement and commit to the simulated {@link
+ * Instance} that opened it, which may pause or crash at that point. It also records writes that commit without a guard.
+ */
 final class ObservedConnection {
     final Connection proxy;
     private final Connection real;

@@ -3,9 +3,9 @@ package io.mandate.testkit.job;
 import java.util.regex.Pattern;
 
 /**
- * A statement or a commit of a run.
+ * One SQL statement or commit of a job's run, before which a {@link JobCheck} can pause or crash the leader.
  *
- * @param caller the place in the application that has caused it
+ * @param caller the place in the application's code that issued it
  */
 record Step(String sql, String caller) {
     private static final int SHOWN_CHARS_MAX = 120;

@@ -12,7 +12,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.Executable;
 
-/** The pauses and crashes of one check. */
+/**
+ * Runs the scenarios of one {@link JobCheck}. For each SQL statement and commit of the job, it pauses the leader there
+ * in one trial and crashes it in another. Each time, a successor runs the same slot and the user's assertion is
+ * evaluated.
+ */
 final class Trials {
     /**
      * A successor that makes no step for so long counts as blocked, and the leader wakes. That order can happen in

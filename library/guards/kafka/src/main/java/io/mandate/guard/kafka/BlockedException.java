@@ -1,6 +1,9 @@
 package io.mandate.guard.kafka;
 
-/** The guard cannot write for a known reason, which another attempt would not remove. */
+/**
+ * Thrown when the Kafka guard cannot write for a reason that retrying will not fix, such as a missing fence topic or a
+ * hanging transaction. It carries the remedy for the operator.
+ */
 final class BlockedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

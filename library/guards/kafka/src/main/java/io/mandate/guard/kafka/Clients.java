@@ -4,14 +4,21 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.producer.Producer;
 
-/** Makes new clients of one cluster, which the caller closes. Tests put their faults here. */
+/**
+ * A factory for the Kafka producer, consumer and admin client that the guard uses. The caller closes each client. Tests
+ * implement this interface to inject faults.
+ */
 interface Clients {
     /** What decides where the producer sends a record that names no partition. */
     enum Routing {
-        /** The producer's own partitioner, which minds the key. */
+        /**
+         * Kafka's built-in partitioner, which hashes the key.
+         */
         KEY,
         PARTITIONER,
-        /** They may also change the topic, and a partition that is named. */
+        /**
+         * Producer interceptors, which may even change the topic or an explicit partition.
+         */
         INTERCEPTORS
     }
 
@@ -20,10 +27,14 @@ interface Clients {
         void forTopic(String topic);
     }
 
-    /** With the resource's transactional id, and not yet initialised. */
+    /**
+     * Creates a producer with the resource's transactional id. The caller initialises its transactions.
+     */
     Producer<byte[], byte[]> producer(BeforeRecord step);
 
-    /** Reads what is committed, and is in no group. */
+    /**
+     * Creates a {@code read_committed} consumer that belongs to no group.
+     */
     Consumer<byte[], byte[]> consumer();
 
     Admin admin();

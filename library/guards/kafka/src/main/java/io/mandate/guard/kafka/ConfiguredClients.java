@@ -16,12 +16,19 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.Serializer;
 
-/** Derives all three clients from the settings of the user's producer. */
+/**
+ * Creates the guard's Kafka producer, consumer and admin client from the producer settings that the user has supplied.
+ * It rejects settings that would make the guard unsafe.
+ */
 final class ConfiguredClients implements Clients {
-    /** For each request, and for a transaction: as long as a paused leader can hold up consumers. */
+    /**
+     * The default timeout of requests and transactions, which limits how long a paused leader blocks consumers.
+     */
     private static final int TIMEOUT_MILLIS = 10_000;
 
-    /** The reader wants what is there, and closing it waits for its last fetch. */
+    /**
+     * Fetches wait only briefly: the guard reads existing records, and closing a consumer waits for its last fetch.
+     */
     private static final int FETCH_WAIT_MILLIS = 10;
 
     /** A reader that skips through the fence topic throws most of a fetch away. */
@@ -106,7 +113,9 @@ final class ConfiguredClients implements Clients {
         return value.isEmpty() || value.equalsIgnoreCase(neutral);
     }
 
-    /** What both kinds of client know, and what no client knows: that may be for a plugin, such as a login handler. */
+    /**
+     * Returns the producer settings that the other client also knows, plus unknown ones, which plugins may need.
+     */
     private Map<String, Object> sharedWith(Set<String> names) {
         Set<String> ofProducer = ProducerConfig.configNames();
         Set<String> ofConsumer = ConsumerConfig.configNames();

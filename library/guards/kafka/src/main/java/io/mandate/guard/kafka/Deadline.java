@@ -8,7 +8,10 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 
-/** When a call stops waiting. It fails with the exceptions of Kafka's clients, so that both are handled alike. */
+/**
+ * A point in time on the monotonic clock, with methods that wait until then at most. Timeouts and interrupts are thrown
+ * as the Kafka client's own exceptions, so that callers handle both sources alike.
+ */
 record Deadline(long atNanos) {
     static Deadline after(Duration timeout) {
         return new Deadline(System.nanoTime() + timeout.toNanos());

@@ -4,7 +4,10 @@ import java.util.Map;
 import java.util.NavigableMap;
 import org.apache.kafka.clients.admin.TransactionDescription;
 
-/** How the coordinator has ended a transaction. A partition that has lost the marker does not know it. */
+/**
+ * Whether Kafka's transaction coordinator committed or aborted a transaction. When a partition has lost the
+ * transaction's marker, the guard works this out in order to tell the operator how to end the hanging transaction.
+ */
 enum Ending {
     COMMITTED,
     ABORTED,

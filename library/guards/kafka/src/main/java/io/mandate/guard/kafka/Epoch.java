@@ -3,8 +3,8 @@ package io.mandate.guard.kafka;
 import java.util.Optional;
 
 /**
- * Names a transaction as the brokers do. The producer's id stays with the transactional id, and its epoch grows by one
- * with each transaction and with each call of {@code initTransactions}.
+ * The producer id and producer epoch, which together identify one Kafka transaction. A transactional id keeps its
+ * producer id, and the epoch grows by one with each transaction and each call of {@code initTransactions}.
  */
 record Epoch(long producerId, int number) {
     /** The commit of a later epoch gives the producer another id. */

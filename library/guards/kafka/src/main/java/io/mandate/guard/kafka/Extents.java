@@ -5,14 +5,19 @@ import static java.util.stream.Collectors.joining;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Ascending ranges of offsets that cover the records of a resource, and may cover others too. Not thread-safe. */
+/**
+ * A bounded, ascending list of offset ranges in the fence topic, with which {@link TopicIndex} locates the operation
+ * records of one resource. Nearby ranges are merged, so a range may also cover other records. Not thread-safe.
+ */
 final class Extents {
     /** Reading through a smaller gap costs less than a further request. */
     private static final int GAP_MIN = 256;
 
     static final int RANGES_MAX = 64;
 
-    /** From an offset to before another one. */
+    /**
+     * A range of offsets that includes {@code from} and excludes {@code to}.
+     */
     record Range(long from, long to) {}
 
     private final List<Range> ranges = new ArrayList<>();

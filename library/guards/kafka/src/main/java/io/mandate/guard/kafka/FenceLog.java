@@ -19,17 +19,26 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the committed records of the fence topic, and owns the clients for that. Not thread-safe. */
+/**
+ * Reads committed records from the {@link FenceTopic}, and reports a hanging transaction that blocks the read. It owns
+ * the consumer and the admin client that it uses. Not thread-safe.
+ */
 final class FenceLog implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(20);
 
-    /** How often a reader that is held up asks why. Most reads end sooner. */
+    /**
+     * How often a blocked read checks for a hanging transaction. Most reads end sooner.
+     */
     private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
 
-    /** The question goes to all brokers, and one that is away must not hold up the read for long. */
+    /**
+     * The check queries all brokers, and an unavailable broker must not delay the read for long.
+     */
     private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(2);
 
-    /** A search reads so many offsets first, and then four times as many before them, up to its limit. */
+    /**
+     * The size of the first window of a backward search, in offsets. Each further window is four times as large.
+     */
     private static final int WINDOW_FIRST = 128;
 
     private static final int SEARCHED_MAX = 1 << 17;
@@ -168,8 +177,8 @@ final class FenceLog implements AutoCloseable {
     }
 
     /**
-     * Looks whether the last transaction of this id hangs here. A new producer would make the coordinator forget
-     * whether it was committed.
+     * Checks whether the last transaction of this id hangs in the fence topic. Call it before creating a producer,
+     * which would make the coordinator forget whether that transaction was committed.
      *
      * @throws BlockedException if it hangs
      */
@@ -177,7 +186,9 @@ final class FenceLog implements AutoCloseable {
         look(deadline, transactionalId);
     }
 
-    /** Returns the first open transaction, unless it hangs or the brokers do not tell. */
+    /**
+     * Returns the first open transaction, or empty if the brokers report none. Throws if it hangs.
+     */
     private Optional<OpenTransaction> look(Deadline deadline, @Nullable String onlyOfId) {
         Deadline look = deadline.atMost(LOOK_TIMEOUT);
         Optional<OpenTransaction> open = Optional.empty();
@@ -191,7 +202,7 @@ final class FenceLog implements AutoCloseable {
         } catch (InterruptException interrupted) {
             throw interrupted;
         } catch (KafkaException unanswered) {
-            // Looking only explains a wait, and must not fail a read that can still succeed.
+            // The check only explains a wait, and must not fail a read that can still succeed.
         }
         return open;
     }

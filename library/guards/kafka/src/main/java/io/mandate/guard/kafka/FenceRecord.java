@@ -7,8 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What each transaction leaves under the resource's key. Compaction keeps only the latest, so that one also tells who
- * made the writes before it.
+ * The value that each guarded transaction writes to the fence topic under the resource's key: the fence, a version, and
+ * the most recent writers. Compaction keeps only the latest value, so the list of writers is what lets a producer find
+ * out whether its commit took effect after the response was lost.
  *
  * @param version counts the committed transactions
  * @param writers the latest sessions that have committed, oldest first; each wrote until the next one began
@@ -16,7 +17,9 @@ import java.util.List;
 record FenceRecord(Fence fence, long version, List<Writer> writers) {
     static final FenceRecord NONE = new FenceRecord(Fence.NONE, 0, List.of());
 
-    /** So many sessions may follow a lost answer before its outcome is forgotten. Each costs about 25 bytes a write. */
+    /**
+     * A lost commit response can be resolved until this many other sessions have written. Each adds about 25 bytes.
+     */
     static final int WRITERS_MAX = 8;
 
     private static final String FORMAT = "mandate-fence 1";

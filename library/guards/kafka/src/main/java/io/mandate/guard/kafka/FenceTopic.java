@@ -19,7 +19,10 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** The compacted topic that holds fences and operations, and the settings without which it could lose them. */
+/**
+ * The compacted Kafka topic in which guards store each resource's fence and completed operations. This class verifies
+ * that the settings of the topic and the cluster cannot lose a committed record.
+ */
 final class FenceTopic {
     private static final Pattern LEGAL = Pattern.compile("(?!\\.{1,2}$)[a-zA-Z0-9._-]{1,249}");
     private static final String TRANSACTION_LOG = "__transaction_state";
@@ -49,7 +52,9 @@ final class FenceTopic {
         return name;
     }
 
-    /** Always the first: a partition chosen by the key's hash would change, and be empty, when partitions are added. */
+    /**
+     * Returns partition 0, the only one in use. A partition chosen by hash would change when partitions are added.
+     */
     TopicPartition partition() {
         return new TopicPartition(name, 0);
     }
@@ -109,7 +114,9 @@ final class FenceTopic {
         return topic.partitions().get(0).replicas().size();
     }
 
-    /** Without the settings whose values the cluster hides. */
+    /**
+     * Returns a topic's settings, except those whose values the cluster hides.
+     */
     static Map<String, String> valuesOf(Config config) {
         Map<String, String> settings = new HashMap<>();
         config.entries().stream()
@@ -157,7 +164,9 @@ final class FenceTopic {
         }
     }
 
-    /** Warns of what only a lost broker shows. The guard may lack the permission to see the brokers' own topic. */
+    /**
+     * Warns of too few replicas to survive a broker's loss. The guard may not be allowed to see the transaction log.
+     */
     private void advise(Admin admin, int brokers, int replicas, Map<String, String> settings) {
         if (replicas <= inSync(settings) && replicas < brokers) {
             warn(name, "the topic has no replica to spare, so all writes stop while one of its brokers is away");

@@ -8,9 +8,9 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
 
 /**
- * Has a session add a {@link TopicIndex} to some of its transactions. Each session counts only the offsets that it
- * fills itself, and reads only what follows the latest index of any session. So the topic is read about once, however
- * many resources share it. Not thread-safe.
+ * Decides when a {@link Session} adds an updated {@link TopicIndex} to a transaction, and builds that index. An index
+ * is due after the session has itself written a certain number of offsets. Each index extends the latest one that any
+ * session has stored, so indexing reads the fence topic about once, however many resources share it. Not thread-safe.
  */
 final class Indexer {
     private static final int INTERVAL_OFFSETS_MIN = 64;
@@ -18,10 +18,14 @@ final class Indexer {
     /** Large indexes are written less often, so that they stay below a tenth of the topic. */
     private static final int INDEX_BYTES_PER_OFFSET = 12;
 
-    /** For a topic that has too many resources for an index. */
+    /**
+     * The number of offsets until the next attempt, if the index was too large for a record.
+     */
     private static final int INTERVAL_OFFSETS_MAX = 1 << 15;
 
-    /** What an index may add to a write. */
+    /**
+     * The longest time by which building an index may delay a write.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final FenceLog log;

@@ -16,7 +16,10 @@ import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 
-/** A failure of the guard's own clients. It is checked, and so never confused with an exception of the work. */
+/**
+ * Wraps an exception from the guard's own Kafka clients, and tells whether a retry may succeed. It is a checked
+ * exception, so that it cannot be confused with an exception from the user's guarded work.
+ */
 final class KafkaFailure extends Exception {
     private static final long serialVersionUID = 1L;
     private static final int CAUSES_MAX = 16;
@@ -30,7 +33,9 @@ final class KafkaFailure extends Exception {
             OutOfOrderSequenceException.class,
             TransactionAbortableException.class);
 
-    /** Whether it is known only from the fence that the commit failed, and so whatever the cause says. */
+    /**
+     * Whether the fence topic has proved that the transaction was aborted, so that a retry is safe.
+     */
     private final boolean aborted;
 
     private KafkaFailure(Throwable cause, boolean aborted) {

@@ -61,7 +61,9 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
         private final ReentrantLock lock = new ReentrantLock(true);
         private final Transactions transactions;
 
-        /** Of the write that has the lock, once the fence has let it pass; otherwise the largest number. */
+        /**
+         * The token of the write that holds the lock and has passed the fence; otherwise {@link Long#MAX_VALUE}.
+         */
         private volatile long token = Long.MAX_VALUE;
 
         Turn(Transactions transactions) {

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * The partition that Kafka's producer gives a key: Austin Appleby's MurmurHash2, with Kafka's seed. The client has no
- * public API for it, and cannot change it without breaking the order of keys in existing topics.
+ * Computes the partition that Kafka's producer assigns to a key: Austin Appleby's MurmurHash2, with Kafka's seed. The
+ * client has no public API for this hash, and cannot change it without breaking the order of keys in existing topics.
  */
 final class KeyHash {
     private static final int SEED = 0x9747b28c;

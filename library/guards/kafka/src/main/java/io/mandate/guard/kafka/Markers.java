@@ -27,18 +27,15 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
- * Keeps a session from writing to a partition in which an earlier transaction of its id is still open. A marker ends
- * all open records of its producer, of whichever transaction. So if a marker was lost (KAFKA-20734), the next commit
- * would show aborted records, and the next abort would take back committed ones.
+ * Makes a {@link Session} wait, before it writes to a partition, until the commit or abort marker of its transactional
+ * id's previous transaction has arrived there. A marker applies to all open records of the producer, whichever
+ * transaction wrote them. So if Kafka lost a marker (KAFKA-20734), the next commit would expose aborted records, and
+ * the next abort would discard committed ones.
  *
- * <p>A partition is in doubt until the session has asked it, and again after each write to it. One of three proofs ends
- * the doubt, the cheapest first:
- *
- * <ol>
- *   <li>The last stable offset has passed all records that the id may have there.
- *   <li>The partition lists no open transaction of the producer. That needs the permission to read the topic.
- *   <li>The coordinator has ended the last transaction, and the partition has kept its leader since the last proof.
- * </ol>
+ * <p>A partition is unverified before the session's first write to it, and again after each write. Any of three proofs
+ * verifies it, and the cheapest is tried first: <ol> <li>The last stable offset has passed all records that the id may
+ * have there. <li>The partition lists no open transaction of the producer. That needs the permission to read the topic.
+ * <li>The coordinator has ended the last transaction, and the partition has kept its leader since the last proof. </ol>
  *
  * <p>Not thread-safe.
  */
@@ -46,10 +43,14 @@ final class Markers {
     /** A marker follows its commit within milliseconds. */
     private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(1), Duration.ofMillis(200));
 
-    /** For so long, a marker or an answer may be missing without anybody being asked why. */
+    /**
+     * How long to wait for a marker or a response before querying the brokers for the cause of the delay.
+     */
     private static final Duration PATIENCE = Duration.ofMillis(500);
 
-    /** After so long, the write begins again with new clients. */
+    /**
+     * After this timeout, the write is retried with new clients.
+     */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
 
     /** What is known of a partition that the session has asked or written to. */
@@ -76,7 +77,7 @@ final class Markers {
     private final Set<String> unreadableTopics = new HashSet<>();
 
     /**
-     * Begins with a fence topic that has been read to its end, and so is not in doubt.
+     * Starts with the fence topic verified, because the caller has read it to its end.
      *
      * @param producerId empty if the cluster does not tell it
      * @param fences finds out how an earlier transaction has ended

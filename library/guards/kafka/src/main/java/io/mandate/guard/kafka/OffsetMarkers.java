@@ -16,8 +16,10 @@ import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
- * Does for consumed offsets what {@link Markers} does for records. Their topic is not open to applications, but a
- * group's coordinator withholds an offset from a stable read while a transaction on it is open. Not thread-safe.
+ * Makes a {@link Session} wait, before it sends consumer offsets, until no earlier transaction is open on those
+ * offsets. {@link Markers} does the same for records, and explains why. Applications cannot inspect {@code
+ * __consumer_offsets}, so this class fetches the offsets with {@code requireStable}, which omits any offset with an
+ * open transaction. Not thread-safe.
  */
 final class OffsetMarkers {
     private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(2), Duration.ofSeconds(1));

@@ -16,17 +16,21 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A transaction that has records in a partition, but no marker of its end, so that readers stop before it.
+ * A Kafka transaction that has records in a partition but no commit or abort marker there yet, and so blocks {@code
+ * read_committed} consumers.
  *
- * <p>It hangs if its coordinator will never send the marker, as after KAFKA-20734. The guard does not end it then. An
- * abort would take back a write that may have been confirmed, and no client can be sure that its own commit succeeds.
+ * <p>The transaction hangs if its coordinator will never send the marker, as after KAFKA-20734. The guard detects and
+ * reports that, but leaves the repair to the operator: an abort could discard an acknowledged write, and a client
+ * cannot be sure that its commit succeeds.
  */
 record OpenTransaction(TopicPartition partition, Epoch epoch, long startOffset) {
     static final String NOT_ENDED = " has not ended within the operation timeout";
 
     static final String GUIDE = "\"A hanging transaction\" in docs/library/guards/kafka.md";
 
-    /** The one that holds up readers. */
+    /**
+     * Returns the partition's earliest open transaction, which is the one that blocks consumers.
+     */
     static Optional<OpenTransaction> firstIn(TopicPartition partition, Admin admin, Deadline deadline) {
         return allIn(partition, admin, deadline).min(Comparator.comparingLong(OpenTransaction::startOffset));
     }

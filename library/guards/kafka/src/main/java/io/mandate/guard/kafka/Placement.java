@@ -16,9 +16,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of a write, and all partitions that they can reach. The guard must ask these partitions before it sends.
- * So it makes the producer's choice itself where it can, and a partition without a leader holds up only its own
- * records.
+ * The records of one guarded write, and all partitions to which the producer may send them. {@link Markers} must check
+ * those partitions before the write. To keep the set small, records are assigned to their partitions in advance where
+ * possible, so a leaderless partition blocks only the writes that go to it.
  */
 record Placement(List<ProducerRecord<byte[], byte[]>> records, Set<TopicPartition> partitions) {
     /** @param builtIn whether the producer would use its own partitioner, and mind the keys */

@@ -6,8 +6,9 @@ import java.util.Deque;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
- * What has been read of a resource so far, and where to go on: in the ranges that an index names, and then from the
- * index's end. It holds no client, so a reading that has timed out can be continued with new ones. Not thread-safe.
+ * The progress of loading one resource's state from the fence topic: the state so far, and the offsets still to read.
+ * Those are the ranges that a {@link TopicIndex} lists, followed by everything after the index's end. It holds no Kafka
+ * client, so a read that has timed out can be resumed with new clients. Not thread-safe.
  */
 final class Reading {
     private final ResourceState state;

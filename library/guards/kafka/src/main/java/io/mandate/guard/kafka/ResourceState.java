@@ -19,24 +19,36 @@ import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the fence topic holds of one resource. The fence has the resource's name as its key, and an operation has that
- * name, a tab and its id; neither can contain a tab. The releases skip the records' headers, and write none. Not
- * thread-safe.
+ * The fence and the completed operations of one resource, rebuilt in memory from the records of the fence topic. This
+ * class also creates those records. Not thread-safe.
+ *
+ * <p>The fence's key is the resource's name. An operation's key is that name, a tab and the operation id; neither part
+ * can contain a tab. Some fields are in record headers, which release 0.0.3 and earlier neither read nor write.
  */
 final class ResourceState {
-    /** Keeps a transaction small that finds more operations than it keeps. */
+    /**
+     * Limits the tombstones in one transaction, in case far more operations are stored than the guard retains.
+     */
     private static final int FORGOTTEN_PER_WRITE_MAX = 100;
 
-    /** Of a fence: its {@link Fence#writer}, in decimal. */
+    /**
+     * The header of a fence record that holds {@link Fence#writer}, in decimal.
+     */
     private static final String WRITER = "mandate-writer";
 
-    /** Of an operation: how many its guard keeps, in decimal. */
+    /**
+     * The header of an operation record that holds how many operations its guard retains, in decimal.
+     */
     private static final String KEPT = "mandate-kept";
 
-    /** Of a fence: the {@link Epoch} of its transaction. */
+    /**
+     * The header of a fence record that holds the {@link Epoch} of its transaction.
+     */
     private static final String EPOCH = "mandate-epoch";
 
-    /** Stands for the missing header of a release's operation. */
+    /**
+     * The value for an operation that release 0.0.3 or earlier has written, without the {@link #KEPT} header.
+     */
     private static final long KEPT_UNKNOWN = 0;
 
     private record Operation(String result, long kept, long offset) {}
@@ -48,7 +60,9 @@ final class ResourceState {
     private final String resource;
     private final String operationPrefix;
 
-    /** By id, oldest first. */
+    /**
+     * The completed operations by id, oldest first.
+     */
     private final Map<String, Operation> operations = new LinkedHashMap<>();
 
     /** How many of them have each value of {@link #KEPT}. */
@@ -56,7 +70,9 @@ final class ResourceState {
 
     private FenceRecord latest = FenceRecord.NONE;
 
-    /** Why the latest fence could not be read. A later record mends that. */
+    /**
+     * Why the latest fence could not be parsed. A later valid record clears it.
+     */
     private @Nullable IllegalArgumentException unreadable;
 
     ResourceState(FenceTopic topic, String resource) {
@@ -168,8 +184,8 @@ final class ResourceState {
     }
 
     /**
-     * The record of a new operation, and tombstones for those that it displaces: only those of guards that keep as
-     * many, and those of a release.
+     * Returns the record of a new operation, and tombstones for the oldest operations beyond the retention count. Only
+     * operations that were written with the same count, or by an older release without one, are deleted.
      */
     List<ProducerRecord<byte[], byte[]>> recordsOf(String operationId, String result, int operationsKept) {
         List<ProducerRecord<byte[], byte[]>> records = new ArrayList<>();

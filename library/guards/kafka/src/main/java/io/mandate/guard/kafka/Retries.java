@@ -8,9 +8,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Repeats a step after transient failures. */
+/**
+ * Retries Kafka requests after transient failures, with randomised backoff, until a deadline.
+ */
 final class Retries {
-    /** Writers that fence each other must draw apart by more than the beginning of a session takes. */
+    /**
+     * The pauses must grow beyond the time to start a session, or two writers could keep fencing each other.
+     */
     private static final Backoff BACKOFF = Backoff.between(Duration.ofMillis(100), Duration.ofSeconds(4));
 
     interface Step<T extends @Nullable Object> {

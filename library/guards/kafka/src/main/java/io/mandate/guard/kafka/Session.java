@@ -22,17 +22,20 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A producer, and the state that was read after it took the transactional id. As long as it can commit, no other
- * producer has taken the id, so the state is current.
+ * One transactional Kafka producer, together with the resource's state as it was read after the producer's {@code
+ * initTransactions}. A successful commit proves that no other producer has taken the transactional id since, and
+ * therefore that the cached state was current.
  *
- * <p>A session must be closed after its first failure. To recover from an aborted transaction a producer may get a new
- * epoch by itself, even after another one had the id in between, and would then commit upon an outdated state.
+ * <p>A session must be closed after its first failure. After an aborted transaction, a producer may obtain a new epoch
+ * by itself even though another producer held the id in between, and would then commit on top of stale state.
  */
 final class Session implements AutoCloseable {
     /** Closing aborts an open transaction. If that takes longer, the next session or the transaction's timeout does. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
-    /** For the search of how a hanging transaction has ended. */
+    /**
+     * Limits the search for whether a hanging transaction was committed or aborted.
+     */
     private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(10);
 
     private final String id = randomId();
@@ -45,7 +48,9 @@ final class Session implements AutoCloseable {
     private final Markers markers;
     private final OffsetMarkers offsetMarkers;
 
-    /** Of the next transaction; null if the cluster does not tell it. */
+    /**
+     * The epoch of the next transaction, or null if the cluster does not report it.
+     */
     private @Nullable Epoch epoch;
 
     private boolean exhausted;
@@ -182,7 +187,9 @@ final class Session implements AutoCloseable {
         return sent;
     }
 
-    /** No exception proves that it failed: a commit that is sent again after a lost answer may be refused as fenced. */
+    /**
+     * Commits. An exception leaves the outcome unknown, because the retry of a successful commit may be fenced.
+     */
     void commit(Sent sent) {
         producer.commitTransaction();
         for (int i = 0; i < sent.own().size(); i++) {

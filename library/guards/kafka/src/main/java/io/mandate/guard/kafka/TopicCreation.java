@@ -31,11 +31,11 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
- * Creates the fence topic with the best settings that the cluster allows. Managed services refuse some settings, and
- * some policies demand them, so it asks for each combination in a dry run.
+ * Creates the fence topic with the safest settings that the cluster allows. Managed services refuse some settings and
+ * some topic policies require them, so each combination is tried in a dry run first.
  *
- * <p>The controller decides how many replicas are possible. It also counts brokers that are restarting, which a client
- * does not see.
+ * <p>The replication factor is also found by dry runs, because the controller counts restarting brokers, which a client
+ * cannot see.
  */
 final class TopicCreation {
     private static final int REPLICAS = 3;
@@ -58,7 +58,9 @@ final class TopicCreation {
         this.deadline = deadline;
     }
 
-    /** Looks first, so that a client without the permission to create may call it too. */
+    /**
+     * Checks for the topic first, so that a client that may not create topics can call it too.
+     */
     void createUnlessPresent() {
         try {
             topic.verify(admin, deadline);

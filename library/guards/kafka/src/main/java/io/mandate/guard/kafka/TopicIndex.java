@@ -15,9 +15,10 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Says where in the fence topic each resource has its fence and its operations, so that a new leader need not read the
- * rest. Compaction alone cannot do that: it leaves the marker of each transaction and each tombstone for a day, and a
- * shorter {@code delete.retention.ms} lets a replica that was away miss the marker of an abort.
+ * An index of the offsets at which the fence topic holds each resource's fence and operations, so that a new leader
+ * need not read the whole topic. Guards store it in that topic from time to time. Compaction alone does not keep the
+ * topic short: transaction markers and tombstones stay for a day, and with a shorter {@code delete.retention.ms} an
+ * offline replica could miss an abort marker.
  *
  * <p>An index describes the committed records before its {@link #end}, which never change. So every index is right,
  * whichever guard wrote it, and a reader needs only the records from that end on. Without an index, it reads
@@ -29,7 +30,9 @@ final class TopicIndex {
 
     private static final String FORMAT = "mandate-index 1";
 
-    /** Far below the default limits of a record, because an index that is refused fails a write. */
+    /**
+     * The size limit of an index. It is far below Kafka's default, because a rejected index would fail the write.
+     */
     private static final int BYTES_MAX = 256 << 10;
 
     private static final int RANGES_IN_ALL_MAX = 4096;

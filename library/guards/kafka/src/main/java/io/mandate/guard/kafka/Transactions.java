@@ -15,23 +15,21 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The protocol of one resource. Not thread-safe.
+ * Implements fenced writes to one resource with Kafka transactions. Not thread-safe.
  *
  * <p>Kafka lets only the last caller of {@code initTransactions} commit under a transactional id. That gives mutual
- * exclusion, but knows no tokens: a stale leader may be the last. So the id serves as a lock that anybody can break,
- * and the fence decides who may use it:
- *
- * <ol>
- *   <li>Read the fence, and give up if it refuses the term. This only spares the rightful leader a new session.
- *   <li>Call {@code initTransactions}. When it returns, every earlier transaction is committed or aborted.
- *   <li>Read the fence to the end, and compare. This decides.
- *   <li>Write the fence in each transaction. If it commits, nobody has done step 2 since, so the comparison held. A
- *       transaction begins only when the {@link Markers} of the earlier ones have arrived.
- *   <li>After any failure, begin again with a new producer.
- * </ol>
+ * exclusion but ignores fencing tokens: the last caller may be a stale leader. So the id serves as a lock that any
+ * process can take over, and the fence in the fence topic decides who may write: <ol> <li>Read the fence, and give up
+ * if it refuses the term. This only avoids fencing the current leader's producer. <li>Call {@code initTransactions}.
+ * When it returns, every earlier transaction is committed or aborted. <li>Read the fence topic to its end, and check
+ * the term against the fence. Safety rests on this check. <li>Write the fence in each transaction. If it commits,
+ * nobody has done step 2 since, so the check still held. A transaction begins only when the {@link Markers} of the
+ * earlier ones have arrived. <li>After any failure, begin again with a new producer. </ol>
  */
 final class Transactions {
-    /** After so long, a later index may spare more than the unfinished reading does. */
+    /**
+     * How long a timed-out read may be resumed. Later, starting again from a newer index is probably faster.
+     */
     private static final Duration UNFINISHED_KEPT = Duration.ofMinutes(30);
 
     private final Clients clients;

@@ -7,7 +7,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Lets one call work in a term, until it leaves. Thread-safe. */
+/**
+ * The permit for one call of a {@link LeaderOnly} or {@link WithLock} method to run in a term. Until the permit is
+ * released with {@link #leave}, a hand-over waits for the call, or the lock stays held. Thread-safe.
+ */
 final class Admission {
     private final Term term;
     private final Supplier<CompletableFuture<Void>> leave;
@@ -25,7 +28,9 @@ final class Admission {
         this.leave = SingletonSupplier.of(leave);
     }
 
-    /** To a term that the caller holds already. */
+    /**
+     * Returns an admission for a nested call, whose caller already holds the term. Leaving it releases nothing.
+     */
     static Admission ofCaller(Term term) {
         return new Admission(term, () -> CompletableFuture.completedFuture(null));
     }
@@ -34,7 +39,9 @@ final class Admission {
         return term;
     }
 
-    /** What a transaction can keep; empty if the term is the caller's. */
+    /**
+     * Returns the handle through which a transaction can prolong this admission; empty for a nested call.
+     */
     Optional<SharedAdmission> shared() {
         return Optional.ofNullable(shared);
     }

@@ -24,8 +24,9 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Gives the annotated beans to their candidates. Refuses each annotation that Spring would ignore, because that code
- * would run on all instances.
+ * Scans all beans at startup for {@link LeaderOnly}, {@link LeaderScheduled} and {@link WithLock}, and registers
+ * leader-only beans and jobs with the candidate of their election. It fails the startup for an annotation that Spring
+ * would ignore, because the annotated code would then run on all instances.
  */
 final class AnnotatedBeans implements SmartInitializingSingleton {
     private final ConfigurableListableBeanFactory beans;
@@ -139,7 +140,10 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
         jobs(type).forEach((method, annotation) -> addJob(name, type, method, annotation));
     }
 
-    /** A job can ask for a turn, and a listener may only want to know when its instance leads. */
+    /**
+     * Whether it matters if the leader lacks this method. A job can request a hand-over, and a listener of leadership
+     * events may concern only its own instance.
+     */
     private static boolean isEssential(Method method) {
         return !AnnotatedElementUtils.hasAnnotation(method, LeaderScheduled.class)
                 && !LeaderOnlyMethods.listensFor(LeadershipGainedEvent.class, method)

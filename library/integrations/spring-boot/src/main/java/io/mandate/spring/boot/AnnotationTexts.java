@@ -13,7 +13,10 @@ import org.springframework.core.env.Environment;
 import org.springframework.format.annotation.DurationFormat;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
-/** Reads the texts of annotations as {@code @Scheduled} reads its own. Thread-safe. */
+/**
+ * Resolves placeholders and SpEL in the string attributes of Mandate's annotations, and parses durations, as Spring
+ * does for {@code @Scheduled}. Thread-safe.
+ */
 final class AnnotationTexts {
     private final ConfigurableBeanFactory beans;
     private final Map<String, String> resolved = new ConcurrentHashMap<>();

@@ -4,8 +4,9 @@ import io.mandate.election.spi.Frameworks;
 import org.springframework.core.env.Environment;
 
 /**
- * Reads {@value #PROPERTY}. Only the starter differs from release 0.0.3, so that release may also be named among the
- * application's properties.
+ * Reads the compatibility switch {@value #PROPERTY}, which restores the behaviour of an earlier release. It is normally
+ * a system property. The value 0.0.3 affects only the starter, so it is also accepted in the application's Spring
+ * properties.
  */
 final class BehaveLike {
     private static final String PROPERTY = "mandate.behave-like";

@@ -9,11 +9,13 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The transactions around a call.
+ * The Spring transactions that are open when a {@link LeaderOnly} or {@link WithLock} method is called. They keep the
+ * call's lock or leadership until they complete, and later calls within them reuse it.
  *
- * @param open those that have not completed, the outermost first. Even a suspended one waits for the call, so the call
- *     must not wait for its locks
- * @param active those of them in which the call works
+ * @param open all uncompleted transactions, the outermost first. Even a suspended one waits for the call, so waiting
+ * for a lock that it keeps would deadlock
+ *
+ * @param active the open transactions that are not suspended
  */
 record CallerTransactions(List<KeptAdmissions> open, List<KeptAdmissions> active) {
     static final CallerTransactions NONE = new CallerTransactions(List.of(), List.of());
@@ -46,7 +48,7 @@ record CallerTransactions(List<KeptAdmissions> open, List<KeptAdmissions> active
 
     /**
      * Admits a call to a lock. Futures and reactive calls of one transaction can overlap, and must exclude each other
-     * although they share the lock. So they take turns.
+     * although they share the lock. So they wait in a queue.
      *
      * @param acquire gets the lock from the store, within the rest of the timeout
      */

@@ -19,8 +19,9 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.util.ClassUtils;
 
 /**
- * Keeps an intercepted call within its term, together with whatever it returns that completes later, and with the
- * transactions that it has worked in.
+ * Runs an intercepted {@link LeaderOnly} or {@link WithLock} call. It obtains an {@link Admission} from a {@link Gate},
+ * sets the {@link CurrentTerm}, and invokes the method. The admission is held until the method has returned, any future
+ * or reactive result has completed, and the caller's transactions have ended.
  */
 final class Calls {
     static final boolean TRANSACTIONS = isPresent("org.springframework.transaction.TransactionManager");

@@ -7,7 +7,10 @@ import kotlinx.coroutines.BuildersKt;
 import kotlinx.coroutines.ThreadContextElementKt;
 import org.jspecify.annotations.Nullable;
 
-/** Lets {@link CurrentTerm} follow a coroutine. A class of its own, because Kotlin is optional. */
+/**
+ * Propagates {@link CurrentTerm} across the threads of a Kotlin coroutine. It is a separate class because Kotlin is an
+ * optional dependency.
+ */
 final class Coroutines {
     private Coroutines() {}
 

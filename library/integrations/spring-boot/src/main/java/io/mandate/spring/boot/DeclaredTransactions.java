@@ -14,7 +14,10 @@ import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 
-/** Reads the {@code @Transactional} of a call. A class of its own, because Spring's transactions are optional. */
+/**
+ * Reads the {@code @Transactional} attribute of an intercepted method, to find out whether the method joins or suspends
+ * its caller's transaction. It is a separate class because spring-tx is an optional dependency.
+ */
 final class DeclaredTransactions {
     private DeclaredTransactions() {}
 

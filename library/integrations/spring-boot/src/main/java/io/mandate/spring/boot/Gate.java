@@ -3,7 +3,10 @@ package io.mandate.spring.boot;
 import org.jspecify.annotations.Nullable;
 import java.util.concurrent.CompletableFuture;
 import java.util.Optional;
-/** Decides whether an intercepted call runs, and in which term. */
+/**
+ * Decides whether a call of a {@link LeaderOnly} or {@link WithLock} method may run, and in which term. An
+ * implementation checks the leadership or acquires the lock.
+ */
 interface Gate {
     /**
      * Admits a call, perhaps after a wait.

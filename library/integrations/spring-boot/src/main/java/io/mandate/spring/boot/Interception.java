@@ -28,7 +28,11 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.stereotype.Controller;
 import org.springframework.util.ClassUtils;
 
-/** Refuses annotated methods that Spring would call past their proxy, or whose work it would run after the call. */
+/**
+ * Verifies at startup that Spring's proxy can enforce {@link LeaderOnly} or {@link WithLock} on a method. It rejects
+ * methods that bypass the proxy, such as private and init methods, and methods whose work runs after they return, such
+ * as a controller method that returns a {@code Callable}.
+ */
 final class Interception {
     /** Spring MVC runs these, or lets others fill them, after the method of a controller has returned. */
     private static final Set<String> DEFERRED = Set.of(

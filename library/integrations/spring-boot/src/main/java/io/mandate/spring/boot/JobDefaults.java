@@ -9,7 +9,10 @@ import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 
-/** Gives every job what its {@link JobProperties} say. Thread-safe. */
+/**
+ * Supplies what all {@link LeaderScheduled} jobs of an application share: the defaults from {@link JobProperties}, the
+ * signal that the application is ready, the observation registry and the database guards. Thread-safe.
+ */
 final class JobDefaults implements ApplicationListener<ApplicationReadyEvent> {
     private final JobProperties properties;
     private final ApplicationContext context;

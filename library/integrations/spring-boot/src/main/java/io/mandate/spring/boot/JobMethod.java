@@ -31,7 +31,11 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.util.ReflectionUtils;
 
-/** Calls the method of a job, and returns only when all that it has begun is over. */
+/**
+ * Invokes a {@link LeaderScheduled} or {@link GuardedJob} method for one run of its job, and supplies the method's
+ * arguments. If the method returns a future or a reactive type, or is a Kotlin {@code suspend} function, the run blocks
+ * until that result completes.
+ */
 final class JobMethod implements RunWork {
     /** Spring would call the method for these too, on every instance and beside the job. */
     private static final List<Class<? extends Annotation>> OTHER_CALLERS =

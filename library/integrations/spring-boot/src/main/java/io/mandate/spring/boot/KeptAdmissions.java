@@ -8,9 +8,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The admissions that one transaction keeps until it has completed. Thread-safe. */
+/**
+ * The locks and leaderships ({@link Admission}s) that calls have obtained within one Spring transaction. They stay held
+ * until the transaction completes, so that the next holder cannot start before the calls' writes are committed.
+ * Thread-safe.
+ */
 final class KeptAdmissions {
-    /** With the transaction's own share of each. */
+    /**
+     * Maps each shared admission to the transaction's own share of it.
+     */
     private final Map<SharedAdmission, Admission> kept = new LinkedHashMap<>();
 
     private final Map<Object, SharedAdmission> latest = new HashMap<>();

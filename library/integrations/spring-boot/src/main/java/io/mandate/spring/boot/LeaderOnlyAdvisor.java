@@ -31,7 +31,10 @@ import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Intercepts the methods that {@link LeaderOnly} restricts. */
+/**
+ * The Spring AOP advisor for {@link LeaderOnly}. It runs a method only while this instance leads, and otherwise skips
+ * the call or throws {@link NotLeaderException}.
+ */
 final class LeaderOnlyAdvisor extends AdmissionAdvisor {
     private static final long serialVersionUID = 1L;
 

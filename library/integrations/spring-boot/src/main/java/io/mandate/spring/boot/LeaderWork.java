@@ -19,20 +19,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader-only methods, listeners and beans of this instance in one election. Unlike a job, such work has no time at
- * which it is overdue, so it cannot ask for a turn. Each leader therefore stores the hashes of what it has, and a
- * follower warns of what only it has. Nothing but the warning depends on the record. Thread-safe.
+ * Tracks this instance's leader-only methods, listeners and beans in one election, and warns if the current leader
+ * lacks some of them, because those then run nowhere. An overdue job can request a hand-over in that case, but such
+ * work has no due time. Thread-safe.
+ *
+ * <p>Each leader writes the hashes of its work's names to the store, and followers compare them with their own. Only
+ * the warning depends on that record.
  */
 final class LeaderWork {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderWork.class);
     private static final String FORMAT = "mandate-work-1";
 
-    /** So many hashes fit into one value of the store. */
+    /**
+     * The maximum number of hashes in the record, which must fit into one value of the store.
+     */
     private static final int STORED_MAX = 5_000;
 
     private static final int SHOWN_MAX = 10;
 
-    /** The leader writes its record when its term begins; one of an earlier release never does. */
+    /**
+     * How many times a follower polls for the leader's record, which release 0.0.2 and earlier never write.
+     */
     private static final int LOOKS_MAX = 5;
 
     private static final Executor LATER = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);

@@ -19,12 +19,18 @@ import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
 
-/** Reads the key of a {@link WithLock} method, and makes the last part of a lock's name from its value. */
+/**
+ * Parses the SpEL expression in {@link WithLock#key}, and encodes its value as the last segment of the lock's name.
+ */
 final class LockKeys {
-    /** Leaves as much of the 256 bytes of a name to the part before it. */
+    /**
+     * The maximum length of an encoded key: half of the 256 bytes that a lock's name may have.
+     */
     private static final int CHARS_MAX = 128;
 
-    /** As long as a key can become. */
+    /**
+     * A key of the maximum length, for validating a lock's name at startup.
+     */
     static final String LONGEST = "k".repeat(CHARS_MAX);
 
     static final ParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();

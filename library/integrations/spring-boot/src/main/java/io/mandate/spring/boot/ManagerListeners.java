@@ -15,8 +15,9 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 
 /**
- * Has each transaction manager report to {@link ThreadTransactions}. A class of its own, because managers have
- * listeners only since Spring Boot 3.2.
+ * A bean post-processor that adds a listener to each transaction manager, which reports the start and end of
+ * transactions to {@link ThreadTransactions}. It is a separate class because such listeners exist only since Spring
+ * Boot 3.2.
  */
 final class ManagerListeners implements BeanPostProcessor {
     static final String LISTENER = "org.springframework.transaction.TransactionExecutionListener";
@@ -32,7 +33,9 @@ final class ManagerListeners implements BeanPostProcessor {
         return bean;
     }
 
-    /** Listens to one manager, and stands for it. */
+    /**
+     * Listens to one transaction manager, and also serves as that manager's identity.
+     */
     private static final class Listener implements TransactionExecutionListener {
         @Override
         public void afterBegin(TransactionExecution execution, @Nullable Throwable failure) {

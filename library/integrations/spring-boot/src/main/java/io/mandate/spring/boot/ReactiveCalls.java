@@ -17,7 +17,11 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
 
-/** Keeps reactive results within their term. A class of its own, because Reactor is optional. */
+/**
+ * Runs {@link LeaderOnly} and {@link WithLock} methods that return a reactive type. Each subscription checks the
+ * leadership or takes the lock, holds it until the stream ends, and is cancelled if the term ends first. It is a
+ * separate class because Reactor is an optional dependency.
+ */
 final class ReactiveCalls {
     private static final ReactiveAdapterRegistry ADAPTERS = ReactiveAdapterRegistry.getSharedInstance();
 

@@ -8,7 +8,10 @@ import org.springframework.core.ReactiveAdapterRegistry;
 import reactor.core.publisher.Flux;
 import reactor.util.context.Context;
 
-/** Passes a run's observation and MDC on to a reactive result. A class of its own, because Reactor is optional. */
+/**
+ * Copies the Micrometer observation and the logging MDC of a job's run into the Reactor context of the publisher that
+ * the job returns. It is a separate class because Reactor is an optional dependency.
+ */
 final class ReactiveRuns {
     /** As {@code ObservationThreadLocalAccessor.KEY}, whose class needs Micrometer's context propagation. */
     private static final String OBSERVATION = "micrometer.observation";

@@ -13,13 +13,19 @@ import reactor.core.publisher.Mono;
 import reactor.util.context.Context;
 import reactor.util.context.ContextView;
 
-/** Finds the transactions in a Reactor context. A class of its own, because Spring's transactions are optional. */
+/**
+ * Finds the reactive Spring transactions in a Reactor context, so that the lock or leadership of a call stays held
+ * until they complete. It is the reactive counterpart of {@link ThreadTransactions}, and a separate class because
+ * spring-tx is an optional dependency.
+ */
 final class ReactiveTransactions {
     private static final Duration POLL = Duration.ofMillis(10);
 
     private ReactiveTransactions() {}
 
-    /** The transactions of a context that calls have met. As a resource, the list stays while one is suspended. */
+    /**
+     * The context's transactions in which calls were made. It is a transaction resource, so it survives suspension.
+     */
     private record Met(List<KeptAdmissions> open) {}
 
     private record Open(KeptAdmissions admissions, Met met) implements TransactionSynchronization {

@@ -11,8 +11,8 @@ import org.springframework.scheduling.support.ScheduledTaskObservationDocumentat
 import org.springframework.util.ClassUtils;
 
 /**
- * Observes the runs of a method as Spring observes those of {@code @Scheduled}, so the same dashboards and conventions
- * apply. Thread-safe.
+ * Wraps each run of a job in the same Micrometer observation that Spring creates for {@code @Scheduled} methods, so
+ * that existing dashboards and conventions apply. Thread-safe.
  */
 record RunObservations(ObservationRegistry registry, Object bean, Method method) {
     /** Spring observes scheduled methods since Spring Boot 3.2. */

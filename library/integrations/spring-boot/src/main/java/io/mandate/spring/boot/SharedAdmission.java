@@ -7,7 +7,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** An admission that transactions keep, and in which their later calls go on. It leaves with the last. Thread-safe. */
+/**
+ * A reference count on a held lock or leadership ({@link Admission}). The call that obtained it, the enclosing
+ * transactions and later calls in those transactions each hold a share, and it is released when the last share is.
+ * Thread-safe.
+ */
 final class SharedAdmission {
     private final Object key;
     private final Admission admission;

@@ -7,7 +7,10 @@ import kotlin.coroutines.CoroutineContext;
 import kotlinx.coroutines.ThreadContextElementKt;
 import org.slf4j.MDC;
 
-/** Lets the MDC of a run follow its coroutine from thread to thread. A class of its own, because Kotlin is optional. */
+/**
+ * Propagates the logging MDC of a job's run across the threads of a Kotlin coroutine. It is a separate class because
+ * Kotlin is an optional dependency.
+ */
 final class SuspendingRuns {
     /** A view of the MDC, which a coroutine sets and restores as it does any thread-local. */
     private static final ThreadLocal<Map<String, String>> LOGGED = new ThreadLocal<>() {

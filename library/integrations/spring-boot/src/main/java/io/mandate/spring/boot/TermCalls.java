@@ -5,7 +5,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 
-/** The calls of {@link LeaderOnly} methods in one term. Thread-safe. */
+/**
+ * Counts the running calls of {@link LeaderOnly} methods in one term, so that a hand-over can refuse new calls and wait
+ * for the running ones. Thread-safe.
+ */
 final class TermCalls {
     private final Term term;
     private final CountDownLatch returned = new CountDownLatch(1);

@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Actions for the end of a term that can be taken back. A term may last for months, and the future of its end would
- * keep every action of that time. Thread-safe.
+ * Registers callbacks for the end of a term, and lets them be unregistered. A callback on {@link Term#ended()} cannot
+ * be removed, so one for each call would leak memory in a term that lasts for months. Thread-safe.
  */
 final class TermEnds {
     private static final Map<Term, Set<Runnable>> ACTIONS = new ConcurrentHashMap<>();

@@ -10,11 +10,12 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Follows the transactions of each thread. A class of its own, because Spring's transactions are optional.
+ * Tracks the open Spring transactions of each thread, so that the lock or leadership of a call stays held until they
+ * complete. It is a separate class because spring-tx is an optional dependency.
  *
- * <p>Spring's synchronization shows only the innermost transaction, and none of a manager that has turned it off, as
- * those of Kafka and JMS have. So {@link ManagerListeners} report those of each manager that is a bean. The
- * transactions of other managers, and those that a container has begun, are found by their synchronization.
+ * <p>Spring's transaction synchronization shows only the innermost transaction, and the Kafka and JMS managers turn it
+ * off. So {@link ManagerListeners} reports the transactions of every manager that is a bean. Other transactions,
+ * including those that a container has begun, are found through synchronization.
  */
 final class ThreadTransactions {
     /** The outermost first; null if there is none. */

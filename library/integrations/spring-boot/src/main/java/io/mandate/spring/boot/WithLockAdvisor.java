@@ -33,13 +33,18 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Intercepts the methods that have {@link WithLock}. */
+/**
+ * The Spring AOP advisor for {@link WithLock}. It derives the lock's name from the annotation and the call's arguments,
+ * and runs the method while holding that lock.
+ */
 final class WithLockAdvisor extends AdmissionAdvisor {
     private static final long serialVersionUID = 1L;
 
     private static final Duration TIMEOUT_MAX = Duration.ofDays(1);
 
-    /** One try waits for the answers of the store, but not for ever. */
+    /**
+     * With a timeout of zero, how long the single attempt waits for the store's response.
+     */
     private static final long TRY_SECONDS_MAX = 30;
 
     /** An annotation, parsed. */

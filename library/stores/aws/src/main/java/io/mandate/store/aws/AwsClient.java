@@ -1,7 +1,8 @@
 package io.mandate.store.aws;
 
 /**
- * Where a store gets its client of the AWS SDK from. Used by one thread at a time.
+ * Supplies a store with its AWS SDK client, which is either the application's or one created for the store. Used by one
+ * thread at a time.
  *
  * @param <C> the client of a service
  */
@@ -17,7 +18,9 @@ public interface AwsClient<C> extends AutoCloseable {
         return "";
     }
 
-    /** Whether it expects TLS of an endpoint that the user has named. Any thread may call it. */
+    /**
+     * Whether a custom endpoint is addressed with HTTPS, which it may not support. Any thread may call it.
+     */
     default boolean mayLackTls() {
         return false;
     }

@@ -9,12 +9,15 @@ import java.util.regex.Pattern;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
 /**
- * Says why a request has failed, and what to do. Immutable.
+ * Translates AWS SDK failures into a {@link StoreException} whose message gives the cause and a remedy. Immutable.
  *
- * @param store its name in messages
- * @param service such as "DynamoDB"
- * @param timeout of a request
- * @param remedy what to do about an error with this code, if the service has one of its own; or empty
+ * @param store the store's name in messages
+ *
+ * @param service the service's name, such as "DynamoDB"
+ *
+ * @param timeout the timeout of one request
+ *
+ * @param remedy maps a service-specific error code to advice, or to an empty string
  */
 public record AwsFailures(String store, String service, Duration timeout, UnaryOperator<String> remedy) {
     /** What follows the first sentence: advice, and all places where the SDK has looked for a region. */
@@ -22,7 +25,7 @@ public record AwsFailures(String store, String service, Duration timeout, UnaryO
             Pattern.compile("(?s)\\.( .*|$)| from any of the providers.*| \\((SDK Attempt|Service:).*");
 
     /**
-     * Of a request.
+     * Returns the exception for a failed request.
      *
      * @param request such as "read an item"
      * @param mayLackTls as {@link AwsClient#mayLackTls}
@@ -38,7 +41,7 @@ public record AwsFailures(String store, String service, Duration timeout, UnaryO
     }
 
     /**
-     * Of a request whose time is over.
+     * Returns the exception for a request that has timed out.
      *
      * @param sent whether the SDK has taken it
      * @param awaited the source of credentials that has not answered yet; or empty

@@ -7,10 +7,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a service is.
+ * The region and endpoint of an AWS service, as given in the parameters of a store's address.
  *
- * @param region empty if the SDK must find it
- * @param endpoint a URL; empty for that of the region
+ * @param region the region, or an empty string to let the SDK find it
+ *
+ * @param endpoint a URL, or an empty string for the region's default endpoint
  */
 public record AwsLocation(String region, String endpoint) {
     /** Where the SDK finds it: in the environment, or in the files of the AWS command line. */

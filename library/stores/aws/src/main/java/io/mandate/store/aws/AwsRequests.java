@@ -23,23 +23,27 @@ import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 
 /**
- * Sends requests with a client of the AWS SDK, each within a time limit, and {@linkplain Repeats repeats} those for
- * which that is safe. Thread-safe.
+ * Sends requests through an AWS SDK client with a timeout, and {@linkplain Repeats retries} those for which that is
+ * safe. Thread-safe.
  *
- * <p>The SDK blocks while it looks for a region and for credentials, now and then for seconds. So it is called on a
- * thread of this class. Its first request also loads thousands of classes, which takes two seconds on an idle host: so
- * requests have more time until one of them has been through the SDK.
+ * <p>The SDK is called on a dedicated thread, because it can block for seconds while it resolves the region and
+ * credentials. Its first request also loads thousands of classes, which takes two seconds on an idle host, so requests
+ * get a longer timeout until one has completed.
  *
  * @param <C> the client of a service
  */
 public final class AwsRequests<C> implements AutoCloseable {
-    /** For leases, and as many for other records: together they fit into the SDK's default pool of 50 connections. */
+    /**
+     * The limit of lease requests in flight, and of other requests. Both fit the SDK's pool of 50 connections.
+     */
     private static final int UNDER_WAY_MAX = 24;
 
     /** While the SDK blocks, requests time out and their slots go to the next ones. */
     private static final int WAITING_MAX = 1_000;
 
-    /** What the first requests have at least. Five times what the start takes on an idle host. */
+    /**
+     * The minimum timeout of the first requests: five times what the SDK's startup takes on an idle host.
+     */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
     private final AwsClient<C> client;
@@ -61,7 +65,9 @@ public final class AwsRequests<C> implements AutoCloseable {
         this(threadName, client, failures, false);
     }
 
-    /** With the choice whether the timeout {@linkplain RequestTimeout follows the TTL}. */
+    /**
+     * Creates an instance whose timeout optionally {@linkplain RequestTimeout follows the TTL}.
+     */
     public AwsRequests(String threadName, AwsClient<C> client, AwsFailures failures, boolean timeoutFollowsTtl) {
         this.client = client;
         this.failures = failures;
@@ -79,7 +85,9 @@ public final class AwsRequests<C> implements AutoCloseable {
                 .build();
     }
 
-    /** For every request: the SDK does not repeat it, and gives it up when nobody waits for it any more. */
+    /**
+     * Returns the overrides for every request, which disable the SDK's retries and set its timeout.
+     */
     public AwsRequestOverrideConfiguration limits() {
         return sentOnceWithin(limit());
     }
@@ -104,7 +112,9 @@ public final class AwsRequests<C> implements AutoCloseable {
         return ask(forLease, request, new Asked<>(question, Repeats::ofRead));
     }
 
-    /** As {@link #read}, for a request that its own first attempt would refuse. */
+    /**
+     * Like {@link #read}, for a conditional write, which is retried only if it certainly had no effect.
+     */
     public <A> CompletableFuture<A> write(boolean forLease, String request, Function<C, CompletionStage<A>> question) {
         return ask(forLease, request, new Asked<>(question, Repeats::ofWrite));
     }

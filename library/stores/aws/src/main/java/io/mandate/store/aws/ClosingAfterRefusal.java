@@ -14,8 +14,8 @@ import software.amazon.awssdk.http.async.SdkAsyncHttpResponseHandler;
 import software.amazon.awssdk.utils.AttributeMap;
 
 /**
- * An HTTP client that gives up the connection of a refused write. MinIO closes it without saying so, and the next write
- * that took it would have an unknown outcome.
+ * An HTTP client wrapper that discards the connection after a 412 (Precondition Failed) response. MinIO closes such a
+ * connection without announcing it, and the next write that reused it would fail with an unknown outcome.
  *
  * <p>{@code Connection: close} in the request would not do: the SDK pools a connection unless the <em>answer</em> has
  * that header. It does close one whose handler throws.

@@ -21,12 +21,13 @@ import software.amazon.awssdk.profiles.ProfileProperty;
 import software.amazon.awssdk.utils.SystemSetting;
 
 /**
- * The one place where this process gets its credentials: the first that is configured, in the order of the SDK. The
- * SDK's own chain takes the first that works, so a role that cannot be assumed gives way to another identity, such as
- * that of the host (aws-sdk-java-v2 #6638).
+ * Selects the source of this process's AWS credentials: the first one that is configured, in the SDK's order. The SDK's
+ * default chain instead takes the first one that works, so when a role cannot be assumed it silently switches to
+ * another identity, such as the host's (aws-sdk-java-v2 #6638).
  *
- * @param name in messages
- * @param remedy what to do if it gives none
+ * @param name the source's name in messages
+ *
+ * @param remedy the advice to give if the source supplies no credentials
  */
 record CredentialSource(String name, String remedy, Supplier<AwsCredentialsProvider> newProvider) {
     /** A profile with none of them has only settings, such as a region. */

@@ -21,14 +21,17 @@ import software.amazon.awssdk.http.nio.netty.SdkEventLoopGroup;
 import software.amazon.awssdk.regions.Region;
 
 /**
- * A client that is made for a store when it is first needed: the SDK then looks for a region.
+ * An AWS SDK client that the store creates and closes itself. It is created on first use, because the SDK may block
+ * while it resolves the region.
  *
  * @param <C> the client of a service
  */
 public final class OwnAwsClient<C extends SdkClient> implements AwsClient<C> {
     private static final long CLOSE_MILLIS_MAX = 1_000;
 
-    /** Each connection of the pool that has gone silent would cost a request its timeout. */
+    /**
+     * Idle connections are closed early, because each dead one in the pool would cost a request its timeout.
+     */
     private static final Duration CONNECTION_IDLE_MAX = Duration.ofSeconds(5);
 
     /** By default a connection that is in use is kept for ever, wherever the name of the endpoint leads by now. */
@@ -106,7 +109,7 @@ public final class OwnAwsClient<C extends SdkClient> implements AwsClient<C> {
     public C get() {
         C present = client;
         if (present == null) {
-            // The SDK's own one has two threads for each processor, and takes two seconds to end.
+            // The SDK's default event loop group has two threads for each core, and takes two seconds to shut down.
             if (network == null) {
                 network = new NioEventLoopGroup(1, new DefaultThreadFactory(threadName, true));
             }

@@ -20,18 +20,22 @@ import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.utils.IoUtils;
 
 /**
- * Credentials that are renewed beside the requests. The SDK's providers renew them within a request, some minutes
- * before they expire: while STS is slow, no lease would be renewed, although the credentials are still good. Here the
- * provider is asked on a thread of its own, once a second while there are requests, and mostly answers from its cache.
- * Thread-safe.
+ * An AWS credentials provider that refreshes credentials in the background. The SDK's providers refresh them inside a
+ * request, some minutes before they expire, so a slow STS would block lease renewals although the credentials are still
+ * valid. This class calls the SDK's provider on a separate thread, once a second while there are requests; most of
+ * those calls hit the provider's cache. Thread-safe.
  */
 public final class RenewedCredentials implements AwsCredentialsProvider, AutoCloseable {
     static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Enough for a cache or a file: so the first request after a quiet hour has the keys of now. */
+    /**
+     * A short wait for a refresh from a cache or file, so that the first request after idle time has current keys.
+     */
     private static final Duration GLANCE = Duration.ofMillis(20);
 
-    /** For a request that has no usable credentials. */
+    /**
+     * How long a request waits for a refresh if it has no usable credentials.
+     */
     private static final Duration WAIT_MAX = Duration.ofSeconds(60);
 
     private static final Logger LOG = LoggerFactory.getLogger(RenewedCredentials.class);
@@ -61,7 +65,9 @@ public final class RenewedCredentials implements AwsCredentialsProvider, AutoClo
         this.refusedNanos = nanoTime.getAsLong() - PAUSE_NANOS;
     }
 
-    /** Of the first source that is configured for this process, and of no other. Asks nobody yet. */
+    /**
+     * Returns a provider for the first source that is configured for this process. It fetches nothing yet.
+     */
     public static RenewedCredentials ofThisProcess() {
         return new RenewedCredentials(CredentialSource::ofThisProcess, System::nanoTime);
     }

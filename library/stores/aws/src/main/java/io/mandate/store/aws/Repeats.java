@@ -10,8 +10,9 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.Crc32MismatchException;
 
 /**
- * Which requests are sent again. The SDK's own repeats are off: it would repeat a write that may have taken effect, and
- * its pauses outlast a request's timeout, so that a throttled request would look like one without an answer.
+ * The retry policy for AWS requests: which failures are retried, and after what pause. The SDK's own retries are
+ * disabled, because they would repeat a write that may have taken effect. Their backoff also outlasts the request
+ * timeout, so throttling would be reported as a timeout.
  */
 public final class Repeats {
     static final int ATTEMPTS_MAX = 4;
@@ -52,7 +53,9 @@ public final class Repeats {
         return OF_CREDENTIALS.contains(code(failure));
     }
 
-    /** Only if the service has turned it away unseen. A status from 500 on, such as S3's SlowDown, does not say so. */
+    /**
+     * Whether a write was certainly rejected and may be retried. A 5xx status, even S3's SlowDown, is no proof.
+     */
     static boolean ofWrite(Throwable failure) {
         return failure instanceof AwsServiceException refused
                 && refused.statusCode() < 500
@@ -72,7 +75,9 @@ public final class Repeats {
                 || failure.getCause() instanceof UncheckedIOException;
     }
 
-    /** Random, and up to 25, 50 and from then on 100 ms. */
+    /**
+     * Returns a random pause before the next attempt: up to 25 ms, then 50 ms, and from then on 100 ms.
+     */
     public static long pauseMillis(int attempts) {
         return PAUSES.pause(attempts - 1, ThreadLocalRandom.current()).toMillis();
     }

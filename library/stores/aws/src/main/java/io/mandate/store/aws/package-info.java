@@ -1,4 +1,6 @@
-/** What the stores on services of AWS share. Only for them: it changes without notice. */
+/**
+ * The client, credential and retry code that the DynamoDB and S3 stores share. This package is not public API.
+ */
 @NullMarked
 package io.mandate.store.aws;
 

@@ -18,8 +18,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests with the present credential. If Azure refuses that, it has not carried the request out: the request is
- * sent once more if there is another credential, within the same timeout. Thread-safe.
+ * Sends authorized HTTP requests to Azure Blob Storage. If Azure rejects the credential, the request had no effect, so
+ * it is retried once within the same timeout if a newer credential is available. Thread-safe.
  */
 final class BlobClient implements AutoCloseable {
     /** The protocol that the requests are written for. All later ones include it. */

@@ -14,8 +14,9 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records as block blobs. A version is the ETag, which Azure makes of the time of the write: it is another one for the
- * same content, also after the blob was deleted. Thread-safe.
+ * The {@link CasStore} on Azure Blob Storage, with one block blob for each record. A record's version is the blob's
+ * ETag. Azure derives that from the time of the write, so a version never repeats, even for equal content or after a
+ * deletion. Thread-safe.
  */
 final class BlobRecords implements CasStore, RequestTimeout.Owner {
     private static final long TTL_MILLIS_MIN = 2_000;

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A request that has not been sent.
+ * An immutable HTTP request to Azure Blob Storage, to which headers and a signature can be added before it is sent.
  *
  * @param body empty for none
  */

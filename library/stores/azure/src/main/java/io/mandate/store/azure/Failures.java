@@ -9,7 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
-/** Says why a request has failed, and what to do. Immutable. */
+/**
+ * Translates Azure Storage's error responses and network failures into messages with a cause and a remedy. Immutable.
+ */
 final class Failures {
     private static final String FOR_THE_CREDENTIAL =
             "see whether the key, signature or token is of this account and has not expired, and correct the clock of"
@@ -21,7 +23,9 @@ final class Failures {
 
     private static final String FOR_BOTH_KINDS = "use another credential: the account does not accept this kind";
 
-    /** By the code of the error. The others explain themselves. */
+    /**
+     * The remedies by error code. Azure's own messages suffice for the other errors.
+     */
     private static final Map<String, String> REMEDIES = Map.ofEntries(
             Map.entry("AuthenticationFailed", FOR_THE_CREDENTIAL),
             Map.entry("InvalidAuthenticationInfo", FOR_THE_CREDENTIAL),

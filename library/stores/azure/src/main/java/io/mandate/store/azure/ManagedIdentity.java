@@ -28,14 +28,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Gets access tokens for Azure Storage from the service that gives this process its identity. The environment tells
- * which one that is. Each call asks it. Thread-safe.
+ * Fetches access tokens for Azure Storage with this process's managed identity. Environment variables select the token
+ * service: workload identity in a pod, App Service, or a virtual machine's metadata service. Tokens are not cached
+ * here. Thread-safe.
  *
  * <p>The protocols are those of Microsoft's pages "How to use managed identities for App Service", "… to acquire an
  * access token" on a virtual machine, and "OAuth 2.0 client credentials flow" with a federated credential.
  */
 final class ManagedIdentity implements Supplier<Issued<String>> {
-    /** A token has a few thousand. */
+    /**
+     * The size limit of the token file. A real token has a few thousand bytes.
+     */
     private static final int TOKEN_FILE_BYTES_MAX = 1 << 20;
 
     private static final String RESOURCE = "https://storage.azure.com/";

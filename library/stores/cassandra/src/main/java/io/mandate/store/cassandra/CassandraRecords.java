@@ -14,14 +14,16 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records as rows of a table, each a partition of its own. Each write has a version of its own, which is random: no
- * version returns after a row or the table was deleted. Thread-safe.
+ * The {@link CasStore} on Cassandra, with one single-row partition for each record. Each write stores a random UUID as
+ * the version, so a version never repeats, even after the row or the table was deleted. Thread-safe.
  */
 final class CassandraRecords implements CasStore, RequestTimeout.Owner {
     /** A lease is renewed three times in this time, and a write that others contend with may take a second. */
     private static final long TTL_MILLIS_MIN = 2_000;
 
-    /** Each is a request of its own, because there is one consensus for each partition. */
+    /**
+     * The size limit of a batch read. Each record takes its own request, because Paxos runs per partition.
+     */
     private static final int READ_ALL_MAX = 32;
 
     private final CassandraOptions options;

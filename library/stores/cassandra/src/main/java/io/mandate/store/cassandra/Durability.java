@@ -16,7 +16,10 @@ import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks Cassandra for the settings with which it would forget a record, or answer a read with an old one. */
+/**
+ * Checks Cassandra's keyspace, table and node settings when a store opens. It rejects or warns of settings that could
+ * lose a record or allow a stale read, such as {@code durable_writes=false} or a default TTL.
+ */
 final class Durability {
     private static final Logger LOG = LoggerFactory.getLogger(Durability.class);
 
@@ -27,7 +30,9 @@ final class Durability {
 
     private static final String PAXOS = "paxos_variant";
 
-    /** Every process asks them when it starts, and a cluster may have a thousand. */
+    /**
+     * Limits the nodes whose settings each process checks at startup, because a cluster may have a thousand.
+     */
     private static final int OTHER_NODES_MAX = 15;
 
     private Durability() {}

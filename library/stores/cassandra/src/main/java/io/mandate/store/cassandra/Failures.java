@@ -18,7 +18,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Says why a request has failed, and what to do. Thread-safe. */
+/**
+ * Translates the Cassandra driver's exceptions into a {@link StoreException} with a cause and a remedy. Thread-safe.
+ */
 final class Failures {
     /** Cassandra's own words, as in "User app has no MODIFY permission on …". */
     private static final Pattern ROLE = Pattern.compile("User (\\S+) has no ");

@@ -18,9 +18,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session for one store, opened when it is first needed. It has what an election wants: few threads, and dead nodes
- * that are noticed, and found again, within seconds. The driver's configuration files and system properties apply to
- * everything else.
+ * A Cassandra session that the store opens on first use and closes itself. It is tuned for elections: it uses few
+ * threads, and detects dead nodes and reconnects within seconds. All other settings come from the driver's
+ * configuration files and system properties.
  */
 final class OwnSession implements SessionSource {
     static final String USER = "MANDATE_CASSANDRA_USER";
@@ -33,7 +33,9 @@ final class OwnSession implements SessionSource {
     /** By default the driver notices a frozen node after half a minute. */
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
 
-    /** Less than the interval. */
+    /**
+     * The heartbeat's timeout, which is shorter than its interval.
+     */
     private static final Duration HEARTBEAT_TIMEOUT = Duration.ofMillis(1_500);
 
     private static final Duration CONNECT_TIMEOUT_OF_DRIVER = Duration.ofSeconds(5);
@@ -46,7 +48,9 @@ final class OwnSession implements SessionSource {
     private @Nullable CompletableFuture<CqlSession> session;
     private boolean closed;
 
-    /** For the default timeout. */
+    /**
+     * Creates an instance with the default timeout.
+     */
     OwnSession(List<InetSocketAddress> nodes, Map<String, String> environment) {
         this(nodes, environment, CassandraOptions.TIMEOUT_DEFAULT);
     }

@@ -7,7 +7,10 @@ import io.mandate.election.spi.SecretFile;
 import io.mandate.election.store.StoreException;
 import java.nio.file.Path;
 
-/** Reads the password for each new connection. Cassandra leaves open ones alone when it changes. Thread-safe. */
+/**
+ * A Cassandra authentication provider that reads the password from a file for each new connection, so that the password
+ * can be rotated. Open connections stay authenticated. Thread-safe.
+ */
 final class PasswordInFile extends PlainTextAuthProviderBase {
     private final String user;
     private final SecretFile password;

@@ -22,12 +22,12 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of the records, as one session uses it. Immutable.
+ * The prepared statements with which one Cassandra session reads and writes the store's table. Immutable.
  *
- * <p>All writes are lightweight transactions, and all reads take part in their consensus. A write of another kind could
- * be ordered before one that was acknowledged earlier.
+ * <p>All writes are lightweight transactions, and all reads use serial consistency. A plain write could be ordered
+ * before a write that was acknowledged earlier.
  *
- * @param prefix of the names of its records
+ * @param prefix the prefix of the row names, which is empty unless each data center has its own elections
  */
 record RecordTable(CqlSession session, String prefix, PreparedStatement select, PreparedStatement update) {
     private static final String KEYSPACE = "SELECT durable_writes FROM system_schema.keyspaces WHERE keyspace_name = ?";

@@ -14,14 +14,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests, once there is a session and the table was examined. The driver ends each after the timeout of its
- * statement. Thread-safe.
+ * Runs the store's Cassandra requests, and limits how many are in flight. The first requests wait until the session is
+ * open and the table's settings are checked. The driver enforces each statement's timeout. Thread-safe.
  */
 final class Requests implements AutoCloseable {
-    /** More than the driver takes on a busy machine to connect to one node after another. A longer timeout counts. */
+    /**
+     * How long a request waits at least for the session, enough for a busy machine to try several nodes.
+     */
     private static final long OPEN_MILLIS = 8_000;
 
-    /** For leases, and as many for other records: far fewer than the 1,024 at which the driver refuses requests. */
+    /**
+     * The limit of lease requests in flight, and of other requests. The driver refuses more than 1,024.
+     */
     private static final int UNDER_WAY_MAX = 128;
 
     private static final class Asked<A> {

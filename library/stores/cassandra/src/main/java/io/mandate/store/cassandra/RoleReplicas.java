@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns if the loss of one node can lock this process out. Cassandra looks up the role of a session every few seconds,
- * and by default keeps each role on a single node, however many replicas the records have.
+ * Warns if Cassandra's {@code system_auth} keyspace has so few replicas that the loss of one node can lock this process
+ * out. Cassandra looks up a session's role every few seconds, and by default stores each role on a single node,
+ * whatever the replication of the store's keyspace.
  */
 final class RoleReplicas {
     private static final Logger LOG = LoggerFactory.getLogger(RoleReplicas.class);

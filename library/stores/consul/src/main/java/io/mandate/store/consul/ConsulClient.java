@@ -13,7 +13,9 @@ import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Sends requests to an agent, each once. Thread-safe. */
+/**
+ * Sends HTTP requests to a Consul agent, with the configured ACL token and datacenter. It never retries. Thread-safe.
+ */
 final class ConsulClient implements AutoCloseable {
     private final ConsulOptions options;
     private final RequestTimeout timeout;
@@ -82,7 +84,9 @@ final class ConsulClient implements AutoCloseable {
                 .build();
     }
 
-    /** Not only after a refusal: to a token that has lost its rights, records may just seem to be missing. */
+    /**
+     * Consults the file for each request, because with an outdated token Consul may hide keys instead of failing.
+     */
     private String token() {
         return tokenFile == null ? options.token() : tokenFile.lines().get(0).strip();
     }

@@ -15,14 +15,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Records as keys of Consul, read and written in transactions: other requests answer a write without the new version.
- * Thread-safe.
+ * The {@link CasStore} on Consul's key-value store, with one key for each record. It uses the transaction API, because
+ * the plain KV API does not return the new version after a write. Thread-safe.
  */
 final class ConsulRecords implements CasStore, RequestTimeout.Owner {
     /** Most operations in a transaction of Consul 1.8; later versions accept more. */
     private static final int OPERATIONS_MAX = 64;
 
-    /** So that no key begins with another one: Consul reads keys that may be missing by their beginning only. */
+    /**
+     * A suffix that keeps any key from being a prefix of another, because possibly missing keys are read by prefix.
+     */
     private static final String KEY_END = ".record";
 
     private final ConsulOptions options;

@@ -9,8 +9,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Watches all records of a kind with a single request, which Consul answers when one of them has changed. It does not
- * tell which one, so all who watch are called. Callbacks run under no lock. Thread-safe.
+ * Watches all records of one kind (the part of their name before the slash) with a single Consul blocking query. The
+ * response does not say which record has changed, so all callbacks are called. Callbacks run without a lock held.
+ * Thread-safe.
  */
 final class KindWatch {
     private static final int BAD_REQUEST = 400;

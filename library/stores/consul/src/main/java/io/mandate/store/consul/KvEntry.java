@@ -6,10 +6,11 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * A key with its value, as Consul answers it.
+ * A key and its value in the response to a Consul transaction.
  *
- * @param value empty in the answer to a write
- * @param modifyIndex of the last write in the log of the servers: no other write of any key has the same
+ * @param value the decoded value, which is empty in the response to a write
+ *
+ * @param modifyIndex the Raft index of the key's last write, which serves as the record's version
  */
 record KvEntry(String key, String value, String modifyIndex) {
     /**

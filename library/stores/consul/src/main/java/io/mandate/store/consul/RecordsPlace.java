@@ -9,12 +9,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether the records are in the scope that the options name, or in that of the token. Thread-safe.
+ * Decides whether the store keeps its records in the configured Consul namespace and partition ({@link Scope}), or in
+ * the ACL token's default scope. Thread-safe.
  *
- * <p>Earlier releases keep them in that of the token whatever the options say. A client that left them would lead
- * beside those who still use them, with fencing tokens that begin anew. So it stays there if it finds records, unless
- * the named scope has a mark. A client sets that mark before it uses the named scope, so that records which others
- * create later in the scope of the token do not draw it there.
+ * <p>Release 0.0.2 always used the token's scope. A newer client that ignored those records would elect a second
+ * leader, and restart the fencing tokens. So the token's scope is used if it has records, unless the configured scope
+ * has the key {@code in-use}. A client writes that key before it first uses the configured scope, so that records which
+ * appear in the token's scope later do not change the decision.
  */
 final class RecordsPlace {
     private static final Logger LOG = LoggerFactory.getLogger(RecordsPlace.class);
@@ -38,7 +39,9 @@ final class RecordsPlace {
         this.probes = options.root() + "/probe/";
     }
 
-    /** The same once it is known. It is looked for again after a failure only. */
+    /**
+     * Returns the scope to use. The decision is cached, and is made again only after a failure.
+     */
     synchronized CompletableFuture<Scope> scope() {
         if (scope == null || scope.isCompletedExceptionally()) {
             scope = named.equals(Scope.OF_TOKEN) ? CompletableFuture.completedFuture(named) : find();

@@ -1,14 +1,17 @@
 package io.mandate.store.consul;
 
 /**
- * The namespace and the admin partition of keys. A transaction takes them from each of its operations, and ignores the
- * parameters of the URL that other requests have.
+ * A Consul Enterprise namespace and admin partition, with methods that add them to requests. A transaction needs them
+ * in each of its operations, because it ignores the URL parameters that other requests use.
  *
- * @param namespace empty for that of the token
- * @param partition empty for that of the token
+ * @param namespace the namespace, or an empty string for that of the ACL token
+ *
+ * @param partition the admin partition, or an empty string for that of the ACL token
  */
 record Scope(String namespace, String partition) {
-    /** Where operations go that name neither. */
+    /**
+     * The ACL token's default scope, which applies when a request names no namespace or partition.
+     */
     static final Scope OF_TOKEN = new Scope("", "");
 
     /** Reads all keys that begin with a prefix. */
@@ -23,12 +26,16 @@ record Scope(String namespace, String partition) {
                 + (partition.isEmpty() ? "" : ",\"Partition\":\"" + partition + "\"") + "}}";
     }
 
-    /** For the query of a request that is no transaction. */
+    /**
+     * Returns the URL parameters for a request that is not a transaction.
+     */
     String parameters() {
         return (namespace.isEmpty() ? "" : "&ns=" + namespace) + (partition.isEmpty() ? "" : "&partition=" + partition);
     }
 
-    /** For the command {@code consul}, each after a blank. */
+    /**
+     * Returns the flags for the {@code consul} command, each preceded by a space.
+     */
     String flags() {
         return (namespace.isEmpty() ? "" : " -namespace " + namespace)
                 + (partition.isEmpty() ? "" : " -partition " + partition);

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends operations to {@code /v1/txn}, and says why they have failed. Thread-safe. */
+/**
+ * Sends reads and writes to Consul's transaction API ({@code /v1/txn}), parses the results, and translates errors into
+ * a {@link StoreException} with a remedy. Thread-safe.
+ */
 final class Transactions {
     private static final int OK = 200;
     private static final int FORBIDDEN = 403;
@@ -36,7 +39,9 @@ final class Transactions {
         });
     }
 
-    /** Without the keys that the token may not read. Waits for no requests but those for leases. */
+    /**
+     * Reads, and accepts that Consul omits keys which the token may not read. It has the priority of lease requests.
+     */
     CompletableFuture<List<KvEntry>> readVisible(List<String> operations) {
         return current(true, operations).thenApply(answer -> entries("read", answer));
     }

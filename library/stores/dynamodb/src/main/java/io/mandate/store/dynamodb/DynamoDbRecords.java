@@ -27,8 +27,9 @@ import software.amazon.awssdk.services.dynamodb.model.KeysAndAttributes;
 import software.amazon.awssdk.services.dynamodb.model.PutItemRequest;
 
 /**
- * Records as items of a table. Each write has a version of its own, which is random: no version returns after an item
- * or the table was deleted. All attributes are strings, which DynamoDB's Time to Live ignores. Thread-safe.
+ * The {@link CasStore} on DynamoDB, with one item for each record. Each write stores a random UUID as the version, so a
+ * version never repeats, even after the item or the table was deleted. All attributes are strings, so DynamoDB's TTL
+ * feature cannot delete a record. Thread-safe.
  */
 final class DynamoDbRecords implements CasStore, RequestTimeout.Owner {
     private static final String VERSION = "version";

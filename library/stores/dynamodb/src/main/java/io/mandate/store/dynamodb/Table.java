@@ -30,8 +30,9 @@ import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 import software.amazon.awssdk.services.dynamodb.model.TableStatus;
 
 /**
- * The table of a store: makes sure that it is there and can hold records, before the first request and every minute
- * while there are requests: replicas can be added at any time. Thread-safe.
+ * Verifies that the store's DynamoDB table exists, has the right key and is not a global table, and creates it if the
+ * options allow that. The check runs before the first request, and then once a minute while there are requests, because
+ * replicas in other regions can be added at any time. Thread-safe.
  */
 final class Table {
     /** The only attribute of its key. */

@@ -4,10 +4,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The parts of a table's name or ARN. Requests have it as the user wrote it: the name alone would mean a table of the
- * caller's own account.
+ * A parsed DynamoDB table name or ARN. Requests use the original text, because the bare name from an ARN would refer to
+ * a table in the caller's own account.
  *
- * @param region empty, as the account is, unless it is an ARN
+ * @param region the region of the ARN; like the account, it is empty for a plain name
  */
 record TableName(String text, String region, String account, String name) {
     private static final Pattern FORM =

@@ -7,8 +7,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Halves a batch until the store accepts its parts. A store does not tell its limits, and the largest batch has four
- * times the bytes that etcd accepts by default. The items of a batch need not take effect together.
+ * Sends a batch to etcd as one request, and splits it in half recursively if the server rejects it as too large. The
+ * server does not publish its limits, and the library's largest batch is four times etcd's default request size.
+ * Splitting is safe because batches need not be atomic.
  */
 final class Batches {
     private Batches() {}

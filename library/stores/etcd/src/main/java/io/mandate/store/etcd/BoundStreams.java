@@ -7,7 +7,11 @@ import io.mandate.election.store.LeaseBinding;
 import io.mandate.etcdapi.MandateMetadata;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Numbers the streams of a lease that is bound to its connection, and tells its holder of them. Not thread-safe. */
+/**
+ * Supports early take-over, in which a Mandate server ends a lease soon after the holder's connection has closed. It
+ * tags each keep-alive stream of the lease with the grace period and a sequence number. It also tells the holder to
+ * renew at once when a stream breaks, and reports a server that lacks the feature. Not thread-safe.
+ */
 final class BoundStreams implements KeepAlives.Streams {
     private final long graceMillis;
     private final LeaseBinding.Listener holder;

@@ -29,7 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS whose files are read again for each connection, so that a process outlives its first certificate. Thread-safe.
+ * A Netty {@link SslContext} that checks its certificate files for changes before each new connection, so that
+ * certificates can be rotated without a restart. Thread-safe.
  */
 final class ClientTls extends SslContext {
     private static final Logger LOG = LoggerFactory.getLogger(ClientTls.class);

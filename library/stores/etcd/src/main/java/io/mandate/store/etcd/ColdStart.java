@@ -5,8 +5,9 @@ import java.time.Instant;
 import java.util.function.Supplier;
 
 /**
- * Tells whether this process, and not the store, may be the reason why a first connection takes long. A new JVM needs
- * some seconds of CPU time to load gRPC, which is most of a minute on a starved machine. Confined to one thread.
+ * Detects whether this JVM is still busy starting, so that the first connection to the store gets more time before it
+ * is reported as failed. A new JVM needs some seconds of CPU time to load gRPC, which can take most of a minute on an
+ * overloaded machine. Confined to one thread.
  */
 final class ColdStart {
     private static final Duration AGE_MAX = Duration.ofMinutes(1);

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-/** The addresses of one store: one is used until it fails, then the next. Thread-safe. */
+/**
+ * Holds the gRPC channels to the members of an etcd or Mandate cluster, and selects the member that gets the requests.
+ * One member is used until it fails, and then the next. Thread-safe.
+ */
 final class Endpoints implements AutoCloseable {
     /**
      * What a connection is for. Leases have their own: on a shared one a renewal would wait behind the writes of this

@@ -8,7 +8,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads an address with its parameters: see {@link EtcdOptions#ofAddress}. */
+/**
+ * Parses an etcd address, with its query parameters for TLS and credentials, into {@link EtcdOptions}. {@link
+ * EtcdOptions#ofAddress} documents the syntax.
+ */
 final class EtcdAddress {
     private static final String UNVERIFIED = "insecure-skip-tls-verify";
     private static final List<String> PARAMETERS =

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Queue;
 
 /**
- * The way into the state of a stream: one event at a time. gRPC may call back while it is being called, and a lock
- * would let that call in, into a state that is half changed. Here it waits until the present event is complete.
- * Thread-safe.
+ * Runs the event handlers of a gRPC stream one at a time, and never nested. gRPC may invoke a callback from inside a
+ * call to it, and a reentrant lock alone would let that callback see half-updated state. This class queues such an
+ * event until the current handler has returned. Thread-safe.
  */
 final class Events {
     private final Queue<Runnable> waiting = new ArrayDeque<>();
@@ -32,7 +32,9 @@ final class Events {
         due.forEach(Runnable::run);
     }
 
-    /** For an event: calls the code of others when all events are complete, under no lock. */
+    /**
+     * Defers a call to outside code until the queued events are handled and the lock is released. For handlers only.
+     */
     void afterwards(Runnable call) {
         calls.add(call);
     }

@@ -17,9 +17,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** The first request to a store, which tells a Mandate from an etcd. It is repeated until an endpoint answers. */
+/**
+ * Sends the first request to a cluster, to find out whether the server is Mandate or etcd, and how many Raft groups it
+ * has. It tries the endpoints in order until one responds or the connect timeout expires.
+ */
 final class Greeting {
-    /** For the first answer: the machine may still be starting its services. */
+    /**
+     * How long to wait for the first response, because the machine may still be starting its services.
+     */
     private static final long CONNECT_TIMEOUT_MILLIS = 10_000;
 
     private final Endpoints endpoints;

@@ -19,14 +19,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renewals, all on one stream. The library decides when they are sent. If a lease is renewed while its last renewal has
- * no answer, the endpoint counts as failed, and the renewal goes to the next one, or on a new connection. The old
- * stream stays open for the answers that it owes: the store may only be slow. Thread-safe.
+ * Sends lease renewals over one etcd {@code LeaseKeepAlive} stream; the caller decides when to renew. If a lease's
+ * previous renewal is still unanswered, the endpoint counts as failed, and the new renewal goes to the next endpoint or
+ * over a new connection. The old stream stays open for its pending responses, because the server may only be slow.
+ * Thread-safe.
  */
 final class KeepAlives implements AutoCloseable {
     private record Renewal(long sentNanos, CompletableFuture<Long> answer) {}
 
-    /** Is told of the present stream, one call at a time. */
+    /**
+     * Observes the current keep-alive stream. Its methods are never called concurrently.
+     */
     interface Streams {
         Streams PLAIN = new Streams() {};
 
@@ -45,7 +48,7 @@ final class KeepAlives implements AutoCloseable {
     private final RequestTimeout timeout;
     private final Events events = new Events();
 
-    // Only events use what follows.
+    // This field and the next are accessed only inside {@link Events#handle}.
     private @Nullable Stream stream;
     private boolean closed;
 
@@ -112,7 +115,9 @@ final class KeepAlives implements AutoCloseable {
         private final Link link;
         private final int connection;
 
-        /** In the order of their answers; also those that have timed out. */
+        /**
+         * The unanswered renewals of each lease in the order sent, including those that have timed out.
+         */
         private final Map<Long, Queue<Renewal>> waiting = new HashMap<>();
 
         private @Nullable ClientCallStreamObserver<LeaseKeepAliveRequest> requests;

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads and lists keys, with one request for a batch. Thread-safe. */
+/**
+ * Implements the reads and prefix lists of {@link EtcdStore} with etcd range requests. A batch is sent as one
+ * transaction. Thread-safe.
+ */
 final class KeyReads {
     private final Unary unary;
     private final StoreFailures failures;
@@ -73,7 +76,9 @@ final class KeyReads {
         return Batches.ask(ranges, this::rangesAtOnce);
     }
 
-    /** In one transaction, which only reads. */
+    /**
+     * Reads several ranges in one read-only transaction.
+     */
     private CompletableFuture<List<RangeResponse>> rangesAtOnce(List<RangeRequest> ranges) {
         TxnRequest.Builder all = TxnRequest.newBuilder();
         ranges.forEach(range -> all.addSuccess(RequestOp.newBuilder().setRequestRange(range)));

@@ -16,7 +16,8 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Writes and deletes keys conditionally. {@link EtcdStore} describes what happens if an answer is lost. Thread-safe.
+ * Implements the compare-and-set and the conditional delete of {@link EtcdStore} with etcd transactions. That class
+ * describes what happens if a response is lost. Thread-safe.
  */
 final class KeyWrites {
     private final Unary unary;

@@ -15,7 +15,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Grants, renews and revokes leases, on connections that carry no keys and no watches. Thread-safe. */
+/**
+ * Grants, renews and revokes etcd leases. It uses separate connections, so that renewals never queue behind key
+ * requests or watches. Thread-safe.
+ */
 final class Leases {
     /** Users set the level by the name of the public class. */
     private static final Logger LOG = LoggerFactory.getLogger("io.mandate.store.etcd.EtcdStore");

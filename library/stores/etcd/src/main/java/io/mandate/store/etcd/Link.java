@@ -9,22 +9,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * A channel to one endpoint, which gets a new connection when only failures have come of the present one for a while.
- * Thread-safe.
+ * A gRPC channel to one endpoint, which reconnects when all requests have been failing for a while. Thread-safe.
  *
- * <p>gRPC keeps a connection for as long as its pings are answered, also by a member that has lost its majority behind
- * a load balancer, or that the name no longer stands for. It needs 13 seconds to notice silence, which few leases
- * outlive, and it waits without a limit for the first bytes of a server. A new connection resolves the name again.
- * Calls that are under way stay on the old one, so a server that was only slow still answers them.
+ * <p>gRPC by itself keeps a connection as long as pings are answered, even by a member that has lost its quorum or that
+ * the DNS name no longer points to. It also needs 13 seconds to notice a silent server, which is longer than most
+ * leases, and waits forever for a server's first bytes. Reconnecting resolves the name again. Calls in flight stay on
+ * the old connection, so a server that was only slow can still answer them.
  */
 final class Link {
-    /** Doubled with each new connection, so that a slow handshake gets its time and a slow server is left in peace. */
+    /**
+     * How long requests must fail before a reconnect. It doubles each time, so that a slow handshake can finish.
+     */
     private static final Backoff TIMEOUTS = Backoff.between(Duration.ofMillis(500), Duration.ofSeconds(8));
 
     /** After a connection has lasted this long, the doubling begins anew. */
     private static final long SETTLED_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** Often enough to reconnect soon after a store has restarted, and rare enough not to burden it while it starts. */
+    /**
+     * The minimum interval between resets of gRPC's reconnect backoff, so that a starting server is not flooded.
+     */
     private static final long HURRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final int endpoint;

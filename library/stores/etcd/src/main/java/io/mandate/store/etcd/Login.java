@@ -27,8 +27,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One user's token for all members of a store. A call waits for a login only if there is no token; one that is half
- * used up is replaced in the background when the next message is sent, be it a renewal. Thread-safe.
+ * Logs in to etcd with a user and password, and attaches the resulting auth token to the calls to all members. A call
+ * waits for a login only if there is no token. Once about half of the token's lifetime has passed, the next outgoing
+ * message, even a lease renewal, triggers a refresh in the background. Thread-safe.
  */
 final class Login {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -39,7 +40,9 @@ final class Login {
     /** A simple token lasts while it is used, but on the other members only for their TTL: 5 minutes by default. */
     private static final long RENEW_MILLIS_MAX = 120_000;
 
-    /** Between logins that nobody waits for, and after a refused one. */
+    /**
+     * The minimum pause between background logins, and after a refused login.
+     */
     private static final long PAUSE_MILLIS = 500;
 
     private static final String SUPPLIER_FAILED = "the supplier of credentials has failed: ";
@@ -170,7 +173,9 @@ final class Login {
             }
         }
 
-        /** What an editor may have done to a password's file, and nobody sees in it. */
+        /**
+         * Returns a hint about invisible mistakes in a rejected password, such as a trailing space.
+         */
         private static String oddityOf(String password) {
             if (password.isEmpty()) {
                 return "; the password is empty";

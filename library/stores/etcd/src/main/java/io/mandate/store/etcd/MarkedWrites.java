@@ -25,11 +25,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the transactions of a {@link StoreGuard}, and finds out what became of them.
+ * Sends the etcd transactions of a {@link StoreGuard} so that each takes effect at most once, and determines the
+ * outcome after a lost response. Thread-safe.
  *
- * <p>Each puts a key of its own, its mark, on the leader's lease, and requires that the mark is absent. An answer tells
- * only of the copy that it answers. So a request that was sent more than once is settled by its mark alone, and that
- * mark stays until the lease ends: it refuses a copy that is still on its way. Thread-safe.
+ * <p>Each transaction creates a unique key, its <em>mark</em>, on the leader's lease, and requires that the mark does
+ * not exist yet. If a retry is refused, the mark shows whether an earlier attempt succeeded. The mark of a retried
+ * transaction stays until the lease ends, so that an attempt which is delayed in the network is refused too.
  */
 final class MarkedWrites {
     private static final int USED_MARKS_AT_ONCE = 8;
@@ -142,7 +143,9 @@ final class MarkedWrites {
         return repeated ? cancelled(holder, mark, conflict) : CompletableFuture.completedFuture(conflict);
     }
 
-    /** An expectation that failed may hold later, as when a key is deleted again, and admit a late copy. */
+    /**
+     * Blocks delayed attempts by writing their mark, because a comparison that failed now could succeed later.
+     */
     private CompletableFuture<GuardedWrite<Long>> cancelled(
             Holder holder, ByteString mark, GuardedWrite<Long> conflict) {
         TxnRequest txn = TxnRequest.newBuilder()

@@ -4,12 +4,17 @@ import io.grpc.Status;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What the failures of etcd and Mandate mean. Their codes are too coarse, so all clients go by their texts too. */
+/**
+ * Classifies the gRPC errors of etcd and Mandate, for example as retryable or as too large, and supplies remedies. The
+ * status codes are too coarse for that, so it also matches the error texts, as other etcd clients do.
+ */
 final class Refusals {
     /** The largest answer that a channel accepts. */
     static final int RESPONSE_BYTES_MAX = 64 << 20;
 
-    /** After these, either the outcome of the request is unknown, or another attempt may succeed. */
+    /**
+     * The retryable status codes: the request's outcome is unknown, or another attempt may succeed.
+     */
     private static final Set<Status.Code> WORTH_REPEATING = Set.of(
             Status.Code.UNAVAILABLE,
             Status.Code.DEADLINE_EXCEEDED,
@@ -19,7 +24,9 @@ final class Refusals {
             Status.Code.ABORTED,
             Status.Code.RESOURCE_EXHAUSTED);
 
-    /** It lasts until an operator ends it. etcd may have carried out the write that finds the database full. */
+    /**
+     * The error for a full database, which needs an operator. etcd may have applied the write that reports it.
+     */
     private static final String NO_SPACE = "database space exceeded";
 
     private static final String TOO_MANY_OPERATIONS = "etcdserver: too many operations in txn request";
@@ -58,7 +65,9 @@ final class Refusals {
                 "mandate: the answer would be larger than");
     }
 
-    /** What to do, after a blank; empty if the store's own words are all that is known. */
+    /**
+     * Returns advice to append to the error message, with a leading space, or an empty string if there is none.
+     */
     static String remedy(Status status) {
         if (says(status, NO_SPACE)) {
             return " (delete keys, compact and defragment it, or raise its --quota-backend-bytes; then run"

@@ -6,10 +6,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Request ids, by which Mandate applies a request once however often it is sent, and repeats the first answer. They are
- * counted for each lease, because the store keeps the answers with the lease; and only for leases granted here, because
- * another connection would count from 1 as well, and get the answers to this one's requests. An etcd ignores them.
- * Thread-safe.
+ * Assigns ids to write requests, so that a Mandate server applies a retried request only once and returns the first
+ * response again. etcd ignores the ids. Thread-safe.
+ *
+ * <p>An id consists of a lease id and a sequence number, because the server keeps the responses with the lease. Ids are
+ * used only for leases that this client has granted, because two clients that numbered requests on one lease would
+ * receive each other's responses.
  */
 final class RequestIds {
     private static final int NUMBERED_ATTEMPTS = 3;
@@ -32,9 +34,8 @@ final class RequestIds {
             return attempt -> StoreMetadata.none();
         }
         long sequence = ownLease.incrementAndGet();
-        // The store refuses ids older than those that it remembers, which leaves the outcome open. Later attempts have
-        // no
-        // id, and the callers read the key.
+        // The server refuses an id that is older than those it remembers, which leaves the outcome unknown. So later
+        // attempts carry no id, and the callers read the key instead.
         return attempt ->
                 attempt <= NUMBERED_ATTEMPTS ? StoreMetadata.requestId(leaseId, sequence) : StoreMetadata.none();
     }

@@ -11,11 +11,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The fence of a {@link StoreGuard}, which each term replaces before its first write. A leader's key alone does not
- * tell its term from one that another store, or this one before a restore, has given the same creation.
+ * Reads and writes the fence of a {@link StoreGuard}: the etcd keys that name the term which may write to a resource.
+ * Each term updates them before its first write. Checking the leader's election key alone is not enough, because
+ * another store, or this store before a restore, may have given a different term the same create revision. Thread-safe.
  *
- * <p>The releases know only the key with the election's name, and compare its whole value. So token and writer have a
- * second key, which counts only if both were written at one revision. Thread-safe.
+ * <p>Release 0.0.3 and earlier know only the key that holds the election's name, and compare its whole value. So the
+ * fencing token and {@link Fence#writer} are in a second key, which is valid only if both keys were written at the same
+ * revision.
  */
 final class StoreFence {
     private static final Pattern TERM = Pattern.compile("(\\d{1,19}) (\\d{1,18})");
@@ -78,7 +80,7 @@ final class StoreFence {
                 return new Fence(name, Long.parseLong(fields.group(1)), Long.parseLong(fields.group(2)));
             }
         }
-        // A release has written it. Any token above 0 binds the resource to the election.
+        // Release 0.0.3 or earlier has written this fence. Any token above 0 binds the resource to the election.
         return new Fence(name, 1);
     }
 }

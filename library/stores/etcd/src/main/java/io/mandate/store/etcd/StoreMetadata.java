@@ -9,7 +9,10 @@ import io.grpc.ClientInterceptor;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 
-/** The metadata of requests. An etcd ignores those of Mandate. */
+/**
+ * Builds the gRPC headers of requests. Most are Mandate's extensions, such as the Raft group, the request id and the
+ * TTL in milliseconds, which etcd ignores.
+ */
 final class StoreMetadata {
     private static final Metadata.Key<String> HAS_LEADER = key("hasleader");
 

@@ -9,7 +9,9 @@ import io.mandate.etcdapi.RequestOp;
 import io.mandate.etcdapi.TxnRequest;
 import java.util.List;
 
-/** etcd's transactions, as this adapter uses them. */
+/**
+ * Builds the etcd {@code Txn} requests that this adapter sends, such as a compare-and-set, and their parts.
+ */
 final class Transactions {
     private Transactions() {}
 

@@ -22,19 +22,28 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** Requests with one answer. They are sent again, to another endpoint, until the timeout. Thread-safe. */
+/**
+ * Sends unary gRPC requests to the cluster, and retries transient failures on the next endpoint until the request
+ * timeout expires. Thread-safe.
+ */
 final class Unary {
-    /** More requests than a library with one loop has under way at once. */
+    /**
+     * The limit of requests in flight, which is more than one election runtime sends at a time.
+     */
     private static final int UNDER_WAY_MAX = 20_000;
 
-    /** Between attempts, so that a store without a leader is not flooded. */
+    /**
+     * The initial pause between attempts, so that a cluster without a leader is not flooded.
+     */
     static final long RETRY_PAUSE_MILLIS = 25;
 
     /** Longer pauses than 200 ms would add to the time that a failover takes. */
     private static final Backoff RETRIES =
             Backoff.between(Duration.ofMillis(RETRY_PAUSE_MILLIS), Duration.ofMillis(200));
 
-    /** With how many tokens one request is sent: the last one, a newer one, and one from a login of its own. */
+    /**
+     * How many auth tokens a request may try: the cached one, a newer one, and one from its own login.
+     */
     static final int TOKENS_MAX = 3;
     /** After so many attempts without an answer, the whole store may be slow. */
     private static final int SILENCES_WHEN_SLOW = 2;

@@ -32,7 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All watches of a store, on one stream, which is reopened when it breaks. Callbacks run under no lock. Thread-safe.
+ * Multiplexes all watches of a store on one etcd {@code Watch} stream, and creates them again on a new stream when that
+ * one breaks. Callbacks run without a lock held. Thread-safe.
  */
 final class Watches implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Watches.class);
@@ -40,14 +41,16 @@ final class Watches implements AutoCloseable {
     private static final int WATCHES_MAX = 100_000;
 
     /**
-     * Watches that the store has not confirmed yet. After an outage all processes create all theirs again, and read the
-     * keys of each: the store gets that work at the pace at which it does it.
+     * Limits the unconfirmed watch creations. After an outage, all clients create their watches again and read the
+     * watched keys, and this limit lets the server set the pace.
      */
     static final int CREATING_MAX = 128;
 
     private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(50), Duration.ofMillis(3_200));
 
-    /** Until the first answer on a stream. Pings do not notice a connection that was silent from its beginning. */
+    /**
+     * The timeout for a stream's first response. Pings do not detect a connection that has never responded.
+     */
     private static final long OPEN_SECONDS_MAX = 10;
 
     private final Endpoints endpoints;
@@ -55,7 +58,7 @@ final class Watches implements AutoCloseable {
     private final AtomicLong ids = new AtomicLong();
     private final Map<Long, Watched> watches = new ConcurrentHashMap<>();
 
-    // Only events use what follows.
+    // This field and the following ones are accessed only inside {@link Events#handle}.
     private @Nullable Stream stream;
     private int failuresInARow;
     private boolean closed;
@@ -163,7 +166,9 @@ final class Watches implements AutoCloseable {
             }
         }
 
-        /** After a refusal or a compaction. A new watch from the present revision is enough. */
+        /**
+         * Creates watches again after a refusal or a compaction. Starting at the current revision is enough.
+         */
         private void createLater(List<Long> watchIds) {
             later(RETRIES.pause(Integer.MAX_VALUE, ThreadLocalRandom.current()).toMillis(), () -> {
                 if (stream == this) {

@@ -20,19 +20,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The table behind the {@link Safeguards} of its database. What was found out about that is found out again after a
- * failure and after some seconds: the server behind an address changes, and so do its settings. On PostgreSQL each read
- * has the settings too, and takes the place of that check while they are the same. Thread-safe.
+ * Reads and writes the {@link RecordTable}, and makes sure that the database server is safe for elections while it
+ * does. It caches the result of {@link Discovery}, and repeats that check after a failure and every few seconds,
+ * because the server behind an address and its settings can change. On PostgreSQL, each read also returns the settings,
+ * which replaces the periodic check while they are unchanged. Thread-safe.
  *
- * <p>Where commits wait for a replica, a row can be read that no replica has: before the wait (AFTER_COMMIT), or after
- * it was cancelled. A candidate whose write timed out would find its key, and lead with a token that a failover loses;
- * a leader would run a slot whose claim it loses. So a read of keys that are not known to be replicated is followed by
- * a write, the barrier. Replicas get commits in order, so once that is acknowledged they have all that was read.
+ * <p>With synchronous replication, a row can be visible before any replica has it: while the commit still waits
+ * (MySQL's AFTER_COMMIT), or after that wait was cancelled. A candidate could then lead with a token, or run a job on a
+ * claim, that a failover loses. So a read of keys that are not known to be replicated is followed by a dummy write, the
+ * <em>barrier</em>. Replicas receive commits in order, so once the barrier is acknowledged, they have everything that
+ * was read.
  */
 final class CheckedTable {
     private static final Logger LOG = LoggerFactory.getLogger(CheckedTable.class);
 
-    /** A check is due after half of this. A request that finds none made waits for its own. */
+    /**
+     * How long a check stays valid. It is repeated in the background after half of this time.
+     */
     static final long KNOWN_NANOS_MAX = TimeUnit.SECONDS.toNanos(20);
 
     /** What the names of barriers begin with. */
@@ -50,12 +54,16 @@ final class CheckedTable {
 
     private final LongSupplier clock;
     private final Discovery discovery;
-    /** One version for each record at most, and there are some ten thousand records. */
+    /**
+     * The version of each record that is known to be replicated. There are some ten thousand records at most.
+     */
     private final Map<String, String> replicated = new ConcurrentHashMap<>();
 
     private volatile boolean notifies;
     private volatile @Nullable Known known;
-    /** Until the table has been used it may not exist, and what is found out says nothing about it. */
+    /**
+     * Whether a statement on the table has succeeded. Until then the table may be missing, so no check is cached.
+     */
     private volatile boolean exists;
 
     /** @param clock as {@link System#nanoTime} */
@@ -200,7 +208,9 @@ final class CheckedTable {
                 && !database.checkTaken.getAndSet(true);
     }
 
-    /** Finds out again. If that fails, the next request does so too, and reports why. */
+    /**
+     * Checks the database again. If that fails, the next request repeats the check and reports the cause.
+     */
     Discovery.Found check(Connection connection, Duration limit) throws SQLException {
         return limited(connection, limit, this::discover);
     }
@@ -225,7 +235,9 @@ final class CheckedTable {
         }
     }
 
-    /** Requests that come together may all find out. */
+    /**
+     * Returns the cached check result, or checks now if it has expired. Concurrent requests may each check.
+     */
     private Discovery.Found know(Connection connection) throws SQLException {
         Known database = known;
         return database == null || clock.getAsLong() - database.sinceNanos >= KNOWN_NANOS_MAX

@@ -4,9 +4,14 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 
-/** Where a store gets its connections. Thread-safe. */
+/**
+ * The source of a JDBC store's connections: the application's data source, or connections that the store opens itself.
+ * Thread-safe.
+ */
 interface Connections extends AutoCloseable {
-    /** May wait for as long as it likes. */
+    /**
+     * Returns a connection. It may block indefinitely.
+     */
     Connection take() throws SQLException;
 
     /** As {@link #take()}, with a limit for the test of an idle connection. */
@@ -16,7 +21,9 @@ interface Connections extends AutoCloseable {
 
     void giveBack(Connection connection) throws SQLException;
 
-    /** In the place of {@link #giveBack}, for a connection that is broken or leads to the wrong server. */
+    /**
+     * Closes a connection that is broken or leads to the wrong server. Call it instead of {@link #giveBack}.
+     */
     void discard(Connection connection) throws SQLException;
 
     /** Whether the application may lack a connection for each one that the store keeps. */

@@ -12,11 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connections like those of a pool, which the application cannot take. If the server admits no more than the pool has,
- * they are borrowed from it. Thread-safe.
+ * Gives the store dedicated connections, opened with the settings of the application's pool but outside it, so that an
+ * exhausted pool cannot block lease renewals. If the server refuses the extra connections, it borrows from the pool
+ * instead. Thread-safe.
  *
- * <p>The server may limit the connections of both together. While the pool waits for a login, the store therefore keeps
- * only the one connection on which its lease depends.
+ * <p>Both kinds count against the server's connection limit. So while the pool needs to grow, the store keeps only the
+ * one connection that its lease needs.
  */
 final class ConnectionsBesidePool implements Connections {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionsBesidePool.class);
@@ -26,7 +27,9 @@ final class ConnectionsBesidePool implements Connections {
             + "|DriverManager|SimpleDriver)DataSource|.*\\$EmbeddedDataSourceProxy");
 
     private static final long LOGIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** Longer than the pauses of HikariCP between two logins that are refused. */
+    /**
+     * How long the store economises on connections after a shortage. It exceeds HikariCP's retry pause.
+     */
     private static final long SCARCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final DataSource source;
@@ -42,7 +45,9 @@ final class ConnectionsBesidePool implements Connections {
         this.pool = Connections.of(pool);
     }
 
-    /** Otherwise the connections of the data source itself. */
+    /**
+     * Returns dedicated connections if the kind of pool is supported, and otherwise those of the data source.
+     */
     static Connections ifPossible(DataSource dataSource) {
         return PoolLogins.of(dataSource)
                 .<Connections>map(login -> new ConnectionsBesidePool(login, dataSource))

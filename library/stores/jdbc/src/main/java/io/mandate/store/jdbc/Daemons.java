@@ -1,6 +1,8 @@
 package io.mandate.store.jdbc;
 
-/** Threads that may hang in a driver, and so must not keep the JVM from ending. */
+/**
+ * Creates daemon threads for JDBC calls, which can hang in the driver and must not keep the JVM from exiting.
+ */
 final class Daemons {
     private Daemons() {}
 

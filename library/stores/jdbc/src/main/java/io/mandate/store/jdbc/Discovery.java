@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds out what kind of database it is, and holds what it finds against the declared replication. Thread-safe. */
+/**
+ * Detects the database product behind a connection, and selects the SQL and the {@link Safeguards} for it. It also
+ * compares the server's durability settings with the {@link Replication} that the user has declared, and fails or warns
+ * if commits could be lost. Thread-safe.
+ */
 final class Discovery {
     private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
 
@@ -43,7 +47,9 @@ final class Discovery {
         return options.replication() == Replication.SYNCHRONOUS;
     }
 
-    /** Fails if the database of the connection is none for elections. */
+    /**
+     * Examines the connection's database, and fails if it is unsafe for elections.
+     */
     Found of(Connection connection) throws SQLException {
         String product = connection.getMetaData().getDatabaseProductName();
         Dialect dialect = Dialect.of(connection);
@@ -67,7 +73,9 @@ final class Discovery {
         return new Found(new RecordSql(dialect, table(), dialect.role()), safeguards, "");
     }
 
-    /** Requests that come together all look, and the first answer holds. */
+    /**
+     * Records which table the store uses. Concurrent requests may each search for it, and the first result wins.
+     */
     private synchronized void settle(String found) {
         if (ofPool != null) {
             table = found;
@@ -140,7 +148,9 @@ final class Discovery {
         return timeline == null ? "" : timeline;
     }
 
-    /** For a database without timelines. */
+    /**
+     * Rejects asynchronous replication, and warns of undeclared replication, on a database without timelines.
+     */
     void requireNoLoss(Dialect dialect, String product) {
         if (options.replication() == Replication.ASYNCHRONOUS) {
             throw new StoreException("a failover that loses commits is not noticed on " + product + ": a later leader"

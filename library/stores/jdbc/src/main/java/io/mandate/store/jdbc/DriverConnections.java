@@ -17,15 +17,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connections of the store's own, which it keeps while they work, and for some minutes at most. Thread-safe. */
+/**
+ * A small connection pool that belongs to the store. It reuses connections while they work, closes spare ones, and
+ * replaces each after some minutes, because the address may point to another server by then. Thread-safe.
+ */
 final class DriverConnections implements Connections {
     private static final Logger LOG = LoggerFactory.getLogger(DriverConnections.class);
     /**
-     * A connection that has just worked is not worth the round trip of a test, nor is one whose last use took so long.
+     * A connection is not validated if it was idle for less than this, or if its last use took at least this long.
      */
     private static final long TRUSTED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** Of a spare connection. The one that was used last stays. */
+    /**
+     * How long a spare connection may be idle. The most recently used connection always stays open.
+     */
     static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     /** An address can move to another server while the former one goes on answering. */
@@ -179,7 +184,9 @@ final class DriverConnections implements Connections {
         return drained;
     }
 
-    /** On another thread, since a driver may wait for a server that is silent. */
+    /**
+     * Closes the idle connections on another thread, because the driver may wait for a silent server.
+     */
     @Override
     public void close() {
         closed = true;

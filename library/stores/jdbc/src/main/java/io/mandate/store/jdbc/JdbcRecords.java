@@ -16,14 +16,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The records of a store in its table. Thread-safe. */
+/**
+ * The {@link CasStore} on a SQL database, with one table row for each record. It runs statements through {@link
+ * Requests}, and on PostgreSQL can listen for notifications of changes. Thread-safe.
+ */
 final class JdbcRecords implements CasStore, RequestTimeout.Owner {
     static final int RECORD_BYTES_MAX = 250_000;
 
     /** A renewal then has a third of a second, which is enough for a commit and a short pause of the JVM. */
     private static final long TTL_MILLIS_MIN = 500;
 
-    /** Where a store hears of changes. */
+    /**
+     * The connection on which the store listens for PostgreSQL's notifications.
+     */
     enum Hears {
         NOWHERE,
         /** On a direct connection that does nothing else. */
@@ -40,7 +45,9 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
     private final @Nullable Listening notifications;
     private final RecordWatches watches = new RecordWatches();
     private final CheckedTable table;
-    /** For connections that are kept. They lead past a pooler, if the user has named any. */
+    /**
+     * The source for each {@link KeptConnection}: the data source for notifications, if the user has set one.
+     */
     private final Connections direct;
 
     private final Set<KeptConnection> kept = ConcurrentHashMap.newKeySet();
@@ -129,7 +136,9 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
         return requests.ask(view.limit(), connection -> view.list(connection, prefix));
     }
 
-    /** A failover may have lost the key of a leader, which nobody would look at otherwise. */
+    /**
+     * Triggers all watches after a failover, which may have lost a leader's key without any notification.
+     */
     private void noteTimeline(String present) {
         if (!present.equals(timeline)) {
             timeline = present;
@@ -175,7 +184,9 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
         return answer;
     }
 
-    /** In a request of its own: on a slow database, the checks would take the time of a renewal. */
+    /**
+     * Repeats the database check in a separate request, so that it does not use up a renewal's timeout.
+     */
     private void checkIfDue(Duration limit) {
         if (table.takeDueCheck()) {
             requests.ask(limit, connection -> table.check(connection, limit));

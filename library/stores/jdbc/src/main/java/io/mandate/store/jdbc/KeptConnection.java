@@ -17,17 +17,20 @@ import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
 /**
- * A connection to PostgreSQL that holds an advisory lock with a random key, on a thread of its own. Other clients see
- * that it was closed when they get the lock. Thread-safe.
+ * Supports early take-over on PostgreSQL, by letting other clients detect that a lease holder's connection has closed.
+ * A dedicated thread keeps a connection open that holds an advisory lock with a random key. A client that can acquire
+ * the lock knows that the connection is gone. Thread-safe.
  *
- * <p>A restart and a failover free all locks too. So the name of a connection has the server's incarnation beside the
- * key, and a free lock counts only on that incarnation.
+ * <p>A restart or failover also frees all locks. So the connection's published name contains the key and the server's
+ * <em>incarnation</em>, which is derived from its start time, and a free lock counts only in the same incarnation.
  *
- * <p>A lock belongs to one database of one server. So the connection is announced only when the store's own
- * connections, with which other clients look too, see its lock. Otherwise a living holder would seem to have gone.
+ * <p>Advisory locks are local to one database. So the name is published only after the store's ordinary connections
+ * have seen the lock. Otherwise other clients could take a live holder for dead.
  */
 final class KeptConnection implements LeaseBinding {
-    /** After the crash of one backend the postmaster stays, and begins anew with empty locks and statistics. */
+    /**
+     * Identifies one run of the server. A backend's crash clears locks and statistics, but keeps the start time.
+     */
     private static final String INCARNATION = "concat((extract(epoch FROM pg_postmaster_start_time()) * 1000)::bigint,"
             + " '/', (extract(epoch FROM pg_stat_get_bgwriter_stat_reset_time()) * 1000)::bigint)";
 
@@ -62,7 +65,9 @@ final class KeptConnection implements LeaseBinding {
     private final LongFunction<CompletableFuture<Boolean>> isSeenByStore;
     private final CasStore.ConnectionListener listener;
     private final CountDownLatch closed = new CountDownLatch(1);
-    /** Only the thread uses it. */
+    /**
+     * Confined to the connection's thread.
+     */
     private int triesSinceOpened;
 
     /** @param isSeenByStore asks {@link #isLocked} on a connection of the store */
@@ -170,7 +175,9 @@ final class KeptConnection implements LeaseBinding {
         }
     }
 
-    /** It is tried again, because the two addresses may follow a failover one after the other. */
+    /**
+     * Fails unless the store's connections see the lock. The caller retries, as a failover may be in progress.
+     */
     private void requireSeenByStore(long key) throws SQLException {
         try {
             if (!isSeenByStore.apply(key).join()) {

@@ -2,7 +2,10 @@ package io.mandate.store.jdbc;
 
 import java.util.concurrent.CompletableFuture;
 
-/** How a store hears of changed records. Only speed depends on it, because records are polled too. Thread-safe. */
+/**
+ * A strategy for receiving PostgreSQL's {@code NOTIFY} messages about changed records. Notifications only reduce
+ * latency, because records are also polled. Thread-safe.
+ */
 interface Listening {
     /** Begins to listen if that has not begun, and returns whether it works already. */
     boolean hears();

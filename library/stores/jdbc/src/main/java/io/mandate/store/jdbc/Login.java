@@ -8,7 +8,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 
-/** Opens connections that belong to no pool. Thread-safe. */
+/**
+ * Opens a new physical database connection, outside any pool. Thread-safe.
+ */
 interface Login {
     /** A login may take much longer than a request: it has several round trips, and may wake a server. */
     Duration TIMEOUT_MIN = Duration.ofSeconds(10);
@@ -16,9 +18,9 @@ interface Login {
     Connection open() throws SQLException;
 
     /**
-     * By the driver for a URL, with the timeouts that it knows unless the URL or the properties have them.
+     * Returns a login for a JDBC URL. It adds the driver's timeouts, unless the URL or the properties set them.
      *
-     * @param timeout of a request
+     * @param timeout the timeout of one request
      */
     static Login at(String url, Properties given, Duration timeout) {
         Properties properties = new Properties();
@@ -31,7 +33,9 @@ interface Login {
         return () -> DriverManager.getConnection(url, properties);
     }
 
-    /** Of the socket: the {@code loginTimeout} of PostgreSQL's driver would leave a thread behind that still waits. */
+    /**
+     * Returns the driver's socket timeouts. PostgreSQL's {@code loginTimeout} would leave a waiting thread behind.
+     */
     private static Map<String, Long> timeouts(String url, Duration limit) {
         long seconds = limit.toSeconds();
         long millis = limit.toMillis();

@@ -11,8 +11,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What MySQL and MariaDB are asked, before each request and again after a write: an administrator may write to a server
- * that is read-only, and a commit for which no replica answers is acknowledged after a timeout. Thread-safe.
+ * The {@link Safeguards} for MySQL and MariaDB. Before each request, it checks that the server is a writable primary
+ * with durable settings, and disables stale reads on Galera and Group Replication. It checks again after a write,
+ * because privileged users can write to a read-only server, and because semi-synchronous replication acknowledges a
+ * commit after a timeout even if no replica has it. Thread-safe.
  */
 final class MySqlSafeguards implements Safeguards {
     private static final Set<String> VOLATILE_ENGINES =
@@ -22,7 +24,9 @@ final class MySqlSafeguards implements Safeguards {
     private static final int CAUSAL = 7;
 
     private final Discovery discovery;
-    /** By server: the connections of a pool may lead to several. */
+    /**
+     * The variables of each server that has been checked. A pool's connections may lead to several servers.
+     */
     private final Map<String, MySqlVariables> inspected = new ConcurrentHashMap<>();
 
     private volatile @Nullable MySqlVariables last;

@@ -8,7 +8,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Variables of a session of MySQL or MariaDB at one moment. Reading them needs no privilege. */
+/**
+ * A snapshot of the MySQL or MariaDB variables that describe a server's role, durability and replication, for {@link
+ * MySqlSafeguards}. Reading them needs no privilege.
+ */
 record MySqlVariables(Map<String, String> values) {
     private static final List<String> WANTED = List.of(
             "hostname",

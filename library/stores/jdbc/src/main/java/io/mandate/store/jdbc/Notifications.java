@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hears PostgreSQL's notifications on a connection of a data source that the user has named for them. It keeps that and
- * two threads from the first watch on. Thread-safe.
+ * Receives PostgreSQL's notifications of changed records with {@code LISTEN}, on a dedicated connection from the data
+ * source that the user has configured for that. From the first watch on, it uses that connection and two threads: a
+ * listener, and a supervisor that replaces a listener which hangs. Thread-safe.
  */
 final class Notifications implements Listening {
     static final String LOST = "notifications-lost cause=\"{}\" consequence=\"changes are polled\"";
@@ -33,7 +34,9 @@ final class Notifications implements Listening {
     /** A listener that shows no progress for so many intervals hangs in the driver. */
     private static final int INTERVALS_MAX = 3;
 
-    /** With those that hang. Each of them doubles the pause before the next. */
+    /**
+     * The limit of listener threads, including those that hang. Each of those doubles the pause before the next.
+     */
     private static final int LISTENERS_MAX = 16;
 
     private final Connections connections;

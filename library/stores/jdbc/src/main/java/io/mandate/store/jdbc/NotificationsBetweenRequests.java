@@ -18,24 +18,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hears PostgreSQL's notifications on the connections of the store's requests, so that they cost no connection and no
- * thread. Thread-safe.
+ * Receives PostgreSQL's notifications of changed records on the store's ordinary connections, between requests, so that
+ * listening needs no extra connection. Thread-safe.
  *
- * <p>Nothing can end the driver's wait for a notification, and a request must not wait for that. So the socket is
- * polled, which sends nothing to the server. A poll also finds a connection that the server has closed, so requests
- * need no test before them.
+ * <p>The driver's blocking wait for a notification cannot be interrupted, and would delay requests. So this class polls
+ * the socket, which sends nothing to the server and also detects a closed connection. A poll takes any free connection,
+ * and first runs {@code LISTEN} on it if needed. Every listening connection receives all notifications, so none is
+ * missed.
  *
- * <p>A poll takes whichever connection is free, and makes it listen if it does not. Each connection has all
- * notifications since then, so none is missed.
- *
- * <p>Getting a worker and a connection costs more CPU time than the poll. So an idle store keeps both from one poll to
- * the next, in a pause that any request ends: {@link Requests#restUntil}. Only such a pause is longer when no watch is
- * urgent, so a process that begins to wait for a lock does not sleep through its release.
+ * <p>Acquiring a worker and a connection costs more CPU time than the poll itself. So an idle store keeps both between
+ * polls, in a pause that any request ends ({@link Requests#restUntil}). Only this interruptible pause is lengthened
+ * while no watch is urgent, so a process that starts to wait for a lock notices its release promptly.
  */
 final class NotificationsBetweenRequests implements Listening {
     private static final Logger LOG = LoggerFactory.getLogger(NotificationsBetweenRequests.class);
 
-    /** What a hand-over may take longer than with a connection that only listens. Each poll costs CPU time. */
+    /**
+     * The longest pause between urgent polls. It adds to a hand-over's latency, but each poll costs CPU time.
+     */
     private static final long PAUSE_MILLIS_MAX = 50;
     /** The pause of an idle store that has no urgent watch. */
     private static final long IDLE_PAUSE_MILLIS = 300;

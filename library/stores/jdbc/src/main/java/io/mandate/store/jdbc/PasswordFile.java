@@ -6,9 +6,14 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Properties;
 
-/** A file whose first line is a password or a token, and that another program replaces from time to time. */
+/**
+ * Opens database connections with the password or token in the first line of a file. The file is read for each new
+ * connection, so that another program can rotate the password.
+ */
 record PasswordFile(Path file) {
-    /** Tokens of IAM have a few thousand. */
+    /**
+     * The size limit of the file. An IAM token has a few thousand bytes.
+     */
     private static final int BYTES_MAX = 65_536;
 
     private static final String REMEDY =

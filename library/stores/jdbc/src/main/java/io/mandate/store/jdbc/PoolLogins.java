@@ -20,8 +20,9 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs in as a pool does, without taking one of its connections. By reflection, since a store depends on no pool. The
- * pool is asked at each login, so a password that is rotated is followed.
+ * Opens connections with the URL, credentials and settings of a HikariCP, Tomcat or DBCP pool, but outside that pool.
+ * It uses reflection, because this module depends on no pool. The settings are read for each new connection, so a
+ * rotated password is picked up.
  */
 final class PoolLogins {
     private static final long START_POLL_MILLIS = 10;

@@ -8,7 +8,10 @@ import java.sql.Statement;
 import java.util.HashSet;
 import java.util.Set;
 
-/** What PostgreSQL's driver offers beyond JDBC. By reflection, because a store does not depend on a driver. */
+/**
+ * Accesses the features of the PostgreSQL driver that JDBC lacks: notifications, the backend's process id and the
+ * details of server warnings. It uses reflection, because this module depends on no driver.
+ */
 final class PostgresDriver {
     private PostgresDriver() {}
 

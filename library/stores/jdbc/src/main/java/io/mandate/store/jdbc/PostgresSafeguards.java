@@ -5,14 +5,17 @@ import java.sql.SQLException;
 import java.util.Optional;
 
 /**
- * What PostgreSQL is asked. Role, timeline and {@code synchronous_commit} are an expression within each statement, so
- * they hold for the server that runs it, also behind a proxy, and leave nothing in the session.
+ * Checks that a PostgreSQL server is safe for elections, and builds the SQL expression that detects a standby, reads
+ * the WAL timeline and sets {@code synchronous_commit}. That expression is embedded in each statement, so it applies to
+ * the server that actually runs the statement, even behind a pooler, and leaves no state in the session.
  */
 final class PostgresSafeguards {
     static final String TIMELINE = "substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)"
             + " || (SELECT system_identifier FROM pg_control_system())";
 
-    /** Without it, a crash could lose commits within one timeline. */
+    /**
+     * Raises {@code synchronous_commit} from off to local, or a crash could lose commits within one timeline.
+     */
     private static final String LOCAL_COMMIT =
             "coalesce(nullif(current_setting('synchronous_commit'), 'off'), 'local')";
 
@@ -78,7 +81,9 @@ final class PostgresSafeguards {
         return value.isPresent();
     }
 
-    /** Then only synchronous standbys keep a failover from repeating tokens. */
+    /**
+     * Returns the safeguards for a server with no readable timeline, where only synchronous standbys are safe.
+     */
     private static Safeguards withoutTimeline(Connection connection, Discovery discovery) throws SQLException {
         Optional<String> names = ask(connection, STANDBYS);
         if (names.isEmpty()) {

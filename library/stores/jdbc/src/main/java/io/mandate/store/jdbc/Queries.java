@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Small statements about the server. All values are texts, and NULL is the empty one. */
+/**
+ * Runs small SQL statements, such as queries of server settings. All values are returned as strings, and NULL as an
+ * empty string.
+ */
 final class Queries {
     private Queries() {}
 

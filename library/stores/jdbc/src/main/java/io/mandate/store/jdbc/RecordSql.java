@@ -3,14 +3,16 @@ package io.mandate.store.jdbc;
 import java.time.Duration;
 
 /**
- * The statements on the table of the records, as one kind of database understands them. The parameters of both writes
- * begin with the new version, content and summary, and the record's name.
+ * Builds the SQL statements on the store's table for one database dialect. The first parameters of both the insert and
+ * the update are the new version, the content, the summary and the record's name.
  *
- * @param table as in {@link JdbcOptions#table}
- * @param timeline an expression for the timeline of the server; empty if there is none. A write names the timeline in
- *     which its writer has read, and so does nothing after a failover
- * @param settings an expression for what else a read asks of the server, with the table's name as its parameter; empty
- *     for nothing
+ * @param table the table's name, as in {@link JdbcOptions#table}
+ *
+ * @param timeline a SQL expression for the server's timeline (see {@link RecordVersion}), or an empty string. A write
+ * requires the timeline of the preceding read, and so has no effect after a failover
+ *
+ * @param settings a SQL expression for server settings that each read also returns, with the table's name as its
+ * parameter; or an empty string
  */
 record RecordSql(Dialect dialect, String table, String timeline, String settings) {
     RecordSql(Dialect dialect, String table, String timeline) {
@@ -44,7 +46,9 @@ record RecordSql(Dialect dialect, String table, String timeline, String settings
                         + " AS timeline) server LEFT JOIN " + name() + " ON" + where;
     }
 
-    /** Also has the timeline as a parameter. Does nothing if there is such a record, or fails with a duplicate key. */
+    /**
+     * Returns the insert, which may also take the timeline. For an existing record, it does nothing or fails.
+     */
     String insert(Duration limit) {
         String columns = "INSERT INTO " + name() + " (version, content, summary, name) ";
         return !writesNameTimeline()
@@ -53,7 +57,9 @@ record RecordSql(Dialect dialect, String table, String timeline, String settings
                         + lockTimeout(limit) + " ON CONFLICT DO NOTHING";
     }
 
-    /** Also has the expected version and the timeline as parameters. */
+    /**
+     * Returns the update, which also takes the expected version and, if writes check it, the timeline.
+     */
     String update(Duration limit) {
         return "UPDATE " + name() + " SET version = ?, content = ?, summary = ? WHERE name = ? AND version = ?"
                 + (writesNameTimeline() ? " AND " + timeline + " = ?" : "")
@@ -72,7 +78,9 @@ record RecordSql(Dialect dialect, String table, String timeline, String settings
                 : "";
     }
 
-    /** What is added to {@link #update}, with the name and the version of the witness as parameters. */
+    /**
+     * Returns the clause that makes {@link #update} also require another record's name and version, as parameters.
+     */
     String witness() {
         return " AND EXISTS (SELECT 1 FROM " + name() + " witness WHERE witness.name = ? AND witness.version = ?)";
     }

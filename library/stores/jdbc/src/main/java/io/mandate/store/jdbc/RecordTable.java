@@ -15,8 +15,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of the records. Each operation is one statement and a transaction of its own, so its result is the same at
- * every isolation level from READ COMMITTED up. Immutable.
+ * Executes the reads and the compare-and-set writes on the store's table. Each operation is a single auto-committed
+ * statement, so its result is the same at every isolation level from READ COMMITTED up. Immutable.
  */
 final class RecordTable {
     /** The arguments of a compare-and-set. */

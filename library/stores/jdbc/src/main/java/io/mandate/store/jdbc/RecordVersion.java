@@ -3,11 +3,13 @@ package io.mandate.store.jdbc;
 import java.util.UUID;
 
 /**
- * The version of a record, and the timeline in which it was read. A failover of PostgreSQL begins another timeline, so
- * what was read before it has another version, and a write that expects that one is refused.
+ * The version of a record for compare-and-set: the value of its version column, plus the PostgreSQL timeline in which
+ * it was read. A failover starts a new timeline, so a write that is based on a read from before the failover is
+ * refused.
  *
- * <p>Timelines also give the epoch. They begin anew in a new cluster, to which pg_upgrade or logical replication has
- * moved the table. So the stored version has the epoch and the timeline of its write, and the epoch goes on from there.
+ * <p>The timeline also yields the record's <em>epoch</em>, which keeps fencing tokens increasing after a failover has
+ * lost commits. Timelines restart in a new cluster, as after pg_upgrade or logical replication. So the column stores
+ * the epoch and the timeline of its write, and the epoch continues from there.
  *
  * @param stored what the table has: epoch, timeline and a random part; empty if there is no such record
  * @param timeline its number in 8 hexadecimal digits, and the id of the cluster; empty if the database has none

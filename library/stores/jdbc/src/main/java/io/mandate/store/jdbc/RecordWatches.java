@@ -7,7 +7,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** Who wants to know of changes, and of which record. Thread-safe. */
+/**
+ * The callbacks that watch records of a JDBC store. The store calls them when a notification or a failover shows that
+ * their record may have changed. Thread-safe.
+ */
 final class RecordWatches {
     private final class RecordWatch implements Watch {
         private final String record;

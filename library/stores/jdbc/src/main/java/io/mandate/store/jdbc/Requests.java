@@ -23,17 +23,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs requests on connections on threads of its own, because JDBC blocks. Thread-safe.
+ * Runs the store's blocking JDBC requests on worker threads, each with a timeout. Thread-safe.
  *
- * <p>A worker takes a connection, then the most urgent request that waits, and gives the connection back. Requests for
- * leases go first, and one of the connections is theirs alone.
+ * <p>A worker takes a connection, runs the most urgent waiting request, and returns the connection. Lease requests have
+ * priority, and one connection is reserved for them. If the store opens its own connections, requests normally share a
+ * single one; more workers start only under load or behind a slow request.
  *
- * <p>Where another connection would take a login, requests take turns on one. There are more workers only under load,
- * or behind a slow request.
- *
- * <p>A request fails when its time is over, whatever holds up its worker, and is not sent after that. The database ends
- * a statement that is overdue, and its connection is aborted soon after: the server may have disappeared without a
- * reset. Any call of a driver can hang, so {@link Workers} replaces a worker that is overdue.
+ * <p>A request fails at its timeout even if its worker is blocked, and is not sent afterwards. The database cancels an
+ * overdue statement, and the connection is aborted soon after, because the server may have vanished without a TCP
+ * reset. Any driver call can hang, so {@link Workers} lets a new worker replace an overdue one.
  */
 final class Requests {
     private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
@@ -45,7 +43,9 @@ final class Requests {
     private static final int WAITING_MAX = 1_000;
     private static final int LEASES_WAITING_MAX = 10_000;
 
-    /** After the time of a request: the database counts in whole seconds, and from the beginning of the statement. */
+    /**
+     * The delay from a request's timeout to the abort. Statement timeouts start later, and have whole seconds.
+     */
     static final long ABORT_MILLIS = 1_500;
     /**
      * The first request checks the database, in about so many statements. Where the timeout has grown with the TTL,
@@ -53,13 +53,19 @@ final class Requests {
      */
     private static final int STATEMENTS_MAX = 10;
 
-    /** How often in the time of a request that waits it is seen whether a worker has become overdue. */
+    /**
+     * While requests wait, workers are checked for being overdue this many times in each request timeout.
+     */
     private static final int LOOKS_PER_TIMEOUT = 4;
     /** A request does not wait for a worker that has been busy for so long: about the time of a login. */
     private static final long SLOW_MILLIS = 50;
-    /** So many requests at once are load. Two meet now and then in an idle store. */
+    /**
+     * This many concurrent requests count as load. Two overlap occasionally even in an idle store.
+     */
     private static final int LOAD_REQUESTS = 3;
-    /** How long requests no longer take turns after load or a slow request. */
+    /**
+     * How long requests may use several connections after load or a slow request.
+     */
     private static final long PARALLEL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** What to do on a connection. */
@@ -297,7 +303,9 @@ final class Requests {
         }
     }
 
-    /** Who is told that there is no connection: a lease last, and nobody if the attempt began long ago. */
+    /**
+     * Picks the request to fail after a failed connect: a lease request last, and none if the attempt is overdue.
+     */
     private synchronized @Nullable Asked<?> refusedWith(Workers.Worker worker) {
         long now = System.nanoTime();
         if (worker.isOverdue(now)) {
@@ -448,7 +456,9 @@ final class Requests {
             });
         }
 
-        /** Never after the connection was given back, when others use it. */
+        /**
+         * Aborts the connection, unless it has been returned and may be in use by others.
+         */
         private synchronized void abort() {
             Connection connection = used;
             if (connection != null) {

@@ -3,7 +3,10 @@ package io.mandate.store.jdbc;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** What is asked of a server and set in its session for each request. Thread-safe. */
+/**
+ * The database-specific checks and session settings that surround each request of the JDBC store. They ensure that
+ * reads are not stale and that acknowledged writes are not lost, for example by rejecting a standby. Thread-safe.
+ */
 interface Safeguards {
     /**
      * Prepares a connection for one request.

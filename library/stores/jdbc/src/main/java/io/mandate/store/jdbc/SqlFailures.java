@@ -8,7 +8,10 @@ import java.sql.SQLRecoverableException;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The meaning of a database's failures: by their SQLState, and by its own code if one state has several meanings. */
+/**
+ * Classifies a {@link SQLException} from any supported database, for example as a duplicate key, a missing table or a
+ * broken connection. It uses the SQLState, and the vendor's error code where the state is ambiguous.
+ */
 final class SqlFailures {
     /**
      * Serialization failure; PostgreSQL's deadlock; H2's update of a row that has just changed. CockroachDB's ambiguous

@@ -21,12 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds, for a store at a URL, the table that a store on the application's pool has used. A pool has many ways to
- * choose a schema that its URL does not show, so its settings are not read. Instead the table is recognized by its
- * records, whose versions are random. Thread-safe.
+ * Keeps a store on the same table when an application changes it from its connection pool to a JDBC URL. The pool may
+ * select a schema that the URL does not show, and a second table would allow a second leader. Pools select schemas in
+ * many ways, so this class does not read their settings. It reads some of the records' random versions through the
+ * pool, and finds the schema whose table has them. Thread-safe.
  *
- * <p>The URL's own table stays the store if it has records, or if the URL chooses another database or schema than the
- * pool's URL does.
+ * <p>The URL's default table is used if it already has records, or if the URL names another database or schema than the
+ * pool's URL.
  */
 final class TableOfPool {
     private static final Logger LOG = LoggerFactory.getLogger(TableOfPool.class);
@@ -161,7 +162,9 @@ final class TableOfPool {
         return '"' + schema.replace("\"", "\"\"") + "\"." + table;
     }
 
-    /** On MySQL they are catalogs. */
+    /**
+     * Returns the schemas (on MySQL, the catalogs) that have a table with the store's name.
+     */
     private List<String> schemasWithTable(Connection own) throws SQLException {
         DatabaseMetaData server = own.getMetaData();
         String name = JdbcOptions.partsOf(table).get(0);

@@ -8,11 +8,14 @@ import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs statements on a table that may not be there yet: creates it if that is permitted, and otherwise says what an
- * administrator has to run. Immutable.
+ * Runs a statement on the store's table, and creates the table first if it turns out to be missing. If the user lacks
+ * the privileges, the error contains the SQL that an administrator must run. Statements that fail with a serialization
+ * conflict are retried. Immutable.
  */
 final class TableSetup {
-    /** More conflicts than there are writers of a record at a time. */
+    /**
+     * The limit of attempts after conflicts, which exceeds the number of concurrent writers of a record.
+     */
     private static final int TRIES_MAX = 20;
 
     private final RecordSql sql;
@@ -91,7 +94,9 @@ final class TableSetup {
         }
     }
 
-    /** After a conflict, nothing was written. */
+    /**
+     * Retries a statement after a conflict, which is safe because nothing was written.
+     */
     private static <A> A orRepeat(Step<A> step) throws SQLException {
         for (int tries = 1; ; tries++) {
             try {

@@ -14,11 +14,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads the table for people, by plain queries. It creates no table, writes no barrier and sets nothing in the session,
- * so it also works on a standby and for a user who may only select. Immutable.
+ * Reads the store's table with plain queries, for displays such as the console. Unlike {@link CheckedTable}, it never
+ * creates the table, writes or changes the session, so it also works on a standby and with only the SELECT privilege.
+ * Immutable.
  */
 record TableView(String table, Duration limit) {
-    /** More than there can be records of one kind. */
+    /**
+     * The row limit of a query, which exceeds the possible number of records of one kind.
+     */
     private static final int ROWS_MAX = 100_000;
 
     private interface Row {

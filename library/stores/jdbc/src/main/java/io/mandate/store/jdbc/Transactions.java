@@ -4,8 +4,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * Makes each statement on a pooled connection a transaction of its own that may write and reads what is committed, and
- * leaves the connection as it was. Thread-safe.
+ * Runs a request on a connection that is in auto-commit mode, writable, and at least READ COMMITTED, whatever defaults
+ * the application's pool has. It restores the connection's settings afterwards. Thread-safe.
  */
 final class Transactions {
     /**

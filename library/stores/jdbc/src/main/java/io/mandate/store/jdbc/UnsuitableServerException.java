@@ -3,7 +3,10 @@ package io.mandate.store.jdbc;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/** The server of a connection cannot keep the store's promises now. A new connection may lead to one that can. */
+/**
+ * Thrown when a connection leads to a server on which reads could be stale or writes could be lost, such as a standby.
+ * The connection is discarded, because a new one may reach the primary.
+ */
 final class UnsuitableServerException extends SQLException {
     private static final long serialVersionUID = 1L;
 
@@ -18,7 +21,9 @@ final class UnsuitableServerException extends SQLException {
         this.standby = standby;
     }
 
-    /** Only before anything was written. */
+    /**
+     * Returns the exception for a standby. Throw it only before anything was written.
+     */
     static UnsuitableServerException standby(String table, String sign) {
         return new UnsuitableServerException(
                 "the server with table " + table + " is a standby, or read-only" + sign + ": connect to the primary;"

@@ -5,14 +5,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when another thread may call the driver. Not thread-safe.
+ * Tracks the worker threads of {@link Requests}, and decides when another one may start. Not thread-safe.
  *
- * <p>Nothing can end a login that hangs in a driver without timeouts. So a worker that is overdue no longer counts, and
- * another one takes its place. While the database does not answer, those begin one at a time, after pauses of half the
- * outage so far: an outage of a minute costs a dozen threads, and one of a day about thirty.
+ * <p>A connection attempt can hang forever in a driver without timeouts. So an overdue worker no longer counts against
+ * the limit, and another one replaces it. While the database is unresponsive, replacements start one at a time, each
+ * after half of the outage so far. An outage of a minute thus costs a dozen threads, and one of a day about thirty.
  */
 final class Workers {
-    /** With those that are overdue. */
+    /**
+     * The limit of all workers, including overdue ones.
+     */
     static final int THREADS_MAX = 64;
 
     /** What a worker does. */
@@ -69,14 +71,18 @@ final class Workers {
         this.timeoutNanos = timeoutNanos;
     }
 
-    /** Of those that are not overdue. */
+    /**
+     * Returns the number of workers that perform this task and are not overdue.
+     */
     int count(Task task, long nowNanos) {
         return (int) all.stream()
                 .filter(worker -> worker.task == task && !worker.isOverdue(nowNanos))
                 .count();
     }
 
-    /** Those that are not overdue. */
+    /**
+     * Returns the number of workers that are not overdue.
+     */
     int active(long nowNanos) {
         return (int) all.stream().filter(worker -> !worker.isOverdue(nowNanos)).count();
     }

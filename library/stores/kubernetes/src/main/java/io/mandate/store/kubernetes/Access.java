@@ -7,12 +7,15 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request needs to reach the server and be let in, at one time.
+ * A snapshot of the credentials and connection settings for requests to the Kubernetes API server.
  *
- * @param token empty for none
- * @param impersonation headers that name another user than the one who is let in
- * @param tls is another object exactly if a certificate has changed
- * @param proxy null for the settings of the JVM
+ * @param token the bearer token, or an empty string for none
+ *
+ * @param impersonation the {@code Impersonate-*} headers to send
+ *
+ * @param tls the TLS context, which stays the same object until a certificate changes
+ *
+ * @param proxy the HTTP proxy, or null for the JVM's settings
  */
 record Access(
         String token,
@@ -24,7 +27,9 @@ record Access(
         this(token, List.of(), tls, null);
     }
 
-    /** Without the token. */
+    /**
+     * Omits the token, which is secret.
+     */
     @Override
     public String toString() {
         return "Access";

@@ -9,7 +9,10 @@ import java.time.format.DateTimeFormatter;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What an API server has answered, or a proxy in front of it. */
+/**
+ * An HTTP response from the Kubernetes API server, or from a proxy in front of it, with its parsed JSON body. For an
+ * error response, it also builds a message with the remedy.
+ */
 final class Answer {
     static final int OK = 200;
     static final int CREATED = 201;
@@ -40,7 +43,9 @@ final class Answer {
         return response.statusCode();
     }
 
-    /** Without members if the answer has none. */
+    /**
+     * Returns the JSON body, which is empty if the response is not JSON.
+     */
     Json object() {
         return object;
     }

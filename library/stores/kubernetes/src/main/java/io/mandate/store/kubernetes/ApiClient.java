@@ -29,11 +29,13 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests to an API server. A request is sent again only if the server says that it has not carried it out.
- * Thread-safe.
+ * Sends authenticated HTTP requests to the Kubernetes API server. A request is retried only if the response proves that
+ * it had no effect: after status 401 with new credentials, and after status 429. Thread-safe.
  */
 final class ApiClient implements AutoCloseable {
-    /** For leases, and as many for other records. Each has a connection. The server has other clients too. */
+    /**
+     * The limit of lease requests in flight, and of other requests. Each uses a connection to a shared server.
+     */
     private static final int UNDER_WAY_MAX = 16;
 
     private static final long IDLE_THREAD_SECONDS = 10;
@@ -125,7 +127,9 @@ final class ApiClient implements AutoCloseable {
         });
     }
 
-    /** For an answer that does not fit the request. */
+    /**
+     * Returns the exception for an unexpected response.
+     */
     StoreException unexpected(Answer answer) {
         return new StoreException(name + answer.problem(options.namespace()));
     }

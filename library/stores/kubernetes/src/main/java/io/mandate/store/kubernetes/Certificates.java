@@ -7,13 +7,18 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Certificates in PEM, as Kubernetes gives them, for TLS. */
+/**
+ * Builds an {@link SSLContext} from the PEM texts of a cluster's CA certificates and an optional client certificate and
+ * key.
+ */
 final class Certificates {
     private static final String NO_TLS = "this JVM has no TLS: see its settings javax.net.ssl.*";
 
     private Certificates() {}
 
-    /** The authorities that this JVM trusts, and no certificate of the client's. */
+    /**
+     * Returns the JVM's default context, which trusts the JVM's CAs.
+     */
     static SSLContext ofJvm() {
         try {
             return SSLContext.getDefault();
@@ -31,7 +36,9 @@ final class Certificates {
         return context(trust(authority), keys);
     }
 
-    /** Without an authority those of the JVM are trusted, and without a certificate the client has none. */
+    /**
+     * An empty {@code ca} selects the JVM's CAs, and an empty {@code certificate} means no client certificate.
+     */
     static SSLContext of(String authority, String certificate, String key) {
         if (authority.isEmpty() && certificate.isEmpty()) {
             return ofJvm();

@@ -15,7 +15,11 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** TLS that another context does: the present one of a login, or one that expects a certain name. Thread-safe. */
+/**
+ * An {@link SSLContext} that delegates to another one, for one of two purposes. It either follows the current
+ * certificates of a {@link Login} as they are rotated, or verifies the server against a kubeconfig's {@code
+ * tls-server-name} instead of the URL's host. Thread-safe.
+ */
 final class ClusterTls extends SSLContext {
     private final @Nullable Login login;
 
@@ -24,7 +28,9 @@ final class ClusterTls extends SSLContext {
         this.login = login;
     }
 
-    /** With the certificates that a login has at each time. */
+    /**
+     * Returns a context that always uses the login's current certificates.
+     */
     static SSLContext of(Login login) {
         return new ClusterTls(new Forwarding(() -> login.access().get().tls(), ""), login);
     }

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Runs programs that print JSON. */
+/**
+ * Runs an external program, such as kubectl or a credential plugin, with a time limit, and parses its output as JSON.
+ */
 final class Command {
     /** A program that asks a cloud may take some seconds. */
     private static final Duration TIME_MAX = Duration.ofSeconds(30);

@@ -10,11 +10,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP client in use, with all its connections. Thread-safe.
+ * Holds the current {@link HttpClient} for the API server, and replaces it when a request times out or the certificates
+ * change. Thread-safe.
  *
- * <p>A connection to a machine that has lost its power, or through a firewall that has forgotten it, looks healthy for
- * a quarter of an hour. Java's client sends one more request on each such connection before it opens a new one. So a
- * request without an answer replaces the client.
+ * <p>A connection to a powered-off machine, or one that a firewall has dropped, appears healthy for a quarter of an
+ * hour. Java's client would waste one request on each such pooled connection, and replacing the client discards them
+ * all at once.
  */
 final class Connections implements AutoCloseable {
     private final Function<Access, HttpClient> open;

@@ -6,8 +6,9 @@ import io.mandate.store.support.RenewedCredential.Issued;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The token and the certificates of options. Both are of one {@link Login}, unless the user has replaced one of them.
- * Its proxy and its impersonation hold for as long as the other is left. Thread-safe.
+ * Supplies the current bearer token and TLS context for each request, from the {@link KubernetesOptions}. Both normally
+ * come from one {@link Login} (a pod or a kubeconfig), but the user may override either. The login's proxy and
+ * impersonation settings apply unless both are overridden. Thread-safe.
  */
 final class Credentials {
     /** What one request was sent with. */
@@ -55,7 +56,9 @@ final class Credentials {
         return new Shown(token, certificates == tokens ? token : certificates.instead(refused.ofTls()));
     }
 
-    /** After a failure of TLS: the authority or the client's certificate may have been replaced. */
+    /**
+     * Reloads the certificates after a TLS failure, because the CA or the client certificate may have been rotated.
+     */
     void reloadCertificates(Shown failed) {
         if (certificates != null) {
             certificates.instead(failed.ofTls());

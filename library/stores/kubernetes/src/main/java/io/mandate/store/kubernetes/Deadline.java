@@ -4,7 +4,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** As {@link CompletableFuture#orTimeout}, with an end that can be postponed. Thread-safe. */
+/**
+ * Fails a future after a timeout, like {@link CompletableFuture#orTimeout}, but lets the timeout be extended while the
+ * API server throttles the request. Thread-safe.
+ */
 final class Deadline {
     private final CompletableFuture<?> answer;
     private long endNanos;

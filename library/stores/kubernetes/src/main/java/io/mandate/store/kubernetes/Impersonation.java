@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The headers by which the user of a kubeconfig acts as another one ("User impersonation" in Kubernetes' manual). */
+/**
+ * Converts the {@code as} settings of a kubeconfig's user into {@code Impersonate-*} HTTP headers (see "User
+ * impersonation" in the Kubernetes manual).
+ */
 final class Impersonation {
     private Impersonation() {}
 

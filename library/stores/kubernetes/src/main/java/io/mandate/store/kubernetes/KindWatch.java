@@ -15,11 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The watches of all records of a kind, on one connection. Callbacks run under no lock. Thread-safe.
+ * Watches the Lease objects of all records of one kind (the part of their name before the slash) with a single
+ * Kubernetes watch request. Callbacks run without a lock held. Thread-safe.
  *
- * <p>The server ends its answer after {@value #ANSWER_SECONDS} s, because some proxies cut one that has been silent for
- * a minute. The next answer goes on where the last one ended; after a failure, it begins with all objects that exist.
- * Each failure reports all watched records as changed. So they are polled while they cannot be watched.
+ * <p>Each request lasts {@value #ANSWER_SECONDS} s, because some proxies close a connection that is silent for a
+ * minute. The next request resumes at the last resource version, or after a failure starts with all existing objects.
+ * Each failure also reports all watched records as changed, so they are in effect polled while the watch is broken.
  */
 final class KindWatch {
     private static final Logger LOG = LoggerFactory.getLogger(KindWatch.class);

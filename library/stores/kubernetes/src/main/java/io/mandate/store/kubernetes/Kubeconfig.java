@@ -16,11 +16,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One context of a kubeconfig, with the meaning that kubectl gives to each setting. A setting that would change whom
- * this client trusts, or whom the server takes it for, is followed or refused. Confined to one thread at a time.
+ * Interprets one context of a kubeconfig as kubectl does, and produces the credentials for its requests. A setting that
+ * affects server verification or the client's identity is either honoured or rejected, never ignored. Confined to one
+ * thread at a time.
  */
 final class Kubeconfig {
-    /** Works with every setting. */
+    /**
+     * The workaround that error messages suggest for any unsupported setting.
+     */
     static final String DETOUR = "run kubectl proxy, and use its address";
 
     /** A plugin that does not say when its credential ends is run again after this time. */
@@ -150,7 +153,9 @@ final class Kubeconfig {
         return plugin == null ? Issued.of(access) : new Issued<>(access, secrets.end(), PLUGIN_KEPT_MAX);
     }
 
-    /** Empty if the JVM's authorities are to be trusted. */
+    /**
+     * Returns the cluster's CA certificates in PEM, or an empty string if the JVM's CAs are to be trusted.
+     */
     String authority() {
         return cluster.pem("certificate-authority");
     }

@@ -7,7 +7,10 @@ import java.nio.file.Path;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster or the user of a context, and the files that it names. Confined to one thread at a time. */
+/**
+ * A {@code cluster} or {@code user} entry of a kubeconfig. It reads the entry's settings, and its certificates and
+ * keys, whether they are inline or in files. Confined to one thread at a time.
+ */
 final class KubeconfigEntry {
     private final Kubectl kubectl;
     private final String list;

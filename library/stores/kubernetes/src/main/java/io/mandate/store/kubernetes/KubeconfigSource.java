@@ -8,8 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The credentials of a context, also after a login has written others into the kubeconfig. It stays with the context
- * and the server that it began with: an election must not follow kubectl to another cluster. Thread-safe.
+ * Supplies credentials from a kubeconfig, and reads the file again when it changes, for example after a new login. It
+ * keeps the context and server that it started with, because an election must not move to another cluster when the user
+ * switches kubectl's context. Thread-safe.
  */
 final class KubeconfigSource implements Supplier<Issued<Access>> {
     private static final Logger LOG = LoggerFactory.getLogger(KubeconfigSource.class);

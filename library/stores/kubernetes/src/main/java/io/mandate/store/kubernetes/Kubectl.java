@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * kubectl reads its own configuration, because the rules are its own: how YAML is typed, and how several files are
- * merged. Immutable.
+ * Reads the kubeconfig by running {@code kubectl config view}, so that YAML is parsed and several files are merged
+ * exactly as kubectl does it. Immutable.
  *
- * @param environment of this process
+ * @param environment the environment variables of this process
  */
 record Kubectl(String program, Map<String, String> environment) {
     static final String VARIABLE = "KUBECONFIG";
@@ -28,7 +28,9 @@ record Kubectl(String program, Map<String, String> environment) {
         return !environment.getOrDefault(VARIABLE, "").isEmpty();
     }
 
-    /** Those that kubectl looks for, in its order. */
+    /**
+     * Returns the kubeconfig files that kubectl reads, in its order.
+     */
     private List<Path> files() {
         if (!isDirected()) {
             return List.of(
@@ -102,7 +104,9 @@ record Kubectl(String program, Map<String, String> environment) {
                 "put it on the PATH of this process; in a pod, unset " + VARIABLE + " to use the service account");
     }
 
-    /** Without the environment, which may have secrets. */
+    /**
+     * Omits the environment, which may contain secrets.
+     */
     @Override
     public String toString() {
         return program;

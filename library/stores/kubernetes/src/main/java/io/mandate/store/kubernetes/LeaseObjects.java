@@ -19,15 +19,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Records as Lease objects: the content is an annotation. The fields of the specification are for people, and decide
- * nothing.
+ * The {@link CasStore} on Kubernetes, with one Lease object for each record. The record's content is in an annotation;
+ * the Lease's {@code spec} is only informational.
  *
- * <p>The version of a record is the object's {@code uid} and its {@code resourceVersion}. Servers create a Lease when
- * they are asked to replace one that has been deleted, and so would bring back an old record; but not if the request
- * names a {@code uid}.
+ * <p>A record's version is the object's {@code uid} and {@code resourceVersion}. Without the {@code uid}, an update of
+ * a deleted Lease would create it again, and so bring back an old record.
  *
- * <p>The epoch of a record is the time when the object was created, by the server's clock. So fencing tokens also grow
- * when somebody has deleted the objects, or when an application moves to another cluster.
+ * <p>A record's epoch, which is part of its fencing tokens, comes from the object's creation time on the server. So
+ * tokens keep increasing after the objects were deleted, or the application has moved to another cluster.
  */
 final class LeaseObjects implements CasStore, RequestTimeout.Owner {
     private static final String API_VERSION = "coordination.k8s.io/v1";
@@ -45,7 +44,9 @@ final class LeaseObjects implements CasStore, RequestTimeout.Owner {
     /** All annotations of an object have at most 262,144 bytes, with their names. */
     private static final int CONTENT_BYTES_MAX = 250_000;
 
-    /** Each is read by a request of its own: a list would make the server read all Leases of the namespace. */
+    /**
+     * The size limit of a batch read. Each record takes a request, because a list would scan the whole namespace.
+     */
     private static final int READ_ALL_MAX = 16;
 
     /** Busy API servers sometimes need a second for a write. */
@@ -114,7 +115,9 @@ final class LeaseObjects implements CasStore, RequestTimeout.Owner {
                 });
     }
 
-    /** Of the Lease that a successful answer holds. */
+    /**
+     * Returns the metadata of the Lease in a successful response, and throws for any other response.
+     */
     private Json metadata(Answer answer, int status) {
         if (answer.status() != status || !answer.object().text("kind").equals("Lease")) {
             throw api.unexpected(answer);

@@ -9,7 +9,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 
-/** Hands over the lines of a successful answer as they come, and keeps the text of any other. */
+/**
+ * An HTTP body handler for Kubernetes watch streams. It passes each line of a successful response to a callback as the
+ * line arrives, and returns the body of an error response as a string.
+ */
 final class LineHandler implements BodyHandler<String>, Flow.Subscriber<String> {
     private static final int OK = 200;
 

@@ -7,8 +7,9 @@ import io.mandate.store.support.RenewedCredential.Issued;
 import java.util.function.Supplier;
 
 /**
- * The credentials of a pod or a kubeconfig, whose token and certificates change while a store runs. Options hold it as
- * their source of tokens, and in their {@link ClusterTls}; {@link Credentials} finds it there. Thread-safe.
+ * The automatically refreshed token and certificates of a pod's service account or a kubeconfig's user. {@link
+ * KubernetesOptions} has only a token supplier and an SSL context, so this object acts as that supplier and is wrapped
+ * in a {@link ClusterTls}. {@link Credentials} unwraps it from both. Thread-safe.
  */
 final class Login implements Supplier<String> {
     private final RenewedCredential<Access> access;
@@ -41,7 +42,9 @@ final class Login implements Supplier<String> {
         return access;
     }
 
-    /** For a caller who takes the token out of the options, and so cannot tell this object of a refusal. */
+    /**
+     * Returns the token to outside callers. They cannot report a rejected token, so a cheap source is read again.
+     */
     @Override
     public String get() {
         Access present = access.get();

@@ -12,8 +12,8 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 
 /**
- * An engine that keeps the name of the server for which it was made. Java's HTTP client would put the host of the
- * address in its place: it would ask for that name (SNI), and accept a certificate for it.
+ * An {@link SSLEngine} wrapper that enforces a kubeconfig's {@code tls-server-name}. Java's HTTP client would otherwise
+ * overwrite that name with the URL's host, send the host in SNI, and accept a certificate for it.
  */
 final class NamedEngine extends SSLEngine {
     private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|.*:.*");

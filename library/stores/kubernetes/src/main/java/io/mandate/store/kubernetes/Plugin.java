@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * A credential plugin: a program that a kubeconfig names, such as those of EKS, GKE and Teleport. The protocol is that
- * of "Client Authentication (v1)" in the reference of Kubernetes. Immutable.
+ * Runs the credential plugin ({@code exec}) that a kubeconfig names, such as those of EKS, GKE and Teleport, and parses
+ * the token or certificate that it prints. The protocol is "Client Authentication (v1)" in the Kubernetes reference.
+ * Immutable.
  */
 final class Plugin {
     /** The extension of a cluster that is meant for the plugin. */
@@ -48,9 +49,10 @@ final class Plugin {
     }
 
     /**
-     * Waits for the program.
+     * Runs the plugin and waits for its result.
      *
-     * @param authority of the cluster, in PEM; may be empty
+     * @param ca the cluster's CA certificates in PEM, or an empty string
+     *
      * @throws IllegalStateException if it fails, or prints no credential
      */
     UserSecrets run(String authority) {

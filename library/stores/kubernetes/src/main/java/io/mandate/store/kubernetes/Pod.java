@@ -9,12 +9,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What Kubernetes tells each container about its cluster.
+ * Reads the in-cluster configuration of a pod: the API server's address from environment variables, and the token, CA
+ * certificate and namespace from the service account's files.
  *
  * @param account the directory with the files of the service account
  */
 record Pod(Map<String, String> environment, Path account) {
-    /** As for any file of certificates. */
+    /**
+     * The size limit of a service account's files, the same as for any certificate file.
+     */
     private static final int FILE_BYTES_MAX = 16 << 20;
 
     private static final String HOST = "KUBERNETES_SERVICE_HOST";
@@ -55,7 +58,9 @@ record Pod(Map<String, String> environment, Path account) {
         return new Access(token, contexts.of(read(account.resolve("ca.crt")), "", "", ""));
     }
 
-    /** The kubelet replaces these files when a token or the authority changes. */
+    /**
+     * Reads a file of the service account. The kubelet replaces these files when the token or the CA changes.
+     */
     private static String read(Path file) {
         try {
             String text = TextFile.read(file, FILE_BYTES_MAX).text().strip();

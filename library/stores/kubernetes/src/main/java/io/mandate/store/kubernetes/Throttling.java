@@ -7,16 +7,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * When one request is sent again after the status 429. Confined to one thread at a time.
+ * Decides whether and when to retry one request after status 429 (Too Many Requests). Confined to one thread at a time.
  *
- * <p>A server asks for a second or more, which is all of the default timeout. So up to {@value #ADDED_MILLIS_MAX} ms of
- * such pauses are added to the timeout. A request for a lease cannot wait, because the lease runs out meanwhile: if the
- * pause does not fit, it is sent once more when half of its remaining time has passed.
+ * <p>The API server's {@code Retry-After} is at least a second, which is the whole default timeout. So such pauses
+ * extend the timeout by up to {@value #ADDED_MILLIS_MAX} ms. A lease request gets no extension, because the lease would
+ * expire meanwhile. If its pause does not fit, it is retried once, after half of its remaining time.
  */
 final class Throttling {
     private static final long ADDED_MILLIS_MAX = 3_000;
 
-    /** For a server that asks for no pause at all. */
+    /**
+     * The pause to use if the server's {@code Retry-After} is zero.
+     */
     private static final long PAUSE_MILLIS_MIN = 100;
 
     /** @param isAdded whether it prolongs the timeout */

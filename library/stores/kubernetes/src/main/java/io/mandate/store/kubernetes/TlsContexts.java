@@ -4,16 +4,21 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** Makes another context only if a certificate has changed, because it needs new connections. Thread-safe. */
+/**
+ * Caches the {@link SSLContext} for the most recent certificates. A new context makes the client reconnect, so one is
+ * built only when a certificate has changed. Thread-safe.
+ */
 final class TlsContexts {
     private List<String> texts = List.of();
     private @Nullable SSLContext last;
 
     /**
-     * Each text may be empty.
+     * Returns the context for these texts, each of which may be empty.
      *
-     * @param authority in PEM; without it, the JVM's authorities are trusted
-     * @param serverName is verified in the place of the address's host
+     * @param ca the CA certificates in PEM; if it is empty, the JVM's CAs are trusted
+     *
+     * @param serverName the name to verify instead of the URL's host
+     *
      * @throws IllegalArgumentException if a certificate or the key cannot be used
      */
     synchronized SSLContext of(String authority, String certificate, String key, String serverName) {

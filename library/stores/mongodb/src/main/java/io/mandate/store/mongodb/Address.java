@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A connection string of MongoDB, and the login that the environment adds to it. No message has a password. */
+/**
+ * Parses a MongoDB connection string into store options and client settings, and adds the credentials from environment
+ * variables. Its error messages never contain a password.
+ */
 final class Address {
     static final String EXAMPLE = "mongodb://host1,host2:27017/database?replicaSet=name";
     static final String USER = "MANDATE_MONGODB_USER";
@@ -112,7 +115,9 @@ final class Address {
                 + "; percent-encode : / ? # @ % in a login, or give it in " + USER + " and " + PASSWORD);
     }
 
-    /** They are not refused, so that a store can have the address of its application. */
+    /**
+     * Logs ignored or unsafe options. They are accepted so that the store can share the application's address.
+     */
     private void nameDoubtfulOptions() {
         WriteConcern writes = parsed.getWriteConcern();
         ReadPreference reads = parsed.getReadPreference();

@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One change stream for all watches of a store, on a thread that runs while there are any. A stream that breaks is not
- * resumed: a new one begins, and all watches are told to read. Thread-safe.
+ * Serves all watches of a store from one MongoDB change stream, on a thread that runs while watches exist. A broken
+ * stream is not resumed: a new one is opened, and all watches are notified because changes may have been missed.
+ * Thread-safe.
  */
 final class ChangeStream implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeStream.class);
@@ -33,7 +34,9 @@ final class ChangeStream implements AutoCloseable {
     /** How long the server holds a request without changes, and so how long the thread outlives the last watch. */
     private static final Duration AWAIT = Duration.ofSeconds(2);
 
-    /** Only names, and none of leases: nobody watches those, and every process would hear of every renewal. */
+    /**
+     * Selects only record names, and skips leases, or every process would receive every renewal.
+     */
     private static final List<Bson> PIPELINE = List.of(
             Aggregates.match(Filters.not(Filters.regex("documentKey._id", "^lease/"))),
             Aggregates.project(Projections.include("documentKey")));

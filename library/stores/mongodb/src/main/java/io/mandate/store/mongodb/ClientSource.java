@@ -2,7 +2,10 @@ package io.mandate.store.mongodb;
 
 import com.mongodb.client.MongoClient;
 
-/** Where a store gets its client; by default the application's, which it neither replaces nor closes. Thread-safe. */
+/**
+ * Supplies a store with its {@link MongoClient}. The default methods suit the application's client, which the store
+ * neither replaces nor closes; {@link OwnClient} does both. Thread-safe.
+ */
 interface ClientSource extends AutoCloseable {
     /** The client for the next request. */
     MongoClient client();

@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the application's collection means for a document that is missing. What this user may not see counts as absent,
- * because a guard needs only the rights to find, insert and update. Thread-safe.
+ * Inspects the collection of a {@link MongoDocumentGuard} for features that matter when the guarded document is missing
+ * or may be deleted: unique indexes, a collation, TTL indexes and a size cap. A feature that the user may not inspect
+ * counts as absent, because a guard requires only the find, insert and update privileges. Thread-safe.
  */
 final class CollectionTraits {
     private static final Logger LOG = LoggerFactory.getLogger(CollectionTraits.class);

@@ -2,7 +2,9 @@ package io.mandate.store.mongodb;
 
 import java.util.concurrent.ThreadFactory;
 
-/** Threads that do not keep a JVM alive. */
+/**
+ * Creates named daemon threads, so that the store does not keep the JVM from exiting.
+ */
 final class Daemons {
     private Daemons() {}
 

@@ -13,7 +13,11 @@ import org.bson.Document;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Refuses servers that could forget a fencing token, and names those that will not outlive a failure. */
+/**
+ * Checks a MongoDB deployment before the store's first request. It rejects one that could lose a fencing token or
+ * return a stale one, such as a standalone server. It warns of one that may stop after a single failure, such as a
+ * replica set with an arbiter.
+ */
 final class Deployment {
     private static final Logger LOG = LoggerFactory.getLogger(Deployment.class);
 

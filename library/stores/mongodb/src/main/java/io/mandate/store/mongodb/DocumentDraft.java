@@ -16,9 +16,10 @@ import org.bson.codecs.configuration.CodecRegistry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The copy of a document that guarded work changes. Codecs do not encode all that they have decoded: a {@code DBRef}
- * drops its further fields, and an application's codec may drop or retype anything. So the draft remembers the stored
- * form of each such object, and writes that form wherever the work has left or moved the object. Not thread-safe.
+ * The mutable copy of a document that the work of a {@link MongoDocumentGuard} receives. Decoding and encoding can lose
+ * data: a {@code DBRef} drops extra fields, and an application's codec may drop or retype anything. So the draft
+ * remembers the original BSON of each such value, and writes that back for whatever the work has not changed. Not
+ * thread-safe.
  */
 final class DocumentDraft {
     /** @param encoded what the codecs made of the object before the work */
@@ -84,7 +85,9 @@ final class DocumentDraft {
                 : value;
     }
 
-    /** For an object that the work may have changed in place: the fields that its codec has never shown stay. */
+    /**
+     * Applies the work's changes to a stored value, and keeps the fields that the codec has dropped.
+     */
     private static BsonValue merged(BsonValue stored, BsonValue before, BsonValue after) {
         if (identical(before, after)) {
             return stored;

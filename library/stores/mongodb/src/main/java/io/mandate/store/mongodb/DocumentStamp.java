@@ -13,9 +13,12 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The next value of a guarded document's own field: {@code {election, token, writer, version, operations: [{id, result,
- * kept}]}}. A release drops the writer, and copies the operations. The version grows, so that each write is a change
- * that a majority must confirm. Not thread-safe.
+ * Builds the next value of the field {@code _mandate}, in which a {@link MongoDocumentGuard} keeps the document's fence
+ * and its recent operations. Not thread-safe.
+ *
+ * <p>The value is {@code {election, token, writer, version, operations: [{id, result, kept}]}}. The version increases
+ * with each write, so that no write is a no-op and each needs a majority's acknowledgement. Guards of release 0.0.3 and
+ * earlier drop {@code writer} when they write, but preserve the operations.
  */
 final class DocumentStamp {
     static final String FIELD = "_mandate";
@@ -67,7 +70,10 @@ final class DocumentStamp {
         return null;
     }
 
-    /** Adds an operation. It displaces only those of the same retention, and those of a release, which name none. */
+    /**
+     * Adds an operation, and removes the oldest ones beyond the retention count. It removes only operations that were
+     * recorded with the same count, or by release 0.0.3 or earlier, which records no count.
+     */
     void record(String operationId, String result, int retention) {
         BsonInt32 kept = new BsonInt32(retention);
         operations.add(new BsonDocument("id", new BsonString(operationId))

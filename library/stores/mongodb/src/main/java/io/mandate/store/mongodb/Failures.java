@@ -15,7 +15,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What the driver's exceptions mean. The codes are those of the server's {@code error_codes.yml}. */
+/**
+ * Classifies the MongoDB driver's exceptions, for example as transient or as proof of a rollback, and describes them
+ * with a remedy. The codes come from the server's {@code error_codes.yml}.
+ */
 final class Failures {
     static final int ILLEGAL_OPERATION = 20;
     static final int NAMESPACE_EXISTS = 48;
@@ -31,7 +34,9 @@ final class Failures {
     private static final int LOCK_TIMEOUT = 24;
     private static final int UNAUTHORIZED = 13;
 
-    /** By {@code killSessions}, among others. */
+    /**
+     * The operation was interrupted, for example by {@code killSessions}.
+     */
     private static final int INTERRUPTED = 11_601;
 
     /** The numbers are a bad value, a field that begins with $, a changed _id, and the size. */
@@ -48,7 +53,9 @@ final class Failures {
             DUPLICATE_KEY,
             SHARD_KEY_NOT_IN_FILTER);
 
-    /** The driver's words for a server alone, whose own advice does not help, and for a set that was not initiated. */
+    /**
+     * Matches the driver's messages for a standalone server and for a replica set that was never initiated.
+     */
     private static final Pattern NO_REPLICA_SET =
             Pattern.compile("only allowed on a replica set member|servers=\\[\\{[^{}]*type=REPLICA_SET_GHOST[^{}]*}]");
 

@@ -15,9 +15,13 @@ import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents {@code {_id: resource, election, token, version, writer, writerVersion}}. A release raises the version
- * and leaves the writer there, so the writer counts only while both versions are equal. Not final, so that tests can
- * plant faults.
+ * Checks and advances a resource's fence in the collection {@code mandate_fence}. Each guarded transaction updates the
+ * fence document, which refuses stale terms and makes concurrent writers conflict. The class is not final, so that
+ * tests can inject faults.
+ *
+ * <p>A document is {@code {_id: resource, election, token, version, writer, writerVersion}}. Guards of release 0.0.3
+ * and earlier increment {@code version} without updating {@code writer}, so that field is valid only while {@code
+ * writerVersion} equals {@code version}.
  */
 class FenceCollection {
     static final String NAME = "mandate_fence";
@@ -64,7 +68,9 @@ class FenceCollection {
         }
     }
 
-    /** For a term's first write. If another one has come since the snapshot, this is a write conflict. */
+    /**
+     * Writes the fence for a term's first write. A concurrent change since the snapshot causes a write conflict.
+     */
     private void take(ClientSession session, Fence own, long version) {
         Bson fields = Updates.combine(
                 Updates.set("election", own.election()),
@@ -83,7 +89,9 @@ class FenceCollection {
         }
     }
 
-    /** Only reads, and so holds nothing. Returns the version of the fence; 0 if there is none. */
+    /**
+     * Checks the term against the fence without locking it. Returns the fence's version, or 0 if there is none.
+     */
     final long admit(ClientSession session, Term term) {
         BsonDocument present = fences.find(session, Filters.eq(resource)).first();
         parse(resource, present).admit(resource, term);

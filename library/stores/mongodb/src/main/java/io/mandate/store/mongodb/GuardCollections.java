@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/** The three collections of a guard. Thread-safe. */
+/**
+ * Gives a {@link MongoGuard} access to its three collections, for fences, completed operations and active writers, and
+ * creates them on first use. Thread-safe.
+ */
 final class GuardCollections {
     private final MongoDatabase database;
     private final String resource;

@@ -11,10 +11,12 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What both guards have, checked.
+ * The validated settings that {@link MongoGuard} and {@link MongoDocumentGuard} share, with their common exceptions and
+ * retry pause.
  *
- * @param resource its name in messages
- * @param timeout of a request, and of the wait for other writers
+ * @param resource the resource's name in messages
+ *
+ * @param timeout the timeout of a request, and of the wait for other writers
  */
 record GuardOptions(String database, String resource, Duration timeout) {
     /** Longer than a write should take, shorter than what a caller takes for a hang. */
@@ -36,7 +38,9 @@ record GuardOptions(String database, String resource, Duration timeout) {
         return Failures.reason(failure, database, timeout);
     }
 
-    /** For a request that cannot have written the resource. */
+    /**
+     * Returns the exception for a failed request that cannot have written the resource.
+     */
     GuardException notWritten(Term term, MongoException failure) {
         if (failure instanceof MongoInterruptedException) {
             term.requireValid(Duration.ZERO);
@@ -49,7 +53,9 @@ record GuardOptions(String database, String resource, Duration timeout) {
                 resource, reason(failure) + "; repeat the write if it was done by once(…), else read first", failure);
     }
 
-    /** Random, so that two writers that met once do not meet again each time. */
+    /**
+     * Pauses before a retry, for a random time so that two conflicting writers do not collide again.
+     */
     void pause(Term term, int failuresBefore) {
         try {
             TimeUnit.NANOSECONDS.sleep(

@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One write of a {@link MongoGuard}, with its tries, and the verdict on it. Confined to its thread.
+ * Executes one write of a {@link MongoGuard}: it starts a transaction, advances the fence, runs the work and commits,
+ * with retries after transient errors. Confined to its thread. The outcome is reported as follows:
  *
  * <pre>
  * written       a commit returned
@@ -26,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class GuardedTransaction {
-    /** Of the work. Behind other writers it also runs again until the timeout. */
+    /**
+     * The maximum number of runs of the work. Conflicts with other writers are retried until the timeout.
+     */
     static final int RUNS_MAX = 10;
 
     /** MongoDB answers a repeated commit with the outcome of the first one, also after a failover. */

@@ -6,7 +6,10 @@ import java.lang.reflect.Proxy;
 import java.util.Objects;
 import java.util.Set;
 
-/** A session that the work cannot use to end the guard's transaction, after which it would write without a fence. */
+/**
+ * Wraps the {@link ClientSession} that guarded work receives, so that the work cannot commit, abort or close it. Any
+ * write after such a call would run outside the guard's transaction, unprotected by the fence.
+ */
 final class LentSession {
     private static final Set<String> REFUSED =
             Set.of("startTransaction", "commitTransaction", "abortTransaction", "withTransaction", "close");

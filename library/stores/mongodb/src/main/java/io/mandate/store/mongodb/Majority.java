@@ -11,13 +11,18 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** The settings that make MongoDB keep what it has acknowledged. None is inherited from the application's client. */
+/**
+ * Opens a MongoDB database with a journaled majority write concern and reads from the primary, so that acknowledged
+ * writes survive a failover. These settings override those of the application's client.
+ */
 final class Majority {
     static final WriteConcern JOURNALED = WriteConcern.MAJORITY.withJournal(true);
 
     private static final Pattern DATABASE = Pattern.compile("[^/\\\\. \"$\\p{Cntrl}]{1,63}");
 
-    /** Above all {@code local}, where MongoDB ignores the write concern and replicates nothing. */
+    /**
+     * MongoDB's own databases. In {@code local}, it ignores the write concern and replicates nothing.
+     */
     private static final Set<String> RESERVED = Set.of("local", "config", "admin");
 
     private Majority() {}
@@ -33,12 +38,16 @@ final class Majority {
         }
     }
 
-    /** On the primary, with writes that a majority has in its journals, and a limit for each whole request. */
+    /**
+     * Returns the database with the safe settings and a timeout for each request.
+     */
     static MongoDatabase database(MongoClient client, String name, Duration timeout) {
         return database(client, name).withTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** For requests within a transaction, which have its limit: the driver refuses another one. */
+    /**
+     * Returns the database without a timeout, because the driver rejects one for requests inside a transaction.
+     */
     static MongoDatabase database(MongoClient client, String name) {
         return client.getDatabase(name)
                 .withCodecRegistry(MongoClientSettings.getDefaultCodecRegistry())

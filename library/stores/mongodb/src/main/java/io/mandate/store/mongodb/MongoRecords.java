@@ -29,11 +29,12 @@ import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records as documents {@code {_id, version, content, summary}}. Each write has a version of its own, which is random:
- * no version returns after a document was deleted. Thread-safe.
+ * The {@link CasStore} on MongoDB, with one document {@code {_id, version, content, summary}} for each record. Each
+ * write stores a random UUID as the version, so a version never repeats, even after the document was deleted.
+ * Thread-safe.
  *
- * <p>The application's client may repeat a write. That is harmless, because the server knows it by its session and
- * number, and answers with its first result (MongoDB's manual, "Retryable Writes").
+ * <p>The application's client may retry a write. That is harmless, because the server recognises the retry and returns
+ * the first result (MongoDB's manual, "Retryable Writes").
  */
 final class MongoRecords implements CasStore, RequestTimeout.Owner {
     private final ClientSource clients;

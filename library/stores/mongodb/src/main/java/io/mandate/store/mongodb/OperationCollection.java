@@ -18,13 +18,16 @@ import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents {@code {_id: {resource, operation}, token, result, expires}}, which a TTL index deletes. They are read
- * and written in transactions that hold the fence, so each sees all that were recorded before.
+ * Records a guard's completed operations in the collection {@code mandate_operation}, so that {@code once} can skip a
+ * repetition and return the stored result. A document is {@code {_id: {resource, operation}, token, result, expires}},
+ * and a TTL index deletes it. All access is in transactions that hold the fence, so each sees all earlier operations.
  */
 final class OperationCollection {
     static final String NAME = "mandate_operation";
 
-    /** A weekend's outage, and the retry on the Monday after. */
+    /**
+     * Long enough for a retry after an outage that lasts a whole weekend.
+     */
     static final Duration RETENTION_DEFAULT = Duration.ofDays(7);
 
     private static final Duration RETENTION_MIN = Duration.ofSeconds(1);

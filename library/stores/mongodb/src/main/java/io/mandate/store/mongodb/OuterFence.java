@@ -20,9 +20,10 @@ import org.bson.codecs.BsonDocumentCodec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A second fence of a guarded document, in {@code mandate_fence}, which holds while the document is missing. Each term
- * passes it before its first write to the document, so it outlives a deletion. The document is created in a transaction
- * that holds this fence, so two guards never create it on two shards. Thread-safe.
+ * A second fence for a {@link MongoDocumentGuard}, stored in the collection {@code mandate_fence}. The main fence is
+ * inside the guarded document and is deleted with it, which would let a stale leader create the document again. So each
+ * term also advances this fence before its first write. A missing document is created in a transaction that holds this
+ * fence, so two guards cannot create it on different shards. Thread-safe.
  */
 final class OuterFence {
     private final MongoGuard transactions;

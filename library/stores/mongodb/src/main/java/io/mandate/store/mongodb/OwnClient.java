@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The client of a store that was opened by its address. The driver cannot change a login, so the client is replaced
- * when the server refuses it and the files of the login have changed. Not before: a file may have the new password
- * earlier than the server.
+ * A {@link MongoClient} that the store has created from a connection string, and closes itself. The driver cannot
+ * change credentials, so the client is replaced when the server rejects the login and the credential files have
+ * changed. A changed file alone is not enough, because it may get the new password before the server does.
  */
 final class OwnClient implements ClientSource {
     private static final Logger LOG = LoggerFactory.getLogger(OwnClient.class);
@@ -61,7 +61,9 @@ final class OwnClient implements ClientSource {
         closeSoon(client);
     }
 
-    /** On another thread, because the driver first tells the server of its sessions, which may not answer. */
+    /**
+     * Closes a client on another thread, because the driver first ends its sessions on a server that may be silent.
+     */
     private static void closeSoon(MongoClient client) {
         Daemons.named("mandate-mongodb-close").newThread(client::close).start();
     }

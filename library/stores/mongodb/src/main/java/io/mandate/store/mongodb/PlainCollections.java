@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import org.bson.Document;
 
-/** Finds collections of Mandate that somebody has created with options which lose or confuse documents. */
+/**
+ * Checks that Mandate's collections are ordinary ones. A capped collection, a view, a time series or a collation could
+ * lose documents, or break the one-to-one mapping from names to documents.
+ */
 final class PlainCollections {
     private PlainCollections() {}
 

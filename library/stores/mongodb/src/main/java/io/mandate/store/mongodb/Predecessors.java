@@ -20,11 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the guarded transactions of smaller tokens, which MongoDB itself would do only after a minute. The transaction
- * of a killed session can never commit. Thread-safe.
+ * Aborts the open guarded transactions of earlier leaders by killing their sessions, so that a paused leader does not
+ * block its successor. MongoDB itself would abort them only after a minute. Thread-safe.
  *
- * <p>A session of the caller's goes on to other work after its guarded transaction. So it is killed only if the server
- * shows that this very transaction is open.
+ * <p>A session that belongs to the application may have moved on to other work. So it is killed only if the server
+ * shows that the guarded transaction is still open.
  */
 final class Predecessors {
     private static final Logger LOG = LoggerFactory.getLogger(Predecessors.class);
@@ -59,7 +59,7 @@ final class Predecessors {
     }
 
     /**
-     * Ends them, unless the fence refuses the term.
+     * Aborts the transactions of terms with smaller tokens, unless the fence refuses this term.
      *
      * @param blocked whether the term has just met a write conflict at the fence
      * @throws io.mandate.election.guard.GuardException as {@link Fence#admit} does

@@ -20,17 +20,23 @@ import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs requests of the blocking driver on threads of their own, once the deployment was examined. Each fails after the
- * timeout of the options, and the driver then ends it too. Thread-safe.
+ * Runs the store's blocking MongoDB calls on worker threads. The first requests wait until {@link Deployment} has
+ * checked the servers. Each request fails after the request timeout, which the driver enforces too. Thread-safe.
  */
 final class Requests implements AutoCloseable {
-    /** For leases, and as many for other records. Each takes a thread and a connection. */
+    /**
+     * The limit of lease requests in flight, and of other requests. Each takes a thread and a connection.
+     */
     private static final int UNDER_WAY_MAX = 8;
 
-    /** For the first contact: a JVM that has just started takes seconds for the driver's classes, TLS and the login. */
+    /**
+     * The minimum timeout of the first contact, which in a new JVM takes seconds for class loading, TLS and login.
+     */
     private static final Duration OPEN_TIMEOUT_MIN = Duration.ofSeconds(5);
 
-    /** So that the driver's failure comes first, which knows the state of each server. */
+    /**
+     * Added to the timeout so that the driver fails first, because its exception describes each server's state.
+     */
     private static final long GRACE_MILLIS = 100;
 
     /** What is sent. The collection's timeout is what is left of the request's. */
@@ -104,7 +110,9 @@ final class Requests implements AutoCloseable {
                 }));
     }
 
-    /** It is examined again after a failure only. */
+    /**
+     * Returns the check of the deployment, which is cached and is repeated only after a failure.
+     */
     private synchronized CompletableFuture<Boolean> examined() {
         if (examined == null || examined.isCompletedExceptionally()) {
             // The first contact, and two short requests.

@@ -20,7 +20,10 @@ import org.bson.BsonValue;
 import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
 
-/** The requests for one guarded document that need no transaction. Immutable. */
+/**
+ * Reads and conditionally writes the document of a {@link MongoDocumentGuard}, without a transaction. A write succeeds
+ * only if the stored document is still identical to the one that was read. Immutable.
+ */
 final class StoredDocument {
     /** Equality follows the collection's collation and ignores the types of numbers; the hash and the size do not. */
     private static final BsonDocument IS_AS_SEEN = BsonDocument.parse("""
@@ -133,7 +136,9 @@ final class StoredDocument {
                 options.resource(), "it is too large; keep it below 8 MB, or use MongoGuard", unsent);
     }
 
-    /** For a write that has certainly failed. */
+    /**
+     * Returns the exception for a write that has certainly failed.
+     */
     GuardException refused(Term term, MongoException failure) {
         String why = switch (failure.getCode()) {
             case UniqueIds.SHARD_KEY_NOT_FOUND ->

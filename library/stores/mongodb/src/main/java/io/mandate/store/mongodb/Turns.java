@@ -11,8 +11,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the writes of one term wait for one another without a connection, in the order in which they came. A write that
- * hangs holds up only its own term. Thread-safe.
+ * Runs the guarded writes of each term one at a time, in arrival order. They wait on a lock in this process, where they
+ * use no connection, instead of conflicting in MongoDB. Each term has its own queue, so a write that hangs does not
+ * block a later term. Thread-safe.
  */
 final class Turns {
     private static final class Turn {

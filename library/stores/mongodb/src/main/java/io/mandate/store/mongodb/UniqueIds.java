@@ -3,8 +3,9 @@ package io.mandate.store.mongodb;
 import com.mongodb.client.model.UpdateOptions;
 
 /**
- * Creates documents only where {@code _id} is unique. In a collection that is sharded by other fields, each shard can
- * have a document with the same {@code _id}, and neither an insert nor {@code updateOne} notices.
+ * Supplies the upsert options and the error text for creating a document only if its {@code _id} is unique across
+ * shards. In a collection that is sharded by other fields, each shard can have a document with the same {@code _id},
+ * and neither an insert nor {@code updateOne} notices.
  *
  * <p>A router refuses an upsert by {@code updateMany} whose filter lacks a part of the shard key (MongoDB's manual,
  * "db.collection.updateMany()"). So such an upsert by {@code _id} is checked in the same step as it writes: also if the
@@ -16,7 +17,9 @@ final class UniqueIds {
 
     private UniqueIds() {}
 
-    /** For {@code updateMany} with a filter whose only equality is that of {@code _id}. */
+    /**
+     * Returns the options for an {@code updateMany} whose filter has an equality only on {@code _id}.
+     */
     static UpdateOptions upsert() {
         return new UpdateOptions().upsert(true);
     }

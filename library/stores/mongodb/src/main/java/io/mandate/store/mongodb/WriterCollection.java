@@ -19,9 +19,10 @@ import org.bson.BsonString;
 import org.bson.conversions.Bson;
 
 /**
- * The sessions that write to resources. MongoDB does not tell which transaction holds a document, so each writer names
- * its session here before it takes the fence, for {@link Predecessors}. Only speed depends on this collection, so its
- * writes wait for no majority.
+ * Records in the collection {@code mandate_writer} which sessions are writing to a resource, so that {@link
+ * Predecessors} can kill those of a stale leader. MongoDB does not reveal which transaction has locked a document, so
+ * each writer registers its session before it updates the fence. Safety does not depend on this collection, so its
+ * writes do not wait for a majority.
  *
  * <pre>
  * {_id: session, resource, election, token}                  a transaction of the guard, whose commit removes it
@@ -52,7 +53,9 @@ final class WriterCollection {
         this.resource = resource;
     }
 
-    /** Before the transaction, and in its session, so that its snapshot has the document. */
+    /**
+     * Registers a session. Call it before the transaction starts, so that its snapshot contains the document.
+     */
     void announce(ClientSession session, Term term) {
         writers.updateOne(
                 session,
@@ -69,7 +72,9 @@ final class WriterCollection {
         writers.deleteMany(session, Filters.or(own(session), earlier("", term.token())));
     }
 
-    /** After a write that did not commit. */
+    /**
+     * Unregisters a session after a write that did not commit.
+     */
     void withdraw(ClientSession session) {
         writers.deleteOne(own(session));
     }

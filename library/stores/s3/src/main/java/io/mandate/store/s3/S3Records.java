@@ -26,9 +26,9 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /**
- * Records as objects of a bucket. A version is the ETag. S3 may make it of the content alone, so each object begins
- * with a random line: otherwise a record that gets an earlier content again would have its earlier version.
- * Thread-safe.
+ * The {@link CasStore} on S3, with one object for each record. A record's version is the object's ETag. S3 may derive
+ * that from the content alone, so each object starts with a random line; otherwise writing an earlier content again
+ * would repeat an earlier version. Thread-safe.
  */
 final class S3Records implements CasStore, RequestTimeout.Owner {
     private static final long TTL_MILLIS_MIN = 5_000;

@@ -12,11 +12,11 @@ import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the body of an answer as text, and closes the connection if the server says that it is unfit.
+ * Reads an HTTP response body as a string, and closes the connection after status 403, 421 or 5xx.
  *
- * <p>Java's client keeps a connection for as long as it is used. It would stay with a server that has lost its cluster,
- * or has become a secondary, although the name or the load balancer leads to another one by now. The only way to close
- * one of its connections is to cancel a body before the client has seen its end.
+ * <p>Java's HTTP client reuses a busy connection indefinitely. It would stay with a server that has lost its cluster or
+ * become a secondary, although DNS or the load balancer now points to another one. The only way to close a single
+ * connection is to cancel the body subscription before the client has seen the body's end.
  */
 final class AnswerText implements BodySubscriber<String> {
     private static final int FORBIDDEN = 403;

@@ -6,7 +6,9 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads a text of JSON (RFC 8259). */
+/**
+ * Parses JSON text (RFC 8259) into a {@link Json} value.
+ */
 final class JsonParser {
     /** Objects of Kubernetes have about ten levels. */
     private static final int DEPTH_MAX = 100;

@@ -33,14 +33,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection to an ensemble, replaced whenever it is lost. Requests wait until there is one, and are sent once.
+ * Maintains the connection to a ZooKeeper ensemble, and sends requests over it. Requests wait while there is no
+ * connection, and are never retried.
  *
- * <p>A {@link ZooKeeper} reconnects by itself, but sleeps for up to a second first, and stays with a frozen server for
- * two thirds of the session timeout, which is four seconds or more. A leader would lose a short lease meanwhile.
- * Records do not depend on sessions. So here each {@code ZooKeeper} has a single connection, and another one takes its
- * place when that is lost, or when a request has timed out and nothing was answered since it was sent.
+ * <p>A {@link ZooKeeper} client reconnects by itself, but first sleeps for up to a second, and stays with a frozen
+ * server for two thirds of the session timeout, which is four seconds or more. A leader would lose a short lease
+ * meanwhile. The store's records do not depend on the session, so this class creates a new client as soon as the
+ * connection is lost, or a request times out with no response of any kind since it was sent.
  *
- * <p>Thread-safe. Answers come on a thread of ZooKeeper's client.
+ * <p>Thread-safe. Responses arrive on a thread of the ZooKeeper client.
  */
 final class Connection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
@@ -59,7 +60,9 @@ final class Connection implements AutoCloseable {
     /** A connection that breaks earlier is a failure too: a login is refused after connecting. */
     private static final long SUCCESS_NANOS = 2_000_000_000;
 
-    /** For leases, and as many for other records. A server answers in order, so a renewal waits for no more. */
+    /**
+     * The limit of lease requests in flight, and of others. Servers answer in order, so it bounds a renewal's wait.
+     */
     private static final int UNDER_WAY_MAX = 32;
 
     private static final long DIGESTS_PAUSE_NANOS = 1_000_000_000;
@@ -128,7 +131,9 @@ final class Connection implements AutoCloseable {
     private final ZKClientConfig config;
     private final BiConsumer<ZooKeeper, List<String>> begun;
     private final RequestTimeout timeout;
-    /** What the options say. */
+    /**
+     * The configured request timeout, before any extension for a long TTL.
+     */
     private final int leastMillis;
     /** Connections that were lost since an answer came within that time. */
     private final AtomicInteger losses = new AtomicInteger();
@@ -346,7 +351,9 @@ final class Connection implements AutoCloseable {
         }
     }
 
-    /** Random, because a server that fails disconnects all its clients at once. */
+    /**
+     * Returns a random pause before reconnecting, because a failed server disconnects all its clients at once.
+     */
     private synchronized long pauseNanos() {
         return PAUSES.pauseUpToBound(failures++, ThreadLocalRandom.current()).toNanos();
     }

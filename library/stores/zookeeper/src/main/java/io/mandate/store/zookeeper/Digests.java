@@ -6,9 +6,14 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The users and passwords that a connection is authenticated by. Thread-safe. */
+/**
+ * Supplies the {@code user:password} pairs for ZooKeeper's digest authentication, from the options or from a file that
+ * may be rotated. Thread-safe.
+ */
 final class Digests {
-    /** Each is an entry in the ACL of every new record. */
+    /**
+     * The limit of credentials in the file, each of which becomes an ACL entry of every new record.
+     */
     private static final int LINES_MAX = 8;
 
     private final List<String> fixed;

@@ -4,7 +4,9 @@ import io.mandate.election.store.StoreException;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 
-/** Says what ZooKeeper's result codes mean, and what to do. Immutable. */
+/**
+ * Translates ZooKeeper's result codes into a {@link StoreException} with a cause and a remedy. Immutable.
+ */
 final class Failures {
     private final String store;
     private final String root;

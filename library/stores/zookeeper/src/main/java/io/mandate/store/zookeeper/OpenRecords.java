@@ -19,12 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of records that others can change, although this client asks for protected ones. A znode gets its ACL when it
- * is created, and records are never deleted, so those that are older than the login stay as they were. Thread-safe.
+ * Scans the ACLs of the store's znodes, and warns if other clients can modify them although this client is configured
+ * for creator-only access. A znode gets its ACL at creation and records are never deleted, so records from before
+ * authentication was enabled stay unprotected. Thread-safe.
  *
- * <p>It changes no ACL. That would lock out the instances that do not have the login yet, a leader among them, and
- * other applications below the same root. The paths above the directories do not matter: no ACL is inherited, and a
- * znode with children cannot be deleted.
+ * <p>It does not change ACLs, because that would lock out instances that lack the credentials so far, perhaps the
+ * leader, and other applications under the same root. Parent paths are not checked: ACLs are not inherited, and a znode
+ * with children cannot be deleted.
  */
 final class OpenRecords {
     private static final Logger LOG = LoggerFactory.getLogger(OpenRecords.class);

@@ -17,8 +17,8 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watched records. A watch of ZooKeeper reports one change only. The next one is set before the callbacks run, so
- * that it reports every change after those that they read. Thread-safe.
+ * Provides lasting watches on records, on top of ZooKeeper's one-shot watches. After each event, it sets the next watch
+ * before it runs the callbacks, so that no change after their reads is missed. Thread-safe.
  */
 final class RecordWatches implements Watcher {
     private static final long PAUSE_SECONDS_AFTER_REFUSAL = 1;

@@ -3,8 +3,9 @@ package io.mandate.store.zookeeper;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * Which write a znode has its content from. ZooKeeper compares only the number of writes since the znode was created,
- * which repeats if somebody deletes the znode and it is created again. The transaction never repeats.
+ * The version of a record in ZooKeeper, for compare-and-set. ZooKeeper compares only a znode's write count, which
+ * repeats if the znode is deleted and created again. So the version also has the id of the last write's transaction,
+ * which never repeats.
  *
  * @param transaction the number of the write in the whole ensemble: {@code mzxid}
  * @param writes the writes since the creation: {@code dataVersion}

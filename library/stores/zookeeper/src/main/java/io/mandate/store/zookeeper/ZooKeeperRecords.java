@@ -23,12 +23,13 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records as persistent znodes. They are created when they are first written, with the paths above them. Thread-safe.
+ * The {@link CasStore} on ZooKeeper, with one persistent znode for each record. The first write creates the znode and
+ * its parents. Thread-safe.
  *
- * <p>A server answers reads from its own copy. So a transaction that changes nothing goes before them on the same
- * connection: a majority commits it, and the server applies it after everything that was acknowledged before. A
- * {@code sync} is not enough (ZooKeeper Internals, "Consistency Guarantees"): a leader answers it from its own copy,
- * even if a follower has applied more, or if it has been replaced (ZOOKEEPER-1675).
+ * <p>A ZooKeeper server answers reads from its local copy, which may be stale. So each read follows a no-op transaction
+ * on the same connection: a majority commits it, and the server applies it after all earlier acknowledged writes. A
+ * {@code sync} is not enough (ZooKeeper Internals, "Consistency Guarantees"), because a leader answers it locally, even
+ * if a follower has applied more or the leader has been replaced (ZOOKEEPER-1675).
  */
 final class ZooKeeperRecords implements CasStore, RequestTimeout.Owner {
     /** From this length on, a lost connection may be due to the length. */
@@ -193,7 +194,9 @@ final class ZooKeeperRecords implements CasStore, RequestTimeout.Owner {
         return replaced;
     }
 
-    /** In one transaction, so that nobody sees the version between the two. */
+    /**
+     * Writes twice in one transaction, to skip the version -1, which ZooKeeper cannot compare.
+     */
     private static CompletableFuture<Written> setTwice(
             ZooKeeper client, String path, ZnodeVersion expected, byte[] content) {
         CompletableFuture<Written> replaced = new CompletableFuture<>();

@@ -14,8 +14,9 @@ import org.springframework.util.MimeTypeUtils;
 import org.springframework.web.util.HtmlUtils;
 
 /**
- * Answers the page within an application. The data and the actions have the path of the page, so that no rule of the
- * application's login can protect the page and miss them. Methods block. Thread-safe.
+ * Handles the web console's HTTP requests inside a Spring Boot application, for both the servlet and the WebFlux
+ * endpoint. The page, its data and its actions share one URL path, so that a security rule cannot protect the page and
+ * miss the others. Methods block. Thread-safe.
  */
 final class ApplicationConsole implements AutoCloseable {
     static final String ID = "mandateconsole";

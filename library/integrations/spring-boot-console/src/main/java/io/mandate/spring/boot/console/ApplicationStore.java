@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The application's own connection to its store, and its part of that store. The application's login says nothing about
- * the jobs of other applications in the same table, so those are neither shown nor steered.
+ * Gives the console the application's store bean, and the names of the elections and locks that this application uses.
+ * Other applications may share the store, but a user who is logged in to this one has no rights to their jobs, so the
+ * console neither shows nor controls those.
  *
  * @param further the names that {@link #NAMES} adds
  */

@@ -4,8 +4,9 @@ import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 
 /**
- * Stands for both endpoints in a condition, because an application may lack the classes of one. It must not be nested
- * in a configuration: Spring would then load {@link Access}, which Spring Boot has only since 3.4.
+ * A placeholder for {@link ServletEndpoint} and {@link ReactiveEndpoint} in {@code @ConditionalOnAvailableEndpoint}.
+ * The condition cannot name either of them, because the application may lack that web stack. This type must not be
+ * nested in a configuration class: Spring would then load {@link Access}, which exists only since Spring Boot 3.4.
  */
 @WebEndpoint(id = ApplicationConsole.ID, defaultAccess = Access.READ_ONLY)
 interface EitherEndpoint {}

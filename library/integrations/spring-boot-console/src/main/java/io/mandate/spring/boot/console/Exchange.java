@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request and its response, in Spring MVC or WebFlux.
+ * The parts of an HTTP request and its response that the console needs, independent of Spring MVC and WebFlux.
  *
  * @param uri as the application sees it, after the forwarded headers that it trusts
  * @param csrf the header and the token that Spring Security expects of an action, if any; may block

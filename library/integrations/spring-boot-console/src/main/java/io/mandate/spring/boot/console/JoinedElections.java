@@ -9,8 +9,9 @@ import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
 /**
- * Collects the elections and workloads that the application joins without an annotation. It is a post-processor, so
- * that it watches the runtime before any bean can use that. Thread-safe.
+ * Records the names of the elections and workloads that the application joins in code, so that the console shows them
+ * beside the annotated ones. It is a bean post-processor so that it monitors each election runtime before any other
+ * bean can use it. Thread-safe.
  */
 final class JoinedElections implements BeanPostProcessor, ElectionMonitor, InitializingBean, AutoCloseable {
     private final Set<String> names = new ConcurrentSkipListSet<>();

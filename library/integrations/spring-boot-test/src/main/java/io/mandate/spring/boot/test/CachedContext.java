@@ -11,9 +11,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Keeps the contexts in Spring's cache from fencing the one that a test uses. The candidates of a context stop when
- * another one with the same election is used, unless a test of theirs is under way. When the context is used again they
- * campaign anew, and so get the largest token. Thread-safe.
+ * Stops the candidates of idle application contexts in Spring's test context cache. Otherwise an idle context could
+ * write to a shared database with a larger token, and guards would refuse the context under test.
+ *
+ * <p>Each context has one such bean. When a test uses a context, other contexts with the same election stop their
+ * candidates, unless one of their own tests is running. A context that is used again campaigns again, and so gets the
+ * largest token. Thread-safe.
  */
 final class CachedContext implements SmartLifecycle {
     /** The contexts that have started. Guards the fields of all. */
@@ -101,7 +104,9 @@ final class CachedContext implements SmartLifecycle {
         }
     }
 
-    /** Before the candidates, and before a move. */
+    /**
+     * Starts this bean before the candidates, and before a move to another store.
+     */
     @Override
     public int getPhase() {
         return DEFAULT_PHASE - 2;

@@ -15,9 +15,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The store of one test context. It has keys of its own, but all such stores of a JVM share the counter of their
- * tokens. So a later term has a larger token in whichever context, and guards take them for terms of one store.
- * Thread-safe.
+ * The in-memory store of one test application context: a view, under a key prefix of its own, of a store that all
+ * contexts of the JVM share. The contexts' elections are thus independent, but their fencing tokens come from one
+ * counter. So a guarded database that several contexts share accepts each newer term. Thread-safe.
  */
 final class ContextStore implements LeaseStore {
     private static final InMemoryStore SHARED = SimulatedStore.inMemory();

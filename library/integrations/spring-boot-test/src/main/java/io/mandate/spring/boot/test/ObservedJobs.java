@@ -7,7 +7,10 @@ import java.sql.Connection;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Collects the application's jobs, and shows its connections to a check. Thread-safe. */
+/**
+ * Collects the application's scheduled jobs so that {@link JobChecks} can find them by name, and wraps the
+ * application's JDBC connections so that a {@link JobCheck} sees their statements. Thread-safe.
+ */
 final class ObservedJobs implements JobObserver {
     record Job(String election, String name, RunWork work) {
         @Override

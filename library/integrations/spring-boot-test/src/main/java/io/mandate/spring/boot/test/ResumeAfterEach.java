@@ -4,7 +4,10 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 
-/** The next test may get the same context. */
+/**
+ * A JUnit extension that, after each test, resumes a leader that the test has paused through {@link TestLeadership}.
+ * Spring caches application contexts, so the next test would otherwise start with a paused leader.
+ */
 final class ResumeAfterEach implements AfterEachCallback {
     @Override
     public void afterEach(ExtensionContext test) {

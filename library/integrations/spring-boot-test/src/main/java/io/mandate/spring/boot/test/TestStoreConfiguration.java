@@ -9,7 +9,10 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
 
-/** The beans of {@link AutoConfigureMandate}. */
+/**
+ * Defines the beans that {@link AutoConfigureMandate} adds to a test: an in-memory store that replaces the
+ * application's store, and the {@link TestLeadership} that controls it.
+ */
 @AutoConfiguration(before = MandateAutoConfiguration.class)
 class TestStoreConfiguration implements DisposableBean {
     private final ContextStore memory = new ContextStore();

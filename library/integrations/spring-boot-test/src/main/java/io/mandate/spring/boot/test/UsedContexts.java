@@ -4,9 +4,14 @@ import java.util.Optional;
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.support.AbstractTestExecutionListener;
 
-/** Tells each {@link CachedContext} when tests use it. Spring finds this listener in {@code spring.factories}. */
+/**
+ * A test execution listener that tells a context's {@link CachedContext} when a test starts and ends, so that the
+ * context under test takes over the elections from idle cached contexts. It is registered in {@code spring.factories}.
+ */
 final class UsedContexts extends AbstractTestExecutionListener {
-    /** After a dirty context is closed, and before Spring runs scripts or begins the test's transaction. */
+    /**
+     * Runs this listener after a dirty context is closed, and before SQL scripts and the test's transaction.
+     */
     private static final int ORDER = 3_500;
 
     private static final String UNDER_WAY = UsedContexts.class.getName();

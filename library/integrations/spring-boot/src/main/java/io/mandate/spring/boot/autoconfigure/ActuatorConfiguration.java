@@ -15,8 +15,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
- * The endpoint and the health contributor. Boot 4 has moved the types of health, so there is a contributor for each
- * line.
+ * Registers Mandate's actuator endpoint and health indicator. Spring Boot 4 has moved the health types to another
+ * package, so there is one indicator for Spring Boot 3 and one for Spring Boot 4.
  */
 @Configuration(proxyBeanMethods = false)
 class ActuatorConfiguration {

@@ -7,7 +7,10 @@ import io.mandate.store.mongodb.MongoOptions;
 import io.mandate.store.mongodb.MongoStore;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
-/** The store on the application's client of MongoDB. A class of its own, because driver and adapter are optional. */
+/**
+ * Opens a store on the application's {@code MongoClient} bean. It is a separate class because the MongoDB driver and
+ * adapter are optional dependencies.
+ */
 final class ApplicationMongoStore {
     private ApplicationMongoStore() {}
 

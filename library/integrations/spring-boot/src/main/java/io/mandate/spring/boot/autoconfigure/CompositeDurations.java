@@ -11,8 +11,9 @@ import org.springframework.format.annotation.DurationFormat;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
 /**
- * Reads {@code 1h30m} in the properties {@code mandate.*}, as the annotations do. A converter would also change the
- * application's own properties. Spring has the parser since Spring Boot 3.4; before, Boot's own failure stands.
+ * A bind handler that accepts composite durations such as {@code 1h30m} in {@code mandate.*} properties, as Mandate's
+ * annotations do. It is not a converter, because a converter would also affect the application's own properties. It
+ * needs a parser from Spring Boot 3.4; with older versions, the usual binding error is reported.
  */
 final class CompositeDurations extends AbstractBindHandler {
     private static final ConfigurationPropertyName OURS = ConfigurationPropertyName.of("mandate");

@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** A node within the application. A class of its own, because its dependencies are optional. */
+/**
+ * Runs a Mandate server node inside the application, as {@code mandate.store.embedded.*} configures it, and connects to
+ * it as the store. It is a separate class because the server is an optional dependency.
+ */
 final class EmbeddedStore {
     /** Elections read no history, and without compaction it would fill the node. */
     private static final Duration HISTORY = Duration.ofHours(1);

@@ -10,8 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The store of an application whose elections are switched off, so that its locks still work. Its tokens begin anew
- * with each start, and so never shut out those of a real store. Thread-safe.
+ * The in-memory store that is used with {@code mandate.enabled=false}, so that locks still exclude the threads of this
+ * process. Its fencing tokens start small at each start, so they do not make guards refuse the tokens of a real store
+ * later. Thread-safe.
  */
 final class LocalRecords implements CasStore {
     private final Map<String, VersionedRecord> records = new HashMap<>();

@@ -4,7 +4,10 @@ import io.mandate.spring.boot.MandateConfigurationException;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Reports what is wrong and what to do, in place of a stack trace. */
+/**
+ * Makes Spring Boot report a {@link MandateConfigurationException} at startup as a problem and a remedy, instead of a
+ * stack trace.
+ */
 final class MandateFailureAnalyzer extends AbstractFailureAnalyzer<MandateConfigurationException> {
     @Override
     protected FailureAnalysis analyze(Throwable failure, MandateConfigurationException cause) {

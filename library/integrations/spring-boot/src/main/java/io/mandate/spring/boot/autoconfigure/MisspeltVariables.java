@@ -15,9 +15,10 @@ import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.Environment;
 
 /**
- * Warns of environment variables and system properties that look like ours and are not. Spring Boot refuses unknown
- * names only in other sources. The command line and Kubernetes also set variables {@code MANDATE_*}, so a name must be
- * in one of our sections, or close to a property.
+ * Warns of environment variables and system properties that look like misspelt {@code mandate.*} properties. Spring
+ * Boot rejects unknown names only in other property sources. The {@code mandate} command and Kubernetes also set {@code
+ * MANDATE_*} variables, so a name is reported only if it resembles a real property or starts with a known section, such
+ * as {@code mandate.store}.
  */
 final class MisspeltVariables {
     private static final Logger LOG = LoggerFactory.getLogger(MisspeltVariables.class);

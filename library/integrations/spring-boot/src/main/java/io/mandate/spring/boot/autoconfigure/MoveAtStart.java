@@ -18,9 +18,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Makes the move of {@link MoveProperties} just before the candidates begin. The rest of the start is over by then, so
- * the elections are without a leader only for a moment. Listeners and the web server start earlier, so the locks follow
- * the move from their first use until it is complete. Thread-safe.
+ * Moves the application's elections to another store or name at startup, as {@link MoveProperties} specifies. It runs
+ * just before the candidates start, when the rest of the startup is done, so the elections are leaderless only briefly.
+ * Message listeners and the web server start earlier and may take locks, so until the move is complete a {@link
+ * MoveFollower} directs each lock to the right store. Thread-safe.
  */
 final class MoveAtStart implements SmartLifecycle, AutoCloseable {
     private final MoveProperties properties;

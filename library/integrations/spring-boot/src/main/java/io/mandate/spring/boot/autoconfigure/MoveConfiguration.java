@@ -14,7 +14,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The beans for the properties {@code mandate.move.*}. */
+/**
+ * Defines the beans that move the application's elections to another store or name, as {@code mandate.move.*}
+ * specifies.
+ */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnProperty(name = "mandate.enabled", matchIfMissing = true)
 class MoveConfiguration {

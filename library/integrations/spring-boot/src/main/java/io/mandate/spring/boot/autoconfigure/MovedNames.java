@@ -15,12 +15,18 @@ import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
 
-/** The names of the application that a move covers. They grow while the beans are examined. Thread-safe. */
+/**
+ * Computes the names of the elections and locks to include when the application moves to another store or name. They
+ * come from annotations, properties, ShedLock and Spring Integration. The result can grow during startup, as more beans
+ * are scanned. Thread-safe.
+ */
 final class MovedNames {
     /** The region of the starter's registry for Spring Integration. */
     static final String REGISTRY = "locks";
 
-    /** By name, because ShedLock is optional. */
+    /**
+     * The annotation is referenced by name, because ShedLock is an optional dependency.
+     */
     private static final String SCHEDULER_LOCK = "net.javacrumbs.shedlock.spring.annotation.SchedulerLock";
 
     private static final String SHEDLOCK = "shedlock";

@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The store of {@code mandate.move.to}. When another instance has moved there, this one takes its locks there, and its
- * candidates join there. Thread-safe.
+ * Keeps open the store that {@code mandate.move.to} names, to which a later deployment will move the elections. Once
+ * another instance has performed that move, this instance takes its locks in the new store and its candidates rejoin
+ * there, without a restart. Thread-safe.
  */
 final class NextStore implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NextStore.class);

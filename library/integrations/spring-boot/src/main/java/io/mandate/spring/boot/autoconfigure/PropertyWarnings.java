@@ -22,8 +22,8 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.util.StringUtils;
 
 /**
- * Warns of properties that do not have the effect that their author will expect. None of them stops the start, because
- * profiles and hosts share settings, and the releases have started with them.
+ * Warns at startup of {@code mandate.*} properties that are ignored, are misspelt, or give a duration without a unit.
+ * These are not errors, because profiles and hosts share settings, and because earlier releases accept them.
  */
 final class PropertyWarnings implements BindHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PropertyWarnings.class);

@@ -33,7 +33,10 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
-/** The store that the properties describe, unless the application has a bean of its own. */
+/**
+ * Creates the {@link LeaseStore} bean from the {@code mandate.store.*} properties, unless the application defines its
+ * own.
+ */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnMissingBean(LeaseStore.class)
 @EnableConfigurationProperties(StoreProperties.class)
@@ -201,7 +204,9 @@ class StoreConfiguration {
                 : JdbcStore.on(pool, options);
     }
 
-    /** Only these proxies are known to lead where their target does. By name, since Spring JDBC is optional. */
+    /**
+     * Unwraps the proxies that are known to use their target's database. Spring JDBC is optional, hence the names.
+     */
     private static DataSource withoutSpringProxies(DataSource dataSource) {
         if (dataSource instanceof WatchedDataSource watched) {
             return withoutSpringProxies(watched.unwatched());
@@ -221,7 +226,9 @@ class StoreConfiguration {
                 properties.jdbc().table(), properties.jdbc().replication(), properties.timeout(), notifications);
     }
 
-    /** After the store, which was made later. */
+    /**
+     * Stops the embedded node. Spring has closed the store by now, because it destroys beans in reverse order.
+     */
     @PreDestroy
     void stopNode() {
         if (embedded != null) {

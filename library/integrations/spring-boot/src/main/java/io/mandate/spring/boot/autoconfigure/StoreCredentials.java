@@ -12,7 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.env.Environment;
 
-/** The application's user and password for a store at a JDBC URL, if that leads to the application's own server. */
+/**
+ * Lets a store with a JDBC URL of its own reuse the user and password from {@code spring.datasource.*}. They are reused
+ * only if both URLs name the same server, so that the password is never sent to another one.
+ */
 final class StoreCredentials {
     private static final Logger LOG = LoggerFactory.getLogger(StoreCredentials.class);
 

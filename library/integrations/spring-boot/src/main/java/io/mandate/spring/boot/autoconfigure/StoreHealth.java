@@ -13,8 +13,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Up if the store answers a read now, and no move has left this instance without its locks. Leading or being refused
- * makes no difference, because the instance can still serve.
+ * The result of Mandate's actuator health check. The status is UP if the store answers a read, and none of the
+ * application's locks has moved to a store that this instance does not know. An instance that does not lead, or whose
+ * candidacy is refused, is still UP, because it can serve requests.
  */
 record StoreHealth(String status, Map<String, Object> details) {
     /** Stores have shorter timeouts of their own. */

@@ -14,8 +14,9 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
- * Names the stores that may be in the application's database, so that Spring Boot makes them after Flyway, Liquibase
- * and {@code schema.sql} have run. Other stores do not wait: a migration may take its locks there.
+ * Tells Spring Boot which store beans may use the application's database, so that it creates them after Flyway,
+ * Liquibase and {@code schema.sql} have run. Other stores are not delayed, because a migration may need them for its
+ * locks.
  */
 final class StoresInTheDatabase implements DependsOnDatabaseInitializationDetector {
     private final Environment environment;

@@ -11,8 +11,9 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextRefreshedEvent;
 
 /**
- * Warns of the names under {@code mandate.elections} that the start has not used. It refuses none, because the name may
- * be that of another profile, or one that the application asks for later. Thread-safe.
+ * Warns after startup of settings under {@code mandate.elections.<name>} whose election or lock the application has not
+ * used, which suggests a typo. It is not an error, because another profile may use the name, or the application may use
+ * it later. Thread-safe.
  */
 final class UnusedElections implements ApplicationListener<ContextRefreshedEvent> {
     private static final Logger LOG = LoggerFactory.getLogger(UnusedElections.class);

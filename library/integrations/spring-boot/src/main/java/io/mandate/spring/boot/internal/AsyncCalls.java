@@ -19,7 +19,11 @@ import org.springframework.core.task.TaskDecorator;
 import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
 import org.springframework.util.ReflectionUtils;
 
-/** Tells guarded jobs for whom the tasks of Spring's executors and the calls of {@code @Async} methods work. */
+/**
+ * Propagates the context of a guarded job to the tasks that it submits to Spring's executors and to the {@code @Async}
+ * methods that it calls. Statements on those threads are thus attributed to the job, so that writes which bypass its
+ * guard are detected.
+ */
 final class AsyncCalls {
     private static final String REST_OF_CALL = AsyncCalls.class.getName();
 

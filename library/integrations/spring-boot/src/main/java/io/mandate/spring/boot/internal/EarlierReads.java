@@ -10,7 +10,11 @@ import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
-/** Warns of a locked call that can see data from before its lock, and passes no fence that would notice. */
+/**
+ * Warns when a {@code @WithLock} method may see stale data, because its thread had a database snapshot or loaded JPA
+ * entities before it took the lock. There is no warning if the method calls a guard's fence, which handles that case.
+ * An instance monitors one call.
+ */
 public final class EarlierReads {
     private static final CallerWarning WARNING = new CallerWarning(
             EarlierReads.class,

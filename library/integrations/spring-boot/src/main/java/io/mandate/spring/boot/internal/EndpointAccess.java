@@ -2,7 +2,10 @@ package io.mandate.spring.boot.internal;
 
 import org.springframework.core.env.Environment;
 
-/** Reads the properties that allow the actions of an actuator endpoint, also where Spring Boot does not know them. */
+/**
+ * Decides from the {@code management.*} access properties whether an actuator endpoint may perform write operations. It
+ * reads the properties itself, because Spring Boot supports them only since 3.4.
+ */
 public final class EndpointAccess {
     private EndpointAccess() {}
 

@@ -15,7 +15,10 @@ import javax.sql.DataSource;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Gives each guarded job its guard, and refuses a set-up in which that could not protect the job. Thread-safe. */
+/**
+ * Creates the JDBC guard for each {@code @GuardedJob}, and rejects configurations in which the guard could not protect
+ * the job, such as a data source whose statements cannot be intercepted. Thread-safe.
+ */
 public final class JobGuards {
     /** The class of SQLStates for a database that cannot be reached. */
     private static final String NO_CONNECTION = "08";

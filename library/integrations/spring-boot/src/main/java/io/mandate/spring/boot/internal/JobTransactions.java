@@ -27,7 +27,10 @@ import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
-/** The transactions of a guarded job. A {@code @Transactional} on its method sets their isolation and timeout. */
+/**
+ * Runs the work of a {@code @GuardedJob} in new transactions of the job's Spring transaction manager. A {@code
+ * @Transactional} on the job's method sets their isolation level and timeout.
+ */
 record JobTransactions(PlatformTransactionManager manager, DataSource dataSource, TransactionDefinition definition)
         implements GuardedRuns.Transactions {
     private static final List<Integer> JOINING = List.of(

@@ -4,20 +4,26 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives an evicted leader the guard's verdict in place of Spring's exception about a failed rollback. A transaction's
- * fences learn of its end first, but only a listener of its manager may throw then, so the verdict is handed to that.
+ * Replaces Spring's exception about a failed rollback with the guard's own exception, when a new leader has terminated
+ * the stale leader's database session. The guard's transaction synchronization sees the failure first, but Spring
+ * swallows its exceptions. So it leaves a check in a thread-local here, and the transaction manager's listener runs
+ * that check.
  */
 public final class LostSessions {
     private static final ThreadLocal<@Nullable Consumer<Exception>> VERDICT = new ThreadLocal<>();
 
     private LostSessions() {}
 
-    /** Takes a verdict that throws if a successor has ended the transaction that is completing on this thread. */
+    /**
+     * Registers a check that throws if a successor has terminated the transaction that this thread is completing.
+     */
     public static void suspect(Consumer<Exception> verdict) {
         VERDICT.set(verdict);
     }
 
-    /** Passes the verdict if a rollback has failed. The failure is null after any other end. */
+    /**
+     * Runs the registered check if a rollback has failed. The failure is null after any other outcome.
+     */
     public static void completed(@Nullable Throwable failure) {
         Consumer<Exception> verdict = VERDICT.get();
         VERDICT.remove();

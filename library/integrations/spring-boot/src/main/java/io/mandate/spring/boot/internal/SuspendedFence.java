@@ -16,9 +16,10 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Notices work that leaves a transaction which a {@code TransactionalGuard} has fenced, as with {@code REQUIRES_NEW}.
- * Programs may do that on purpose, so it is only logged. It is refused if the term is over or a successor has ended the
- * fenced session, both when the work begins and before it commits. Confined to the transaction's thread.
+ * Detects work that suspends a transaction which a {@code TransactionalGuard} protects, as {@code REQUIRES_NEW} does,
+ * and so writes outside the guard. That may be intended, so it normally causes only a warning. But the inner work
+ * fails, at its start or before its commit, if the term has ended or a new leader has terminated the outer
+ * transaction's session. Confined to the transaction's thread.
  */
 public final class SuspendedFence implements TransactionSynchronization {
     private static final ThreadLocal<@Nullable SuspendedFence> INNERMOST = new ThreadLocal<>();

@@ -29,8 +29,9 @@ import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Puts a proxy before each data source, through which a guarded job sees all its statements. An application without
- * such a job or a {@link JobObserver} keeps its data sources as they are.
+ * A bean post-processor that wraps each data source in a proxy, so that the statements of a {@code @GuardedJob} can be
+ * checked for writes that bypass its guard. It does nothing in an application without such a job or a {@link
+ * JobObserver}.
  */
 public final class WatchedDataSources implements BeanPostProcessor {
     /** Without {@link RawTargetAccess}, Spring would return the proxy in place of its target. */

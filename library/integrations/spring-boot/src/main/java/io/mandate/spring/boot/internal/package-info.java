@@ -1,4 +1,7 @@
-/** Connects guards with Spring's transactions and data sources, for the starter's other packages. It is no API. */
+/**
+ * Connects guards with Spring's transactions and data sources, for the starter's other packages. This package is not
+ * public API.
+ */
 @NullMarked
 package io.mandate.spring.boot.internal;
 

@@ -20,7 +20,11 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** The fences of one Spring transaction, which commits only if each of them holds. Confined to its thread. */
+/**
+ * Records which guards and terms have fenced one Spring transaction, and checks each of them again just before the
+ * commit. The commit fails if a term has ended, and a fence that a rollback to a savepoint has undone is written again.
+ * Confined to the transaction's thread.
+ */
 final class TransactionFences implements TransactionSynchronization {
     /** One guard and term. */
     private static final class Fence {
@@ -56,7 +60,9 @@ final class TransactionFences implements TransactionSynchronization {
         }
     }
 
-    /** In the order in which they were entered. */
+    /**
+     * The transaction's fences, in the order in which they were entered.
+     */
     private final List<Fence> fences = new ArrayList<>();
 
     /** How many fences were entered before each savepoint. One that is missing is older than all of them. */
@@ -71,7 +77,9 @@ final class TransactionFences implements TransactionSynchronization {
 
     private TransactionFences() {}
 
-    /** Those of the current transaction. */
+    /**
+     * Returns the instance for the current transaction, and registers one if there is none.
+     */
     static TransactionFences current() {
         for (TransactionSynchronization each : TransactionSynchronizationManager.getSynchronizations()) {
             if (each instanceof TransactionFences present) {

@@ -13,9 +13,9 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * The entities of one transaction whose rows were gone at a fence, or hidden by a soft delete. Queries do not return
- * them. Finding one by its id is a conflict, and so is changing it. If it were detached instead, its update or delete
- * would do nothing in silence.
+ * Tracks the loaded JPA entities whose rows turned out to be deleted (or soft-deleted) when a guard fenced the
+ * transaction. Finding such an entity by its id, or changing it, fails with a concurrency exception. The entities are
+ * not simply detached, because a later update or delete would then be ignored silently.
  */
 final class DeletedRows implements TransactionSynchronization {
     /** Hibernate has listeners only for a whole session factory. */

@@ -12,9 +12,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /**
- * The entities that were loaded before the fences of one transaction. JPA answers later reads with them at every
- * isolation level, and with open-in-view they can be older than the transaction. This class also loads without JPA and
- * Hibernate. Confined to the transaction's thread.
+ * Refreshes the JPA entities that were loaded before a guard fenced the transaction, and so may lack the previous
+ * leader's last writes. JPA would otherwise keep returning them at every isolation level, and with open-in-view they
+ * can be older than the transaction. This class can be loaded without JPA and Hibernate. Confined to the transaction's
+ * thread.
  */
 public final class EarlierEntities {
     private static final boolean JPA = isPresent("org.springframework.orm.jpa.EntityManagerHolder");

@@ -16,7 +16,10 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** All that a fence asks of Hibernate beyond its API and SPI, each with the way for a version that lacks it. */
+/**
+ * Isolates the uses of Hibernate's internal classes that refreshing entities needs. Each has a fallback for Hibernate
+ * versions that lack the class.
+ */
 final class HibernateInternals {
     private static final boolean HAS_FILTER =
             isPresent("org.hibernate.internal.FilterImpl") && ClassUtils.hasMethod(FilterImpl.class, "getParameters");

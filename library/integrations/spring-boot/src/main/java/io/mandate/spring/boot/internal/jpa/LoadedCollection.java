@@ -17,8 +17,9 @@ import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares a collection with its copy from the database. A difference is a conflict, and is never applied: the
- * application may be iterating over the collection, or may have fetched only a part of it on purpose.
+ * Compares a collection attribute that Hibernate loaded before a guard's fence with a fresh copy from the database. A
+ * difference causes a concurrency exception instead of an update, because the application may be iterating over the
+ * collection, or may have fetched only a part of it on purpose.
  */
 final class LoadedCollection {
     /** @param index the key in a map or the position in an ordered list; otherwise null */

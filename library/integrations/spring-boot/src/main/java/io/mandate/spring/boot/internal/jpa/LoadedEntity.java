@@ -31,8 +31,9 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * An entity of the application's session. It is brought up to date by a three-way merge of each attribute: as it was
- * loaded, as the application has it now, and as it is stored now.
+ * An entity in the application's Hibernate session that must be refreshed after a guard's fence. Each attribute is
+ * merged from three values: the one originally loaded, the one in memory, and the one now in the database. If both the
+ * application and the database have changed it, the merge fails with a concurrency exception.
  */
 record LoadedEntity(SessionImplementor session, Object entity, EntityEntry entry) {
     String type() {

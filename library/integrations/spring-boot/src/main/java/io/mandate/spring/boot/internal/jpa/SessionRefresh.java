@@ -24,14 +24,17 @@ import org.hibernate.exception.SQLGrammarException;
 import org.springframework.util.ClassUtils;
 
 /**
- * Reads the entities of a Hibernate session again, after each fence of one transaction.
+ * Reloads the entities of a Hibernate session after a guard has fenced its transaction, so that they include the
+ * previous leader's last writes.
  *
- * <p>A second session loads copies on the same connection, and only the differences are applied. Hibernate's own
- * refresh would take a query for each entity, discard changes that are not flushed, and cut off the collections that
- * the application holds.
+ * <p>A second session loads copies on the same connection, and only the differences are applied. Hibernate's own {@code
+ * refresh} would take one query for each entity, discard unflushed changes, and detach the collections that the
+ * application holds.
  */
 final class SessionRefresh {
-    /** Below the limit of every database for the items of an IN list. */
+    /**
+     * The batch size for reloading entities, which is below every database's limit for an IN list.
+     */
     private static final int IDS_PER_QUERY = 500;
 
     /** Reading so many entities takes about a second. */
@@ -43,11 +46,15 @@ final class SessionRefresh {
             "each new fence reads the loaded entities again, over " + COSTLY_ENTITIES + " in this transaction",
             "flush and clear the EntityManager between the fences, or use keepingEntities() of the guard");
 
-    /** Since Hibernate 6.3. */
+    /**
+     * Whether a session's fetch batch size can be set, as it can since Hibernate 6.3.
+     */
     private static final boolean FETCHES_IN_BATCHES =
             ClassUtils.hasMethod(Session.class, "setFetchBatchSize", int.class);
 
-    /** By Hibernate's mapping of the entity. */
+    /**
+     * Caches for each entity persister whether its table exists.
+     */
     private static final Map<Object, Boolean> HAS_TABLE = Collections.synchronizedMap(new WeakHashMap<>());
 
     private final SessionImplementor session;

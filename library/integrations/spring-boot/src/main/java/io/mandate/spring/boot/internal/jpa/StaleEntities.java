@@ -1,7 +1,10 @@
 package io.mandate.spring.boot.internal.jpa;
 
 import io.mandate.election.spi.jdbc.CallerWarning;
-/** The warning about entities that were loaded before a fence and cannot be read again after it. */
+/**
+ * Holds the warning that is logged when JPA entities were loaded before a guard's fence and cannot be refreshed, so
+ * that they may lack the previous leader's last writes.
+ */
 final class StaleEntities {
     static final CallerWarning WARNING = new CallerWarning(
             StaleEntities.class,

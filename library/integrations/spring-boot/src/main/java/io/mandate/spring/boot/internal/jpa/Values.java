@@ -23,7 +23,11 @@ import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.ConcurrencyFailureException;
 
-/** Compares the values of attributes between two sessions. */
+/**
+ * Compares an entity attribute in the application's Hibernate session with the value that a second session has just
+ * loaded. Unlike {@code equals}, it compares referenced entities by id, and tolerates the database's rounding of
+ * numbers and times.
+ */
 record Values(SessionImplementor session) {
     private static final int NANOS_PER_SECOND = 1_000_000_000;
 

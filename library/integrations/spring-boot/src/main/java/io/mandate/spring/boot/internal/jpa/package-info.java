@@ -1,4 +1,7 @@
-/** Brings the entities that Hibernate has loaded before a fence up to date. It is no API. */
+/**
+ * Refreshes the entities that Hibernate loaded before a guard fenced the transaction, so that they include the previous
+ * leader's last writes. This package is not public API.
+ */
 @NullMarked
 package io.mandate.spring.boot.internal.jpa;
 
