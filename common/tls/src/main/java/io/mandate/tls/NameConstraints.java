@@ -45,8 +45,8 @@ final class NameConstraints {
     private final List<Name> permitted = new ArrayList<>();
     private final List<Name> excluded = new ArrayList<>();
 
-    private NameConstraints(X509Certificate authority) {
-        for (byte[] subtrees : extension(authority, CONSTRAINTS)) {
+    private NameConstraints(X509Certificate ca) {
+        for (byte[] subtrees : extension(ca, CONSTRAINTS)) {
             for (byte[] subtree : Der.fields(subtrees)) {
                 (subtrees[0] == PERMITTED ? permitted : excluded).add(Name.of(Der.next(ByteBuffer.wrap(subtree))));
             }
@@ -58,19 +58,19 @@ final class NameConstraints {
      *
      * @param host the server's host name, which is checked too if the first certificate has no DNS name
      */
-    static void check(X509Certificate authority, List<X509Certificate> below, @Nullable String host)
+    static void check(X509Certificate ca, List<X509Certificate> below, @Nullable String host)
             throws CertificateException {
-        if (authority.getExtensionValue(CONSTRAINTS) == null) {
+        if (ca.getExtensionValue(CONSTRAINTS) == null) {
             return;
         }
-        String label = "the name constraints of the authority '" + authority.getSubjectX500Principal() + "'";
+        String label = "the name constraints of the CA '" + ca.getSubjectX500Principal() + "'";
         try {
             List<Name> names = new ArrayList<>();
             below.forEach(certificate -> names.addAll(alternativeNames(certificate)));
             if (host != null && alternativeNames(below.get(0)).stream().noneMatch(name -> name.kind() == HOST)) {
                 names.add(new Name(HOST, host.toLowerCase(Locale.ROOT)));
             }
-            NameConstraints constraints = new NameConstraints(authority);
+            NameConstraints constraints = new NameConstraints(ca);
             for (Name name : names) {
                 if (!constraints.allow(name)) {
                     throw new CertificateException(label + " forbid " + name + ": issue a certificate without it");

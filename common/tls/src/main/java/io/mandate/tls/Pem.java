@@ -71,9 +71,9 @@ public final class Pem {
         }
     }
 
-    /** Trusts what the authorities in a text have signed while they are valid, and nothing else. */
-    public static X509ExtendedTrustManager trust(String authorities) throws GeneralSecurityException {
-        return new Authorities(certificates(authorities), InstantSource.system());
+    /** Returns a trust manager that trusts only the CAs in a PEM text, and only while they are valid. */
+    public static X509ExtendedTrustManager trust(String caCertificates) throws GeneralSecurityException {
+        return new CaTrustManager(certificates(caCertificates), InstantSource.system());
     }
 
     /** Stays in memory, so PKCS #12 would derive a key from the empty password for nothing, which takes long. */

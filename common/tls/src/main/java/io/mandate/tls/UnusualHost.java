@@ -31,7 +31,7 @@ record UnusualHost(String name) {
         }
         boolean isUnusual = host.group(1).contains("_")
                 || host.group(2) != null
-                || (!Authorities.ADDRESS.matcher(host.group(1)).matches()
+                || (!CaTrustManager.ADDRESS.matcher(host.group(1)).matches()
                         && namesIn(certificate).stream().anyMatch(name -> name.endsWith(".")));
         return isUnusual ? Optional.of(new UnusualHost(host.group(1))) : Optional.empty();
     }

@@ -28,8 +28,8 @@ abstract class ConformanceConnections {
     private static final long TTL_MILLIS_MIN = 500;
 
     private static final long LONG_TTL_MILLIS = 120_000;
-    private static final long PATIENCE_MILLIS_MIN = 30_000;
-    private static final long PATIENCE_LATENCIES = 1_000;
+    private static final long TIMEOUT_MILLIS_MIN = 30_000;
+    private static final long TIMEOUT_LATENCIES = 1_000;
     private static final long TTL_LATENCIES = 20;
 
     final String prefix =
@@ -54,7 +54,7 @@ abstract class ConformanceConnections {
      * store is.
      */
     protected Duration patience() {
-        return Duration.ofMillis(Math.max(PATIENCE_MILLIS_MIN, PATIENCE_LATENCIES * latencyMillis));
+        return Duration.ofMillis(Math.max(TIMEOUT_MILLIS_MIN, TIMEOUT_LATENCIES * latencyMillis));
     }
 
     @BeforeEach

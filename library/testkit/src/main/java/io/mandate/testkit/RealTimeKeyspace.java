@@ -27,7 +27,7 @@ final class RealTimeKeyspace {
 
     private final long startNanos = System.nanoTime();
 
-    private long expiryLookNanos = Long.MAX_VALUE;
+    private long expiryCheckNanos = Long.MAX_VALUE;
 
     RealTimeKeyspace() {
         thread.setKeepAliveTime(IDLE_MILLIS, TimeUnit.MILLISECONDS);
@@ -74,20 +74,20 @@ final class RealTimeKeyspace {
     /** Runs on the thread. */
     LeaseGrant grant(long ttlMillis) {
         LeaseGrant granted = keyspace.grant(ttlMillis, 0, nowNanos());
-        lookAtExpiries();
+        scheduleExpiryCheck();
         return granted;
     }
 
     /** Ends expired leases even without requests, so that watches are notified. */
-    private void lookAtExpiries() {
+    private void scheduleExpiryCheck() {
         long nextNanos = keyspace.nextExpiryNanos();
-        if (nextNanos < expiryLookNanos) {
-            expiryLookNanos = nextNanos;
+        if (nextNanos < expiryCheckNanos) {
+            expiryCheckNanos = nextNanos;
             thread.schedule(
                     () -> {
-                        expiryLookNanos = Long.MAX_VALUE;
+                        expiryCheckNanos = Long.MAX_VALUE;
                         keyspace.expire(nowNanos());
-                        lookAtExpiries();
+                        scheduleExpiryCheck();
                     },
                     nextNanos - nowNanos(),
                     TimeUnit.NANOSECONDS);

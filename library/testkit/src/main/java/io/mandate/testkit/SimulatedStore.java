@@ -44,7 +44,7 @@ public final class SimulatedStore extends PlantingForwards {
     private StoreFaults faults = StoreFaults.NONE;
     private long awayUntilNanos;
     private long watchesStalledUntilNanos;
-    private long expiryLookNanos = Long.MAX_VALUE;
+    private long expiryCheckNanos = Long.MAX_VALUE;
 
     /** Creates an empty store with a reliable network. The seed determines all of the store's random choices. */
     public SimulatedStore(VirtualTime time, long seed) {
@@ -181,7 +181,7 @@ public final class SimulatedStore extends PlantingForwards {
 
     LeaseGrant grant(long ttlMillis) {
         LeaseGrant granted = keyspace.grant(ttlMillis, nanosUpTo(faults.expiryNanosMax()), time.nanos());
-        lookAtExpiries();
+        scheduleExpiryCheck();
         return granted;
     }
 
@@ -190,14 +190,14 @@ public final class SimulatedStore extends PlantingForwards {
     }
 
     /** Ends expired leases even without requests, so that watches are notified. */
-    private void lookAtExpiries() {
+    private void scheduleExpiryCheck() {
         long nextNanos = keyspace.nextExpiryNanos();
-        if (nextNanos < expiryLookNanos) {
-            expiryLookNanos = nextNanos;
+        if (nextNanos < expiryCheckNanos) {
+            expiryCheckNanos = nextNanos;
             time.after(nextNanos - time.nanos(), () -> {
-                expiryLookNanos = Long.MAX_VALUE;
+                expiryCheckNanos = Long.MAX_VALUE;
                 keyspace.expire(time.nanos());
-                lookAtExpiries();
+                scheduleExpiryCheck();
             });
         }
     }

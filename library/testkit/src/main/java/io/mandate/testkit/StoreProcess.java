@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class StoreProcess implements AutoCloseable {
-    private static final int FREEZE_LOOKS_MAX = 500;
+    private static final int FREEZE_POLLS_MAX = 500;
 
     private static final PortBlocks PORTS = new PortBlocks();
 
@@ -141,7 +141,7 @@ public final class StoreProcess implements AutoCloseable {
     public void freeze() throws IOException, InterruptedException {
         signal("-STOP");
         // On a busy machine the other threads go on answering until the one that got the signal has run.
-        for (int looks = 0; looks < FREEZE_LOOKS_MAX && process.isAlive() && !isStopped(); looks++) {
+        for (int polls = 0; polls < FREEZE_POLLS_MAX && process.isAlive() && !isStopped(); polls++) {
             Thread.sleep(10);
         }
     }

@@ -393,17 +393,17 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
             this.dueNanos = monotonicNanos() + Math.max(0, delayNanos);
             this.task = task;
             this.whenDue = whenDue;
-            look();
+            checkDue();
         }
 
-        private void look() {
+        private void checkDue() {
             long remainingNanos = dueNanos - monotonicNanos();
             if (remainingNanos <= 0) {
                 whenDue.accept(this::run);
                 return;
             }
             long standsNanos = Math.max(0, suspendedUntilNanos - time.nanos());
-            event = time.after(standsNanos + (long) Math.ceil(remainingNanos / rate), this::look);
+            event = time.after(standsNanos + (long) Math.ceil(remainingNanos / rate), this::checkDue);
         }
 
         private void run() {

@@ -55,7 +55,7 @@ final class ConfiguredClients implements Clients {
         String value = String.valueOf(settings.getOrDefault(name, allowed[0])).strip();
         if (!Set.of(allowed).contains(value) && !Set.of(allowed).contains(value.toLowerCase(Locale.ROOT))) {
             throw new IllegalArgumentException("the producer's setting " + name + " is '" + value
-                    + "', but the guard needs '" + allowed[0] + "': leave it out");
+                    + "', but the guard needs '" + allowed[0] + "': omit it");
         }
     }
 

@@ -29,12 +29,12 @@ final class FenceLog implements AutoCloseable {
     /**
      * How often a blocked read checks for a hanging transaction. Most reads end sooner.
      */
-    private static final Duration LOOK_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     /**
      * The check queries all brokers, and an unavailable broker must not delay the read for long.
      */
-    private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
 
     /**
      * The size of the first window of a backward search, in offsets. Each further window is four times as large.
@@ -154,7 +154,7 @@ final class FenceLog implements AutoCloseable {
 
     /** Continues a reading up to this offset at least, and waits for the open transactions before that. */
     void read(Reading reading, long end, Deadline deadline) {
-        Deadline nextLook = Deadline.after(LOOK_INTERVAL);
+        Deadline nextCheck = Deadline.after(CHECK_INTERVAL);
         Optional<OpenTransaction> open = Optional.empty();
         consumer.seek(partition, reading.position());
         // Compaction may meanwhile have replaced a record before the end by one after it, so no lag may remain.
@@ -163,9 +163,9 @@ final class FenceLog implements AutoCloseable {
             if (deadline.hasPassed()) {
                 throw open.isPresent() ? open.get().stillOpen() : notReadUpTo(end);
             }
-            if (nextLook.hasPassed()) {
-                open = look(deadline, null).filter(first -> first.startOffset() < end);
-                nextLook = Deadline.after(LOOK_INTERVAL);
+            if (nextCheck.hasPassed()) {
+                open = checkOpenTransaction(deadline, null).filter(first -> first.startOffset() < end);
+                nextCheck = Deadline.after(CHECK_INTERVAL);
             }
             consumer.poll(POLL).forEach(reading::add);
             long reached = position(deadline);
@@ -183,21 +183,21 @@ final class FenceLog implements AutoCloseable {
      * @throws BlockedException if it hangs
      */
     void requireNotHanging(String transactionalId, Deadline deadline) {
-        look(deadline, transactionalId);
+        checkOpenTransaction(deadline, transactionalId);
     }
 
     /**
      * Returns the first open transaction, or empty if the brokers report none. Throws if it hangs.
      */
-    private Optional<OpenTransaction> look(Deadline deadline, @Nullable String onlyOfId) {
-        Deadline look = deadline.atMost(LOOK_TIMEOUT);
+    private Optional<OpenTransaction> checkOpenTransaction(Deadline deadline, @Nullable String onlyOfId) {
+        Deadline checkDeadline = deadline.atMost(CHECK_TIMEOUT);
         Optional<OpenTransaction> open = Optional.empty();
         try {
-            open = OpenTransaction.firstIn(partition, admin, look);
+            open = OpenTransaction.firstIn(partition, admin, checkDeadline);
             if (open.isPresent() && onlyOfId != null) {
-                open.get().requireNotHanging(onlyOfId, admin, look);
+                open.get().requireNotHanging(onlyOfId, admin, checkDeadline);
             } else if (open.isPresent()) {
-                open.get().requireNotHanging(admin, look);
+                open.get().requireNotHanging(admin, checkDeadline);
             }
         } catch (InterruptException interrupted) {
             throw interrupted;

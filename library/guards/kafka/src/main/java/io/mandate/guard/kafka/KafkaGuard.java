@@ -53,11 +53,11 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
     private final Supplier<KafkaDraft<K, V>> drafts;
     private final NestedWrites nestedWrites;
 
-    private final AtomicReference<Turn> current;
+    private final AtomicReference<WriteQueue> current;
     private volatile boolean closed;
 
     /** A producer, and the lock at which writes wait for it. A later term replaces both if a write holds them. */
-    private static final class Turn {
+    private static final class WriteQueue {
         private final ReentrantLock lock = new ReentrantLock(true);
         private final Transactions transactions;
 
@@ -66,7 +66,7 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
          */
         private volatile long token = Long.MAX_VALUE;
 
-        Turn(Transactions transactions) {
+        WriteQueue(Transactions transactions) {
             this.transactions = transactions;
         }
     }
@@ -93,11 +93,11 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
         this.operationsKept = operationsKept;
         this.drafts = drafts;
         this.nestedWrites = nestedWrites;
-        this.current = new AtomicReference<>(newTurn());
+        this.current = new AtomicReference<>(newQueue());
     }
 
-    private Turn newTurn() {
-        return new Turn(new Transactions(clients, topic, resource, timeout));
+    private WriteQueue newQueue() {
+        return new WriteQueue(new Transactions(clients, topic, resource, timeout));
     }
 
     /**
@@ -166,11 +166,11 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
         nestedWrites.refuse(term);
         Deadline deadline = Deadline.after(timeout);
         try {
-            Turn turn = takeTurn(term, deadline);
+            WriteQueue queue = lockCurrentQueue(term, deadline);
             try {
-                return Retries.<T>until(deadline, resource, () -> attempt(turn, term, preparation, deadline));
+                return Retries.<T>until(deadline, resource, () -> attempt(queue, term, preparation, deadline));
             } finally {
-                leave(turn);
+                leave(queue);
             }
         } catch (KafkaFailure failure) {
             if (Thread.currentThread().isInterrupted()) {
@@ -182,39 +182,39 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
         }
     }
 
-    private Turn takeTurn(Term term, Deadline deadline) throws KafkaFailure {
+    private WriteQueue lockCurrentQueue(Term term, Deadline deadline) throws KafkaFailure {
         while (true) {
-            Turn turn = Objects.requireNonNull(current.get());
-            if (turn.lock.isHeldByCurrentThread()) {
+            WriteQueue queue = Objects.requireNonNull(current.get());
+            if (queue.lock.isHeldByCurrentThread()) {
                 throw new IllegalStateException("a write to " + resource
                         + " began within the work of another one: make all changes by its draft, or write after it");
             }
-            if (turn.token < term.token()) {
+            if (queue.token < term.token()) {
                 Retries.until(deadline, resource, () -> {
-                    turn.transactions.requireAdmitted(term, deadline);
+                    queue.transactions.requireAdmitted(term, deadline);
                     return true;
                 });
-                current.compareAndSet(turn, newTurn());
-                endSessionIfUnused(turn);
+                current.compareAndSet(queue, newQueue());
+                endSessionIfUnused(queue);
             } else {
-                lock(turn, term, deadline);
-                if (current.get() == turn) {
-                    return turn;
+                lock(queue, term, deadline);
+                if (current.get() == queue) {
+                    return queue;
                 }
-                leave(turn);
+                leave(queue);
             }
         }
     }
 
-    private void leave(Turn turn) {
-        turn.token = Long.MAX_VALUE;
-        turn.lock.unlock();
-        endSessionIfUnused(turn);
+    private void leave(WriteQueue queue) {
+        queue.token = Long.MAX_VALUE;
+        queue.lock.unlock();
+        endSessionIfUnused(queue);
     }
 
-    private void lock(Turn turn, Term term, Deadline deadline) {
+    private void lock(WriteQueue queue, Term term, Deadline deadline) {
         try {
-            if (!turn.lock.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
+            if (!queue.lock.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
                 String why = "other writes of this guard took " + timeout.toMillis() + " ms; shorten their work";
                 throw GuardException.nothingWritten(resource, why, null);
             }
@@ -224,12 +224,12 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
     }
 
     private <T extends @Nullable Object> T attempt(
-            Turn turn, Term term, Preparation<K, V, T> preparation, Deadline deadline) throws KafkaFailure {
+            WriteQueue queue, Term term, Preparation<K, V, T> preparation, Deadline deadline) throws KafkaFailure {
         if (closed) {
             throw new IllegalStateException("the guard of " + resource + " is closed: build another one");
         }
-        ResourceState state = turn.transactions.admit(term, deadline);
-        turn.token = term.token();
+        ResourceState state = queue.transactions.admit(term, deadline);
+        queue.token = term.token();
         KafkaDraft<K, V> draft = drafts.get();
         Prepared<T> prepared;
         try {
@@ -240,7 +240,7 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
             draft.end();
         }
         // Slow work must not use up the time for its transaction.
-        turn.transactions.commit(term, draft, prepared.operations(), Deadline.after(timeout));
+        queue.transactions.commit(term, draft, prepared.operations(), Deadline.after(timeout));
         return prepared.result();
     }
 
@@ -254,12 +254,12 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
         endSessionIfUnused(Objects.requireNonNull(current.get()));
     }
 
-    private void endSessionIfUnused(Turn turn) {
-        if ((closed || current.get() != turn) && !turn.lock.isHeldByCurrentThread() && turn.lock.tryLock()) {
+    private void endSessionIfUnused(WriteQueue queue) {
+        if ((closed || current.get() != queue) && !queue.lock.isHeldByCurrentThread() && queue.lock.tryLock()) {
             try {
-                turn.transactions.endSession();
+                queue.transactions.endSession();
             } finally {
-                turn.lock.unlock();
+                queue.lock.unlock();
             }
         }
     }

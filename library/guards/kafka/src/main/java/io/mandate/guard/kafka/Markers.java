@@ -46,7 +46,7 @@ final class Markers {
     /**
      * How long to wait for a marker or a response before querying the brokers for the cause of the delay.
      */
-    private static final Duration PATIENCE = Duration.ofMillis(500);
+    private static final Duration GRACE_PERIOD = Duration.ofMillis(500);
 
     /**
      * After this timeout, the write is retried with new clients.
@@ -61,7 +61,7 @@ final class Markers {
         /** The id has no records from this offset on. */
         long end = Long.MAX_VALUE;
 
-        boolean inDoubt = true;
+        boolean needsProof = true;
 
         /** The leader's epoch as it was seen last, and as it was seen before the last proof; -1 if it is unknown. */
         int leaderEpoch = -1;
@@ -88,7 +88,7 @@ final class Markers {
         this.producerId = producerId;
         this.fences = fences;
         partitions.put(log.partition(), new Known());
-        known(log.partition()).inDoubt = false;
+        known(log.partition()).needsProof = false;
     }
 
     /**
@@ -97,10 +97,10 @@ final class Markers {
      */
     List<RecordMetadata> awaitWritten(List<Future<RecordMetadata>> sent, Deadline deadline) {
         try {
-            sent.forEach(deadline.atMost(PATIENCE)::await);
+            sent.forEach(deadline.atMost(GRACE_PERIOD)::await);
         } catch (TimeoutException slow) {
             try {
-                requireExisting(partitions.keySet(), deadline.atMost(PATIENCE));
+                requireExisting(partitions.keySet(), deadline.atMost(GRACE_PERIOD));
             } catch (TimeoutException unanswered) {
                 // The records may still arrive.
             }
@@ -120,7 +120,7 @@ final class Markers {
                     known.start = offsets.getMin();
                     // A batch that was sent twice may be confirmed without an offset.
                     known.end = known.start < 0 ? Long.MAX_VALUE : offsets.getMax() + 1;
-                    known.inDoubt = true;
+                    known.needsProof = true;
                 });
     }
 
@@ -130,29 +130,29 @@ final class Markers {
      * @throws BlockedException if one hangs, or if that cannot be found out
      */
     void await(Set<TopicPartition> targets, Deadline deadline) {
-        Set<TopicPartition> doubted = new HashSet<>(targets);
-        doubted.removeIf(partitions::containsKey);
-        askForEnds(doubted, deadline);
-        doubted.addAll(targets);
-        doubted.add(log.partition());
-        Deadline patience = Deadline.after(PATIENCE);
-        for (int round = 0; stillDoubted(doubted); round++) {
+        Set<TopicPartition> unverified = new HashSet<>(targets);
+        unverified.removeIf(partitions::containsKey);
+        askForEnds(unverified, deadline);
+        unverified.addAll(targets);
+        unverified.add(log.partition());
+        Deadline graceEnd = Deadline.after(GRACE_PERIOD);
+        for (int round = 0; stillUnverified(unverified); round++) {
             if (round > 0) {
                 deadline.atMost(PAUSES.bound(round - 1)).sleep();
             }
             if (round > 0 && deadline.hasPassed()) {
-                throw unproved(doubted);
+                throw unproved(unverified);
             }
-            Set<TopicPartition> held = compareStableEnds(doubted, patience.hasPassed(), deadline);
+            Set<TopicPartition> held = compareStableEnds(unverified, graceEnd.hasPassed(), deadline);
             askForProducers(held, deadline.atMost(ANSWER_TIMEOUT));
             held.removeIf(this::isReadable);
             compareLeaders(held, deadline.atMost(ANSWER_TIMEOUT));
         }
     }
 
-    private boolean stillDoubted(Set<TopicPartition> doubted) {
-        doubted.removeIf(partition -> !known(partition).inDoubt);
-        return !doubted.isEmpty();
+    private boolean stillUnverified(Set<TopicPartition> unverified) {
+        unverified.removeIf(partition -> !known(partition).needsProof);
+        return !unverified.isEmpty();
     }
 
     private void askForEnds(Set<TopicPartition> asked, Deadline deadline) {
@@ -168,13 +168,13 @@ final class Markers {
     }
 
     /** Proof 1. Returns the partitions in which it failed for another reason than a marker on its way. */
-    private Set<TopicPartition> compareStableEnds(Set<TopicPartition> doubted, boolean impatient, Deadline deadline) {
+    private Set<TopicPartition> compareStableEnds(Set<TopicPartition> unverified, boolean overdue, Deadline deadline) {
         Set<TopicPartition> held = new HashSet<>();
-        ask(doubted, deadline, limit -> log.consumer().endOffsets(doubted, limit.remaining()))
+        ask(unverified, deadline, limit -> log.consumer().endOffsets(unverified, limit.remaining()))
                 .forEach((partition, stableEnd) -> {
                     if (stableEnd >= known(partition).end) {
                         proved(partition);
-                    } else if (impatient || stableEnd != known(partition).start) {
+                    } else if (overdue || stableEnd != known(partition).start) {
                         held.add(partition);
                     }
                 });
@@ -184,7 +184,7 @@ final class Markers {
     /** The clients wait for a deleted partition as for one without a leader, but a new producer can go on at once. */
     private <T> T ask(Set<TopicPartition> asked, Deadline deadline, Function<Deadline, T> question) {
         try {
-            return question.apply(deadline.atMost(PATIENCE));
+            return question.apply(deadline.atMost(GRACE_PERIOD));
         } catch (TimeoutException slow) {
             Deadline limit = deadline.atMost(ANSWER_TIMEOUT);
             try {
@@ -267,7 +267,7 @@ final class Markers {
 
     private void proved(TopicPartition partition) {
         Known known = known(partition);
-        known.inDoubt = false;
+        known.needsProof = false;
         known.provedLeaderEpoch = known.leaderEpoch;
     }
 
@@ -279,8 +279,8 @@ final class Markers {
         return producerId.isPresent() && !unreadableTopics.contains(partition.topic());
     }
 
-    private RuntimeException unproved(Set<TopicPartition> doubted) {
-        return doubted.stream()
+    private RuntimeException unproved(Set<TopicPartition> unverified) {
+        return unverified.stream()
                 .filter(partition -> !isReadable(partition))
                 .findAny()
                 .<RuntimeException>map(partition -> new BlockedException(
@@ -289,7 +289,7 @@ final class Markers {
                                 + " decide",
                         "grant Read on the topic, or run kafka-transactions.sh find-hanging and see "
                                 + OpenTransaction.GUIDE))
-                .orElseGet(() -> new TimeoutException("the last transaction has no marker in " + some(doubted)));
+                .orElseGet(() -> new TimeoutException("the last transaction has no marker in " + some(unverified)));
     }
 
     private static String some(Collection<TopicPartition> partitions) {

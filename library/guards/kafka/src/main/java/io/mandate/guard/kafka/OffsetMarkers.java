@@ -47,13 +47,13 @@ final class OffsetMarkers {
         Map<String, Set<TopicPartition>> next = new HashMap<>();
         offsets.forEach(consumed -> next.computeIfAbsent(consumed.group().groupId(), group -> new HashSet<>())
                 .addAll(consumed.offsets().keySet()));
-        Map<String, Set<TopicPartition>> doubted = new HashMap<>();
+        Map<String, Set<TopicPartition>> unverified = new HashMap<>();
         for (Map<String, Set<TopicPartition>> groups : List.of(sent, next)) {
             groups.forEach((group, partitions) ->
-                    doubted.computeIfAbsent(group, first -> new HashSet<>()).addAll(partitions));
+                    unverified.computeIfAbsent(group, first -> new HashSet<>()).addAll(partitions));
         }
         awaitCoordinator(deadline);
-        doubted.forEach((group, partitions) -> await(group, partitions, deadline));
+        unverified.forEach((group, partitions) -> await(group, partitions, deadline));
         sent = next;
     }
 
@@ -73,21 +73,21 @@ final class OffsetMarkers {
         return deadline.await(known).state() == TransactionState.PREPARE_COMMIT;
     }
 
-    private void await(String group, Set<TopicPartition> doubted, Deadline deadline) {
+    private void await(String group, Set<TopicPartition> unverified, Deadline deadline) {
         for (int round = 0; ; round++) {
-            doubted.removeAll(listed(group, doubted, true, deadline));
-            if (round == 0 && !doubted.isEmpty()) {
+            unverified.removeAll(listed(group, unverified, true, deadline));
+            if (round == 0 && !unverified.isEmpty()) {
                 // What is withheld from every read has another fault, which the producer will name.
-                doubted.retainAll(listed(group, doubted, false, deadline));
+                unverified.retainAll(listed(group, unverified, false, deadline));
             }
-            if (doubted.isEmpty()) {
+            if (unverified.isEmpty()) {
                 return;
             }
             Duration pause = PAUSES.bound(round);
             if (deadline.remaining().compareTo(pause.multipliedBy(2)) < 0) {
                 throw new BlockedException(
                         "a transaction on the offset of group '" + group + "' for "
-                                + doubted.iterator().next() + OpenTransaction.NOT_ENDED,
+                                + unverified.iterator().next() + OpenTransaction.NOT_ENDED,
                         "run kafka-transactions.sh find-hanging --topic __consumer_offsets, and see "
                                 + OpenTransaction.GUIDE);
             }

@@ -68,7 +68,7 @@ final class TopicCreation {
         } catch (UnknownTopicOrPartitionException missing) {
             create();
         } catch (GuardException unsafe) {
-            if (!configureIfBlank()) {
+            if (!configureIfUnused()) {
                 throw unsafe;
             }
             throw new TimeoutException("the brokers do not know the new settings of " + topic.name() + " yet");
@@ -194,7 +194,7 @@ final class TopicCreation {
      * Configures a topic that has neither records nor settings of its own. A broker creates such a topic by itself when
      * an idle producer asks for one that has been deleted.
      */
-    private boolean configureIfBlank() {
+    private boolean configureIfUnused() {
         var config = admin.describeConfigs(List.of(topic.resource())).all();
         var end = admin.listOffsets(Map.of(topic.partition(), OffsetSpec.latest()));
         var described = admin.describeTopics(List.of(topic.name())).allTopicNames();

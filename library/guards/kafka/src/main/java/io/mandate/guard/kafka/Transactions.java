@@ -45,7 +45,7 @@ final class Transactions {
     private @Nullable Unfinished unfinished;
 
     /** The session's copy of the fence has refused a term, and an operator may have changed the fence since. */
-    private boolean doubted;
+    private boolean fenceMayBeStale;
 
     Transactions(Clients clients, FenceTopic topic, String resource, Duration timeout) {
         this.clients = clients;
@@ -58,7 +58,7 @@ final class Transactions {
     ResourceState admit(Term term, Deadline deadline) throws KafkaFailure {
         term.requireValid(Duration.ZERO);
         Session current = session;
-        if (current == null || (doubted && !current.state().isOf(term))) {
+        if (current == null || (fenceMayBeStale && !current.state().isOf(term))) {
             current = KafkaFailure.from(() -> {
                 beginSessionIf(deadline, seen -> {
                     seen.fence().admit(resource, term);
@@ -72,7 +72,7 @@ final class Transactions {
             return current.state();
         } catch (GuardException refused) {
             // The session stays, because the rightful leader may share this guard.
-            doubted = true;
+            fenceMayBeStale = true;
             throw refused;
         }
     }
@@ -154,7 +154,7 @@ final class Transactions {
         FenceRecord next = current.next(fence);
 
         boolean usable = false;
-        KafkaFailure doubt;
+        KafkaFailure commitFailure;
         try {
             Session.Sent sent = KafkaFailure.from(() -> {
                 List<ProducerRecord<byte[], byte[]>> records = current.prepare(draft, deadline);
@@ -167,32 +167,32 @@ final class Transactions {
                 usable = !current.isExhausted();
                 return;
             } catch (KafkaFailure failure) {
-                doubt = failure;
+                commitFailure = failure;
             }
         } finally {
             if (!usable) {
                 endSession();
             }
         }
-        resolve(next, doubt);
+        resolve(next, commitFailure);
     }
 
     /** Returns if the commit took effect after all. */
-    private void resolve(FenceRecord sent, KafkaFailure doubt) throws KafkaFailure {
+    private void resolve(FenceRecord sent, KafkaFailure commitFailure) throws KafkaFailure {
         Deadline deadline = Deadline.after(timeout);
         Outcome outcome;
         try {
             outcome = Retries.until(deadline, resource, () -> KafkaFailure.from(() -> outcomeOf(sent, deadline)));
         } catch (KafkaFailure | GuardException unread) {
-            OutcomeUnknownException unknown = unknown(doubt, "the fence was not read (" + unread.getMessage() + ")");
+            OutcomeUnknownException unknown = unknown(commitFailure, "the fence was not read (" + unread.getMessage() + ")");
             unknown.addSuppressed(unread);
             throw unknown;
         }
         if (outcome == Outcome.FORGOTTEN) {
-            throw unknown(doubt, "at least " + FenceRecord.WRITERS_MAX + " other producers have written since");
+            throw unknown(commitFailure, "at least " + FenceRecord.WRITERS_MAX + " other producers have written since");
         }
         if (outcome != Outcome.COMMITTED) {
-            throw doubt.provedAborted();
+            throw commitFailure.provedAborted();
         }
     }
 
@@ -203,18 +203,18 @@ final class Transactions {
                 .outcomeOf(sent);
     }
 
-    private OutcomeUnknownException unknown(KafkaFailure doubt, String why) {
+    private OutcomeUnknownException unknown(KafkaFailure commitFailure, String why) {
         return new OutcomeUnknownException(
                 resource,
-                "its commit failed (" + doubt.getMessage() + "), and " + why
+                "its commit failed (" + commitFailure.getMessage() + "), and " + why
                         + "; repeat it by once(…), or call fence(…) and then read the topic or the offsets",
-                doubt.cause());
+                commitFailure.cause());
     }
 
     void endSession() {
         Session ending = session;
         session = null;
-        doubted = false;
+        fenceMayBeStale = false;
         if (ending != null) {
             ending.close();
         }

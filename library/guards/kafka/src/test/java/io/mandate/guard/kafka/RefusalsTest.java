@@ -58,7 +58,7 @@ class RefusalsTest {
         assertThatThrownBy(() -> KafkaGuard.on(Map.of("bootstrap.servers", "127.0.0.1:1", name, value), BYTES, BYTES)
                         .resource("orders")
                         .build())
-                .hasMessageContainingAll(name, value, "leave it out");
+                .hasMessageContainingAll(name, value, "omit it");
     }
 
     @Test

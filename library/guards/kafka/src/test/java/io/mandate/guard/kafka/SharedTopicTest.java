@@ -189,7 +189,7 @@ class SharedTopicTest {
         public void close() {}
     }
 
-    /** The guard has no doubt about the partition that is gone, so only the record's missing answer can show that. */
+    /** The guard has already verified the partition that is gone, so only the record's missing answer can show that. */
     @Test
     void aWriteDoesNotWaitForAPartitionThatIsGoneAndWasNeverWritten() {
         await(cluster.admin

@@ -59,14 +59,14 @@ record CallerTransactions(List<KeptAdmissions> open, List<KeptAdmissions> active
         }
         long endNanos = System.nanoTime() + timeout.toNanos();
         CompletableFuture<Void> left = new CompletableFuture<>();
-        CompletableFuture<Void> turn = open.get(0).queue(key, left);
-        Function<Void, CompletableFuture<Admission>> admit = itsTurn -> again(key)
+        CompletableFuture<Void> earlierCalls = open.get(0).queue(key, left);
+        Function<Void, CompletableFuture<Admission>> admit = done -> again(key)
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> acquire.apply(Duration.ofNanos(Math.max(0, endNanos - System.nanoTime()))));
         // On the thread of the call before, a long queue would overflow the stack.
-        CompletableFuture<Admission> admitted = turn.isDone()
-                ? turn.thenCompose(admit)
-                : turn.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).thenComposeAsync(admit);
+        CompletableFuture<Admission> admitted = earlierCalls.isDone()
+                ? earlierCalls.thenCompose(admit)
+                : earlierCalls.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).thenComposeAsync(admit);
         return admitted.whenComplete((admission, failure) -> {
                     if (failure != null) {
                         left.complete(null);

@@ -53,12 +53,12 @@ final class KeptAdmissions {
     CompletableFuture<Void> queue(Object key, CompletableFuture<Void> left) {
         CompletableFuture<Void> last = new CompletableFuture<>();
         CompletableFuture<Void> before = queues.put(key, last);
-        CompletableFuture<Void> turn = before == null ? CompletableFuture.completedFuture(null) : before;
-        turn.runAfterBoth(left, () -> {
+        CompletableFuture<Void> earlierCalls = before == null ? CompletableFuture.completedFuture(null) : before;
+        earlierCalls.runAfterBoth(left, () -> {
             queues.remove(key, last);
             last.complete(null);
         });
-        return turn.copy();
+        return earlierCalls.copy();
     }
 
     /** Leaves the latest admission with a key before the transaction has completed. */

@@ -40,7 +40,7 @@ final class LeaderWork {
     /**
      * How many times a follower polls for the leader's record, which release 0.0.2 and earlier never write.
      */
-    private static final int LOOKS_MAX = 5;
+    private static final int POLLS_MAX = 5;
 
     private static final Executor LATER = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
 
@@ -96,17 +96,17 @@ final class LeaderWork {
     void compareIn(Election candidate) {
         LeaseStore shared = store;
         if (shared != null && !names.isEmpty()) {
-            candidate.observe(leader -> leader.ifPresent(present -> compare(shared, present, LOOKS_MAX)));
+            candidate.observe(leader -> leader.ifPresent(present -> compare(shared, present, POLLS_MAX)));
         }
     }
 
-    private void compare(LeaseStore shared, Leader leader, int looks) {
+    private void compare(LeaseStore shared, Leader leader, int pollsLeft) {
         shared.read(key).thenAccept(found -> {
             String text = found.map(Entry::value).orElse("");
             if (text.startsWith(head(leader.token()))) {
                 warnOfMissing(leader, Set.copyOf(List.of(text.split(" "))));
-            } else if (looks > 1) {
-                LATER.execute(() -> compare(shared, leader, looks - 1));
+            } else if (pollsLeft > 1) {
+                LATER.execute(() -> compare(shared, leader, pollsLeft - 1));
             }
         });
     }

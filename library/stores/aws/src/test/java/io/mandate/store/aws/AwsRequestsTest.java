@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class AwsRequestsTest {
     private static final Duration TIMEOUT = Duration.ofMillis(100);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration LONG_TIMEOUT = Duration.ofSeconds(60);
 
     private final AwsFailures failures = new AwsFailures("the bucket", "S3", TIMEOUT, code -> "");
 
@@ -26,11 +26,11 @@ class AwsRequestsTest {
     @Test
     void onlyTheFirstRequestHasTimeForTheStartOfTheSdk() {
         assertThat(requests.limits().apiCallTimeout()).contains(Duration.ofSeconds(10));
-        assertThat(requests.read(true, "read", AwsRequestsTest::slowAnswer)).succeedsWithin(PATIENCE);
+        assertThat(requests.read(true, "read", AwsRequestsTest::slowAnswer)).succeedsWithin(LONG_TIMEOUT);
 
         assertThat(requests.limits().apiCallTimeout()).contains(TIMEOUT);
         assertThat(requests.read(true, "read", client -> new CompletableFuture<String>()))
-                .failsWithin(PATIENCE)
+                .failsWithin(LONG_TIMEOUT)
                 .withThrowableThat()
                 .withMessageContaining("within 100 ms");
     }

@@ -31,7 +31,7 @@ class RenewedCredentialsTest {
     private final RenewedCredentials credentials = new RenewedCredentials(
             () -> {
                 searches.incrementAndGet();
-                return new CredentialSource("the role", "mend it", () -> {
+                return new CredentialSource("the role", "fix it", () -> {
                     providers.incrementAndGet();
                     return () -> answers.remove().get();
                 });
@@ -94,7 +94,7 @@ class RenewedCredentialsTest {
 
         assertThatExceptionOfType(StoreException.class)
                 .isThrownBy(this::id)
-                .withMessage("no credentials for AWS came from the role (STS is away); mend it");
+                .withMessage("no credentials for AWS came from the role (STS is away); fix it");
 
         nanos.addAndGet(RenewedCredentials.PAUSE_NANOS);
         answers.add(() -> keys("new", FUTURE));

@@ -117,7 +117,7 @@ public final class AzureCredential {
         String parameters = query.strip().replaceFirst("^\\?", "");
         if (!SIGNATURE.matcher(parameters).matches()) {
             throw new IllegalArgumentException(
-                    "the shared access signature has no parameter sig, or blanks: copy all of"
+                    "the shared access signature has no parameter sig, or contains spaces: copy all of"
                             + " what 'az storage container generate-sas' prints, without quotes");
         }
         return parameters;

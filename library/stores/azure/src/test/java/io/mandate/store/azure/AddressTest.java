@@ -93,7 +93,7 @@ class AddressTest {
                 .satisfies(refused -> assertThat(refused.getMessage()).doesNotContain("secret"));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> AzureCredential.signature("sv=1 sig=secret"))
-                .withMessageContaining("has no parameter sig, or blanks")
+                .withMessageContaining("has no parameter sig, or contains spaces")
                 .satisfies(refused -> assertThat(refused.getMessage()).doesNotContain("secret"));
     }
 }

@@ -72,7 +72,7 @@ final class Requests implements AutoCloseable {
         } else {
             table().copy()
                     .orTimeout(Math.max(OPEN_MILLIS, timeout.present().toMillis()), TimeUnit.MILLISECONDS)
-                    .thenCompose(open -> inTurn(forLease, asked, () -> question.apply(open)))
+                    .thenCompose(open -> enqueue(forLease, asked, () -> question.apply(open)))
                     .whenComplete((value, failure) -> {
                         if (failure == null) {
                             asked.answer.complete(value);
@@ -84,7 +84,7 @@ final class Requests implements AutoCloseable {
         return asked.answer.whenComplete((value, failure) -> unanswered.remove(asked));
     }
 
-    private <A> CompletableFuture<A> inTurn(boolean forLease, Asked<A> asked, Supplier<CompletionStage<A>> send) {
+    private <A> CompletableFuture<A> enqueue(boolean forLease, Asked<A> asked, Supplier<CompletionStage<A>> send) {
         CompletableFuture<A> sent = new CompletableFuture<>();
         // A request that has failed by closing is not sent any more.
         asked.answer.whenComplete((value, failure) -> sent.cancel(false));

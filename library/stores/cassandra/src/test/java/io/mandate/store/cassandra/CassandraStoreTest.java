@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("servers")
 @Execution(ExecutionMode.SAME_THREAD) // One of the tests freezes the server.
 class CassandraStoreTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration LONG_TIMEOUT = Duration.ofSeconds(60);
 
     private static final Cluster CLUSTER = Cluster.shared();
 
@@ -140,7 +140,7 @@ class CassandraStoreTest {
     @CsvSource({"false, SERIAL, QUORUM", "true, LOCAL_SERIAL, LOCAL_QUORUM"})
     void allRequestsTakePartInTheConsensus(
             boolean perDatacenter, DefaultConsistencyLevel consensus, DefaultConsistencyLevel written) {
-        CassandraOptions options = new CassandraOptions("app", perDatacenter, PATIENCE);
+        CassandraOptions options = new CassandraOptions("app", perDatacenter, LONG_TIMEOUT);
         RecordTable table =
                 RecordTable.open(ADMINISTRATOR, options).toCompletableFuture().join();
 
@@ -190,15 +190,15 @@ class CassandraStoreTest {
                         .name("frozen")
                         .ttl(Duration.ofSeconds(2))
                         .join()) {
-            Leadership first = election.lead().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            Leadership first = election.lead().get(LONG_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             node.freeze();
             try {
-                first.term().ended().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+                first.term().ended().get(LONG_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             } finally {
                 node.thaw();
             }
             first.close();
-            try (Leadership second = election.lead().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+            try (Leadership second = election.lead().get(LONG_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 assertThat(second.term().token()).isGreaterThan(first.term().token());
             }
         }
@@ -290,7 +290,7 @@ class CassandraStoreTest {
 
             eventually("Cassandra allows another change", () -> changePassword("rotated", "second"));
             eventually("the first password is refused", () -> isRefused("rotated", "first"));
-            assertThat(store.read("keys/1")).succeedsWithin(PATIENCE);
+            assertThat(store.read("keys/1")).succeedsWithin(LONG_TIMEOUT);
 
             Files.writeString(file, "second\n");
             relay.silenceConnections();
@@ -319,10 +319,10 @@ class CassandraStoreTest {
     @Test
     void noLimitOfTheDriverIsShorterThanALongTimeout() {
         Map<String, String> login = Map.of(OwnSession.USER, "app", OwnSession.PASSWORD, "secret");
-        try (OwnSession own = new OwnSession(CLUSTER.addresses(), login, PATIENCE)) {
+        try (OwnSession own = new OwnSession(CLUSTER.addresses(), login, LONG_TIMEOUT)) {
             RecordTable table = own.open()
                     .thenCompose(
-                            session -> RecordTable.open(session, options("app").withTimeout(PATIENCE)))
+                            session -> RecordTable.open(session, options("app").withTimeout(LONG_TIMEOUT)))
                     .join();
             DriverExecutionProfile profile =
                     Objects.requireNonNull(table.select().bind().getExecutionProfile());
@@ -332,7 +332,7 @@ class CassandraStoreTest {
                             DefaultDriverOption.HEARTBEAT_TIMEOUT,
                             DefaultDriverOption.CONNECTION_CONNECT_TIMEOUT,
                             DefaultDriverOption.CONNECTION_INIT_QUERY_TIMEOUT))
-                    .allMatch(limit -> profile.getDuration(limit).equals(PATIENCE));
+                    .allMatch(limit -> profile.getDuration(limit).equals(LONG_TIMEOUT));
         }
     }
 

@@ -68,7 +68,7 @@ public record ConsulOptions(
         }
         if (!isToken(token)) {
             throw new IllegalArgumentException(
-                    "the token has blanks or other characters that no secret id has: remove them");
+                    "the token has spaces or other characters that no secret id has: remove them");
         }
         requireName("datacenter", datacenter);
         requireName("namespace", namespace);

@@ -29,7 +29,7 @@ import software.amazon.awssdk.services.dynamodb.model.TableDescription;
 
 @Tag("servers")
 class DynamoDbStoreTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration LONG_TIMEOUT = Duration.ofSeconds(60);
 
     @AutoClose
     private static final Dynalite SERVER = Dynalite.start();
@@ -40,7 +40,7 @@ class DynamoDbStoreTest {
     @Test
     void aMissingTableIsNamedWithTheCommandThatCreatesIt() {
         try (CasStore store =
-                Clients.records(SERVER, DynamoDbOptions.of("missing").withTimeout(PATIENCE))) {
+                Clients.records(SERVER, DynamoDbOptions.of("missing").withTimeout(LONG_TIMEOUT))) {
             assertThat(failure(store.read("keys/1")))
                     .isEqualTo(
                             "there is no DynamoDB table missing in the region eu-central-1 of this account: create it"
@@ -55,7 +55,7 @@ class DynamoDbStoreTest {
         DynamoDbOptions options = DynamoDbOptions.of("created").withTableCreated();
         try (LeaseStore store = DynamoDbStore.on(APPLICATION, options);
                 Election election = Election.on(store).name("billing").join();
-                Leadership leadership = election.lead().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+                Leadership leadership = election.lead().get(LONG_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
             assertThat(leadership.term().token()).isPositive();
         }
 
@@ -92,7 +92,7 @@ class DynamoDbStoreTest {
                         .equals("ACTIVE"));
 
         try (CasStore store =
-                Clients.records(SERVER, DynamoDbOptions.of("foreign").withTimeout(PATIENCE))) {
+                Clients.records(SERVER, DynamoDbOptions.of("foreign").withTimeout(LONG_TIMEOUT))) {
             assertThat(failure(store.read("keys/1")))
                     .isEqualTo(
                             "DynamoDB table foreign has another key than the string name: give Mandate a table of its"
@@ -133,12 +133,12 @@ class DynamoDbStoreTest {
                     Election election = Election.on(store).name("billing").join()) {
                 CompletableFuture<Leadership> waiting = election.lead();
                 server.startAgain();
-                Leadership first = waiting.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+                Leadership first = waiting.get(LONG_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
                 server.stop();
-                first.term().ended().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+                first.term().ended().get(LONG_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
                 first.close();
                 server.startAgain();
-                try (Leadership second = election.lead().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+                try (Leadership second = election.lead().get(LONG_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                     assertThat(second.term().token()).isGreaterThan(first.term().token());
                 }
             }

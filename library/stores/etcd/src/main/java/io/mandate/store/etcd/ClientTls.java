@@ -37,14 +37,14 @@ final class ClientTls extends SslContext {
 
     /** @param certificateAndKey two files, or none */
     record Settings(
-            @Nullable Path authorities,
+            @Nullable Path caFile,
             List<Path> certificateAndKey,
             boolean verifies,
             @Nullable SSLContext given) {
         static final Settings NONE = new Settings(null, List.of(), true, null);
 
         boolean isNone() {
-            return authorities == null && certificateAndKey.isEmpty() && verifies && given == null;
+            return caFile == null && certificateAndKey.isEmpty() && verifies && given == null;
         }
     }
 
@@ -52,7 +52,7 @@ final class ClientTls extends SslContext {
 
     ClientTls(Settings settings) {
         this.context = new Reloading<>(
-                Stream.concat(Stream.ofNullable(settings.authorities), settings.certificateAndKey.stream())
+                Stream.concat(Stream.ofNullable(settings.caFile), settings.certificateAndKey.stream())
                         .toList(),
                 () -> load(settings));
     }
@@ -86,8 +86,8 @@ final class ClientTls extends SslContext {
     private static SslContext build(SslContextBuilder builder, Settings settings) {
         if (!settings.verifies) {
             builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
-        } else if (settings.authorities != null) {
-            builder.trustManager(PemFiles.<TrustManager>read(settings.authorities, Pem::trust));
+        } else if (settings.caFile != null) {
+            builder.trustManager(PemFiles.<TrustManager>read(settings.caFile, Pem::trust));
         }
         if (!settings.certificateAndKey.isEmpty()) {
             builder.keyManager(PemFiles.keys(settings.certificateAndKey.get(0), settings.certificateAndKey.get(1)));

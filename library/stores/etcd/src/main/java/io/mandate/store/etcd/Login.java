@@ -181,7 +181,7 @@ final class Login {
                 return "; the password is empty";
             }
             if (!password.equals(password.strip())) {
-                return "; the password begins or ends with a blank";
+                return "; the password begins or ends with a space";
             }
             return Normalizer.isNormalized(password, Normalizer.Form.NFC)
                     ? ""

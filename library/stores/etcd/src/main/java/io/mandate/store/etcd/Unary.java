@@ -113,12 +113,12 @@ final class Unary {
             Link link = endpoints.current(lane);
             long sentNanos = System.nanoTime();
             long leftNanos = endNanos - sentNanos;
-            long patienceNanos = Math.min(leftNanos, attemptNanos());
+            long attemptTimeoutNanos = Math.min(leftNanos, attemptNanos());
             ClientCall<Q, A> call = ClientInterceptors.intercept(
                             link.channel(), MetadataUtils.newAttachHeadersInterceptor(metadata.at(attempt)))
                     .newCall(
                             method,
-                            CallOptions.DEFAULT.withDeadlineAfter(Math.max(1, patienceNanos), TimeUnit.NANOSECONDS));
+                            CallOptions.DEFAULT.withDeadlineAfter(Math.max(1, attemptTimeoutNanos), TimeUnit.NANOSECONDS));
             ClientCalls.asyncUnaryCall(call, request.at(attempt), new StreamObserver<>() {
                 private @Nullable A value;
 

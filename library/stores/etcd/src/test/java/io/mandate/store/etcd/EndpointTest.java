@@ -87,7 +87,7 @@ class EndpointTest {
     }
 
     @Test
-    void aListHasBlanksEmptyPlacesAndRepetitions() {
+    void aListHasSpacesEmptyPlacesAndRepetitions() {
         assertThat(Endpoint.parseAll(List.of("a:1, http://a:1/ ,,b:2,", " ", "HTTP://A:1")))
                 .containsExactly(new Endpoint("a", 1, false), new Endpoint("b", 2, false));
     }

@@ -141,7 +141,7 @@ class LoginTest {
                 .hasMessageNotContaining("wrong-password");
         assertThat(logins).hasValue(1);
         password = "pasted ";
-        assertThatThrownBy(this::connect).hasMessageContaining("ends with a blank");
+        assertThatThrownBy(this::connect).hasMessageContaining("ends with a space");
 
         Path file = directory.resolve("password");
         String address = node.address() + "?user=root&password-file=" + file;

@@ -190,7 +190,7 @@ final class CheckedTable {
     }
 
     /** As {@link CasStore#checksWitness}. */
-    boolean checksWitness() {
+    boolean checksPrecondition() {
         Known database = known;
         return database != null && database.found.sql().isPostgresItself();
     }

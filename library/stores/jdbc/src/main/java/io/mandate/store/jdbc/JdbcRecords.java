@@ -154,13 +154,13 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
 
     @Override
     public boolean checksWitness() {
-        return table.checksWitness();
+        return table.checksPrecondition();
     }
 
     @Override
     public CompletableFuture<Optional<String>> compareAndSet(
-            String name, String expectedVersion, String content, String summary, Witness witness) {
-        return write(new RecordTable.Write(name, expectedVersion, content, summary, witness));
+            String name, String expectedVersion, String content, String summary, Witness precondition) {
+        return write(new RecordTable.Write(name, expectedVersion, content, summary, precondition));
     }
 
     private CompletableFuture<Optional<String>> write(RecordTable.Write write) {

@@ -81,7 +81,7 @@ record RecordSql(Dialect dialect, String table, String timeline, String settings
     /**
      * Returns the clause that makes {@link #update} also require another record's name and version, as parameters.
      */
-    String witness() {
+    String precondition() {
         return " AND EXISTS (SELECT 1 FROM " + name() + " witness WHERE witness.name = ? AND witness.version = ?)";
     }
 

@@ -25,7 +25,7 @@ final class RecordTable {
             String expectedVersion,
             String content,
             String summary,
-            @Nullable Witness witness) {}
+            @Nullable Witness precondition) {}
 
     /** @param settings the value of {@link RecordSql#settings}; empty for none */
     record Read(List<VersionedRecord> records, String settings) {}
@@ -86,11 +86,11 @@ final class RecordTable {
     /** As {@link io.mandate.election.store.records.CasStore#compareAndSet}. */
     Optional<String> write(Connection connection, Write write) throws SQLException {
         String name = write.name;
-        Witness witness = write.witness;
+        Witness precondition = write.precondition;
         RecordVersion expected = RecordVersion.parse(write.expectedVersion);
         RecordVersion next = expected.next();
         boolean creates = expected.stored().isEmpty();
-        if (witness != null && (creates || !sql.isPostgresItself())) {
+        if (precondition != null && (creates || !sql.isPostgresItself())) {
             return Optional.empty();
         }
         boolean written = setup.run(connection, () -> {
@@ -107,10 +107,10 @@ final class RecordTable {
                 if (sql.writesNameTimeline()) {
                     statement.setString(place++, expected.timeline());
                 }
-                if (witness != null) {
-                    statement.setString(place++, witness.name());
+                if (precondition != null) {
+                    statement.setString(place++, precondition.name());
                     statement.setString(
-                            place, RecordVersion.parse(witness.version()).stored());
+                            place, RecordVersion.parse(precondition.version()).stored());
                 }
                 boolean changed = hasWritten(statement, name);
                 if (sql.dialect() == Dialect.POSTGRESQL) {
@@ -128,7 +128,7 @@ final class RecordTable {
     }
 
     private String text(boolean creates, Write write) {
-        String update = sql.update(timeout) + (write.witness == null ? "" : sql.witness());
+        String update = sql.update(timeout) + (write.precondition == null ? "" : sql.precondition());
         return sql.dialect().rowCount().text(creates ? sql.insert(timeout) : update) + notification(write.name);
     }
 

@@ -56,7 +56,7 @@ final class Requests {
     /**
      * While requests wait, workers are checked for being overdue this many times in each request timeout.
      */
-    private static final int LOOKS_PER_TIMEOUT = 4;
+    private static final int CHECKS_PER_TIMEOUT = 4;
     /** A request does not wait for a worker that has been busy for so long: about the time of a login. */
     private static final long SLOW_MILLIS = 50;
     /**
@@ -88,7 +88,7 @@ final class Requests {
     private final Set<Asked<?>> unanswered = new LinkedHashSet<>();
     private @Nullable Asked<?> background;
     private long parallelUntilNanos = System.nanoTime();
-    private boolean looksAgain;
+    private boolean checkScheduled;
     private boolean closed;
 
     /** How long the test of an idle connection may take: on a slow database, as long as the last request may. */
@@ -216,16 +216,16 @@ final class Requests {
         if (connectionIsFree && servable > 0) {
             missing = Math.max(1, missing);
         }
-        if (!borrowed && takeTurns(waiting, now)) {
+        if (!borrowed && oneWorkerSuffices(waiting, now)) {
             missing = Math.min(missing, 1 - (connectionIsFree ? running(now) : workers.active(now)));
         }
         for (int i = missing; i > 0 && workers.mayStart(now); i--) {
             added.add(workers.start(now));
         }
-        if (!looksAgain && waiting > 0) {
-            looksAgain = true;
-            long pauseMillis = timeoutMillis / LOOKS_PER_TIMEOUT;
-            after(borrowed ? pauseMillis : Math.min(pauseMillis, SLOW_MILLIS / 2), this::lookAgain);
+        if (!checkScheduled && waiting > 0) {
+            checkScheduled = true;
+            long pauseMillis = timeoutMillis / CHECKS_PER_TIMEOUT;
+            after(borrowed ? pauseMillis : Math.min(pauseMillis, SLOW_MILLIS / 2), this::checkAgain);
         }
         return added;
     }
@@ -235,7 +235,7 @@ final class Requests {
     }
 
     /** Whether one worker is enough. A lease never waits for a slow request, however scarce connections are. */
-    private boolean takeTurns(int waiting, long now) {
+    private boolean oneWorkerSuffices(int waiting, long now) {
         boolean slow = waiting > 0 && workers.hasSlowOne(TimeUnit.MILLISECONDS.toNanos(SLOW_MILLIS), now);
         if (slow || waiting + running(now) >= LOAD_REQUESTS) {
             parallelUntilNanos = now + PARALLEL_NANOS;
@@ -243,8 +243,8 @@ final class Requests {
         return connections.areScarce() ? !slow || leases.isEmpty() : parallelUntilNanos - now <= 0;
     }
 
-    private synchronized void lookAgain() {
-        looksAgain = false;
+    private synchronized void checkAgain() {
+        checkScheduled = false;
         startWorkers();
     }
 

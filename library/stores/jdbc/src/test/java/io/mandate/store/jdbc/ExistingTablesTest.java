@@ -41,7 +41,7 @@ class ExistingTablesTest {
         return guard.once(term(2), id, connection -> "run " + runs.incrementAndGet());
     }
 
-    private void assertRefusedUntilMended(Server server, String table, String change, String cause) throws Exception {
+    private void assertRefusedUntilFixed(Server server, String table, String change, String cause) throws Exception {
         JdbcGuard guard = created(server);
         guard.fence(term(1));
         Server.execute(server.url(), "ALTER TABLE " + schema + "." + table + " " + change);
@@ -60,19 +60,19 @@ class ExistingTablesTest {
     @ParameterizedTest
     @ValueSource(strings = {"mandate_fence", "mandate_operation"})
     void anUnloggedTableIsRefused(String table) throws Exception {
-        assertRefusedUntilMended(Server.POSTGRESQL, table, "SET UNLOGGED", "UNLOGGED");
+        assertRefusedUntilFixed(Server.POSTGRESQL, table, "SET UNLOGGED", "UNLOGGED");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"mandate_fence", "mandate_operation"})
     void aTableWithoutTransactionsIsRefused(String table) throws Exception {
-        assertRefusedUntilMended(Server.MARIADB, table, "ENGINE=Aria", "Aria");
+        assertRefusedUntilFixed(Server.MARIADB, table, "ENGINE=Aria", "Aria");
     }
 
     @Test
     @Tag("long")
     void alsoOnMySql() throws Exception {
-        assertRefusedUntilMended(Server.MYSQL, "mandate_fence", "ENGINE=MyISAM", "MyISAM");
+        assertRefusedUntilFixed(Server.MYSQL, "mandate_fence", "ENGINE=MyISAM", "MyISAM");
     }
 
     @Test

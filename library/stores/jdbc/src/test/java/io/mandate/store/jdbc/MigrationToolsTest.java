@@ -104,7 +104,7 @@ class MigrationToolsTest {
         assertKept(url);
     }
 
-    /** The release's files begin with "--liquibase", and to MySQL two dashes without a blank are no comment. */
+    /** The release's files begin with "--liquibase", and to MySQL two dashes without a space are no comment. */
     @ParameterizedTest
     @ValueSource(strings = {"mysql", "mariadb"})
     void aMigrationThatHasFailedWithTheReleaseNeedsARepairAndNothingElse(String vendor) throws Exception {

@@ -181,7 +181,7 @@ final class ApiClient implements AutoCloseable {
                     failure);
         }
         String remedy = failure instanceof SSLException
-                ? "give it the certificate of the authority that signed the server's, and use a name that is in the"
+                ? "give it the certificate of the CA that signed the server's, and use a name that is in the"
                         + " server's certificate"
                 : "see whether it runs, and whether this is its address";
         return new StoreException(

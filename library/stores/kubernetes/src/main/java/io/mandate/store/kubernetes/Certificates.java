@@ -27,24 +27,24 @@ final class Certificates {
         }
     }
 
-    static SSLContext trusting(String authority) {
-        return context(trust(authority), null);
+    static SSLContext trusting(String ca) {
+        return context(trust(ca), null);
     }
 
-    static SSLContext trusting(String authority, String certificate, String key) {
+    static SSLContext trusting(String ca, String certificate, String key) {
         KeyManager[] keys = keys(certificate, key);
-        return context(trust(authority), keys);
+        return context(trust(ca), keys);
     }
 
     /**
      * An empty {@code ca} selects the JVM's CAs, and an empty {@code certificate} means no client certificate.
      */
-    static SSLContext of(String authority, String certificate, String key) {
-        if (authority.isEmpty() && certificate.isEmpty()) {
+    static SSLContext of(String ca, String certificate, String key) {
+        if (ca.isEmpty() && certificate.isEmpty()) {
             return ofJvm();
         }
         return context(
-                authority.isEmpty() ? null : trust(authority), certificate.isEmpty() ? null : keys(certificate, key));
+                ca.isEmpty() ? null : trust(ca), certificate.isEmpty() ? null : keys(certificate, key));
     }
 
     private static KeyManager[] keys(String certificate, String key) {
@@ -56,12 +56,12 @@ final class Certificates {
         }
     }
 
-    private static TrustManager[] trust(String authority) {
+    private static TrustManager[] trust(String ca) {
         try {
-            return new TrustManager[] {Pem.trust(authority)};
+            return new TrustManager[] {Pem.trust(ca)};
         } catch (GeneralSecurityException unusable) {
             throw new IllegalArgumentException(
-                    "the authority's certificate cannot be used: " + unusable.getMessage(), unusable);
+                    "the CA certificate cannot be used: " + unusable.getMessage(), unusable);
         }
     }
 

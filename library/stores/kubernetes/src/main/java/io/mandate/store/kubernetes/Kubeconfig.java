@@ -143,12 +143,12 @@ final class Kubeconfig {
             // kubectl sends no credentials in plain HTTP.
             return Issued.of(new Access("", impersonation, Certificates.ofJvm(), proxy));
         }
-        String authority = authority();
-        UserSecrets secrets = plugin == null ? written() : plugin.run(authority);
+        String ca = ca();
+        UserSecrets secrets = plugin == null ? written() : plugin.run(ca);
         Access access = new Access(
                 BearerToken.checked(secrets.token()),
                 impersonation,
-                contexts.of(authority, secrets.certificate(), secrets.key(), serverName()),
+                contexts.of(ca, secrets.certificate(), secrets.key(), serverName()),
                 proxy);
         return plugin == null ? Issued.of(access) : new Issued<>(access, secrets.end(), PLUGIN_KEPT_MAX);
     }
@@ -156,7 +156,7 @@ final class Kubeconfig {
     /**
      * Returns the cluster's CA certificates in PEM, or an empty string if the JVM's CAs are to be trusted.
      */
-    String authority() {
+    String ca() {
         return cluster.pem("certificate-authority");
     }
 

@@ -47,7 +47,7 @@ final class KubeconfigSource implements Supplier<Issued<Access>> {
         KubernetesOptions plain = KubernetesOptions.of(config.server(), namespace);
         // What is wrong in the files is said at once.
         if (config.runsPlugin()) {
-            Certificates.of(config.authority(), "", "");
+            Certificates.of(config.ca(), "", "");
         } else {
             config.issue(contexts);
         }

@@ -55,12 +55,12 @@ final class Plugin {
      *
      * @throws IllegalStateException if it fails, or prints no credential
      */
-    UserSecrets run(String authority) {
+    UserSecrets run(String ca) {
         List<String> command = new ArrayList<>(List.of(program));
         exec.get("args").elements().forEach(argument -> command.add(argument.text()));
         Map<String, String> environment = new HashMap<>();
         exec.get("env").elements().forEach(entry -> environment.put(entry.text("name"), entry.text("value")));
-        environment.put("KUBERNETES_EXEC_INFO", request(authority));
+        environment.put("KUBERNETES_EXEC_INFO", request(ca));
         String remedy = "install it, and put a bare name on the PATH of this process. " + exec.text("installHint");
         try {
             return secrets(Command.run(command, environment, remedy.strip()).get("status"));
@@ -73,21 +73,21 @@ final class Plugin {
         }
     }
 
-    private String request(String authority) {
+    private String request(String ca) {
         Map<String, Object> spec = new HashMap<>(Map.of("interactive", Json.parse("false")));
         if (exec.text("provideClusterInfo").equals("true")) {
-            spec.put("cluster", clusterInfo(authority));
+            spec.put("cluster", clusterInfo(ca));
         }
         return Json.write(Map.of("apiVersion", exec.text("apiVersion"), "kind", "ExecCredential", "spec", spec));
     }
 
-    private Map<String, Object> clusterInfo(String authority) {
+    private Map<String, Object> clusterInfo(String ca) {
         Map<String, Object> info = new HashMap<>();
         CLUSTER_INFO.stream().filter(cluster::has).forEach(name -> info.put(name, cluster.get(name)));
-        if (!authority.isEmpty()) {
+        if (!ca.isEmpty()) {
             info.put(
                     "certificate-authority-data",
-                    Base64.getEncoder().encodeToString(authority.getBytes(StandardCharsets.UTF_8)));
+                    Base64.getEncoder().encodeToString(ca.getBytes(StandardCharsets.UTF_8)));
         }
         cluster.get("extensions").elements().stream()
                 .filter(extension -> extension.text("name").equals(EXTENSION))

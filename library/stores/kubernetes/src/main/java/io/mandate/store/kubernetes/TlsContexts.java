@@ -21,10 +21,10 @@ final class TlsContexts {
      *
      * @throws IllegalArgumentException if a certificate or the key cannot be used
      */
-    synchronized SSLContext of(String authority, String certificate, String key, String serverName) {
-        List<String> present = List.of(authority, certificate, key, serverName);
+    synchronized SSLContext of(String ca, String certificate, String key, String serverName) {
+        List<String> present = List.of(ca, certificate, key, serverName);
         if (last == null || !present.equals(texts)) {
-            SSLContext context = Certificates.of(authority, certificate, key);
+            SSLContext context = Certificates.of(ca, certificate, key);
             last = serverName.isEmpty() ? context : ClusterTls.expecting(serverName, context);
             texts = present;
         }

@@ -102,7 +102,7 @@ class ApiClientTest {
         try (ApiClient client = client(LONG, () -> "secret\nsecret")) {
             assertThatThrownBy(client.send(false, "GET", "/", "")::join)
                     .hasCauseInstanceOf(StoreException.class)
-                    .hasMessageContaining("blanks")
+                    .hasMessageContaining("spaces")
                     .hasMessageNotContaining("secret");
         }
     }

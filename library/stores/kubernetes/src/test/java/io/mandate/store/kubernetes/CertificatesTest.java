@@ -34,7 +34,7 @@ class CertificatesTest {
     private final List<SNIServerName> askedFor = new CopyOnWriteArrayList<>();
     private HttpsServer server;
 
-    /** Takes only clients with a certificate of the authority. */
+    /** Takes only clients with a certificate of the CA. */
     @BeforeEach
     void startServer() throws IOException {
         server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -93,7 +93,7 @@ class CertificatesTest {
     void aServerOfAnotherAuthorityIsNotTrustedAndTheMessageSaysWhatToGive() {
         assertThatThrownBy(() -> status(options()))
                 .hasCauseInstanceOf(StoreException.class)
-                .hasMessageContaining("certificate of the authority");
+                .hasMessageContaining("certificate of the CA");
     }
 
     /** The server's certificate is for 127.0.0.1 only. */

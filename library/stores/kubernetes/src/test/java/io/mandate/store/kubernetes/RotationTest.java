@@ -141,7 +141,7 @@ class RotationTest {
                 Map.of("KUBERNETES_SERVICE_HOST", "127.0.0.1", "KUBERNETES_SERVICE_PORT", "" + cluster.port()),
                 files.directory());
         try (LeaseStore store = KubernetesStore.connect(pod.options().withTimeout(Duration.ofSeconds(30)))) {
-            assertThatThrownBy(() -> soon(store.read("key"))).hasMessageContaining("certificate of the authority");
+            assertThatThrownBy(() -> soon(store.read("key"))).hasMessageContaining("certificate of the CA");
 
             files.file("ca.crt", TestFiles.AUTHORITY);
 

@@ -77,7 +77,7 @@ final class Address {
         }
         String collection = Objects.requireNonNullElse(parsed.getCollection(), MongoOptions.COLLECTION_DEFAULT);
         Address result = new Address(parsed, new MongoOptions(database, collection, timeout), environment);
-        result.nameDoubtfulOptions();
+        result.logIgnoredAndUnsafeOptions();
         return result;
     }
 
@@ -118,7 +118,7 @@ final class Address {
     /**
      * Logs ignored or unsafe options. They are accepted so that the store can share the application's address.
      */
-    private void nameDoubtfulOptions() {
+    private void logIgnoredAndUnsafeOptions() {
         WriteConcern writes = parsed.getWriteConcern();
         ReadPreference reads = parsed.getReadPreference();
         if (writes != null

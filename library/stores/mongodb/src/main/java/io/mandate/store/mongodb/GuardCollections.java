@@ -59,7 +59,7 @@ final class GuardCollections {
     }
 
     /**
-     * Creates what is missing, outside of any transaction. It looks first, because a change of a collection waits for
+     * Creates what is missing, outside of any transaction. It checks first, because a change of a collection waits for
      * all its transactions, also for that of a paused leader.
      */
     void create() {

@@ -30,7 +30,7 @@ final class Majority {
     static void requireDatabase(String name) {
         if (!DATABASE.matcher(name).matches()) {
             throw new IllegalArgumentException("'" + name + "' is no name of a MongoDB database: choose 1 to 63"
-                    + " characters without blanks and /\\.\"$, such as app");
+                    + " characters without spaces and /\\.\"$, such as app");
         }
         if (RESERVED.contains(name)) {
             throw new IllegalArgumentException("the database " + name + " is MongoDB's own: choose one of the"

@@ -51,7 +51,7 @@ public final class MongoGuard implements Guard<ClientSession> {
     private final GuardOptions options;
     private final GuardCollections collections;
     private final NestedWrites nested;
-    private final Turns turns;
+    private final WriteQueues queues;
 
     /** The term that has last taken the fence in a transaction of the caller's. */
     private volatile Fence lastOfCaller = Fence.NONE;
@@ -60,7 +60,7 @@ public final class MongoGuard implements Guard<ClientSession> {
         this.client = client;
         this.options = options;
         this.collections = collections;
-        this.turns = new Turns(options);
+        this.queues = new WriteQueues(options);
         this.nested = new NestedWrites(List.of(client, options.database(), options.resource()), options.resource());
     }
 
@@ -199,6 +199,6 @@ public final class MongoGuard implements Guard<ClientSession> {
     private <T extends @Nullable Object> T write(Term term, GuardedWork<ClientSession, T> work) {
         nested.refuse(term);
         term.requireValid(Duration.ZERO);
-        return turns.<T>run(term, () -> GuardedTransaction.run(client, options, collections, term, work));
+        return queues.<T>run(term, () -> GuardedTransaction.run(client, options, collections, term, work));
     }
 }

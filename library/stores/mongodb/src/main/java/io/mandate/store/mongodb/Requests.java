@@ -77,7 +77,7 @@ final class Requests implements AutoCloseable {
         } else {
             examined().whenComplete((safe, failure) -> {
                 if (failure == null) {
-                    inTurn(forLease, request, asked.answer, send);
+                    enqueue(forLease, request, asked.answer, send);
                 } else {
                     asked.answer.completeExceptionally(explained(request, failure, openTimeout()));
                 }
@@ -86,7 +86,7 @@ final class Requests implements AutoCloseable {
         return asked.answer.whenComplete((value, failure) -> unanswered.remove(asked));
     }
 
-    private <A> void inTurn(boolean forLease, String request, CompletableFuture<A> answer, Request<A> send) {
+    private <A> void enqueue(boolean forLease, String request, CompletableFuture<A> answer, Request<A> send) {
         Duration limit = timeout.present();
         long deadlineNanos = System.nanoTime() + limit.toNanos();
         CompletableFuture<A> sent = limited(limit);

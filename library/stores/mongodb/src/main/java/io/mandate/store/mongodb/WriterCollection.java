@@ -29,8 +29,8 @@ import org.bson.conversions.Bson;
  * {_id: {resource, election, token, session}, transaction}   the session's latest guarded transaction of a caller
  * </pre>
  *
- * <p>A caller's transaction may not see its document, so later terms remove those. No transaction writes them, and no
- * release finds them.
+ * <p>The second kind is for transactions that the application has started. Such a document is written outside the
+ * transaction, whose snapshot may not contain it, so a later term deletes it. Release 0.0.3 and earlier ignore it.
  */
 final class WriterCollection {
     static final String NAME = "mandate_writer";

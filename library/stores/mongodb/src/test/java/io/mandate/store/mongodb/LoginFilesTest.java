@@ -35,7 +35,7 @@ class LoginFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void theFirstLineIsTheValueWithItsBlanks(String charset) throws IOException {
+    void theFirstLineIsTheValueWithItsSpaces(String charset) throws IOException {
         for (String mark : List.of("", "\uFEFF")) {
             for (String end : List.of("", "\n", "\r\n\r\n", "\nrotated on Monday\n")) {
                 MongoClientSettings settings =

@@ -31,7 +31,7 @@ final class JsonParser {
     static Json parse(String text) {
         JsonParser parser = new JsonParser(text);
         Json value = parser.value();
-        parser.skipBlanks();
+        parser.skipWhitespace();
         if (parser.at < text.length()) {
             throw parser.unexpected();
         }
@@ -43,14 +43,14 @@ final class JsonParser {
                 at < text.length() ? "unexpected '" + text.charAt(at) + "' at character " + at : "it ends too early");
     }
 
-    private void skipBlanks() {
+    private void skipWhitespace() {
         while (at < text.length() && " \t\r\n".indexOf(text.charAt(at)) >= 0) {
             at++;
         }
     }
 
     private boolean skip(char wanted) {
-        skipBlanks();
+        skipWhitespace();
         boolean found = at < text.length() && text.charAt(at) == wanted;
         if (found) {
             at++;

@@ -15,23 +15,23 @@ import org.jspecify.annotations.Nullable;
  * use no connection, instead of conflicting in MongoDB. Each term has its own queue, so a write that hangs does not
  * block a later term. Thread-safe.
  */
-final class Turns {
-    private static final class Turn {
+final class WriteQueues {
+    private static final class WriteQueue {
         private final ReentrantLock lock = new ReentrantLock(true);
         private int writes;
     }
 
     private final GuardOptions options;
-    private final Map<Fence, Turn> byTerm = new HashMap<>();
+    private final Map<Fence, WriteQueue> byTerm = new HashMap<>();
 
-    Turns(GuardOptions options) {
+    WriteQueues(GuardOptions options) {
         this.options = options;
     }
 
     <T extends @Nullable Object> T run(Term term, Supplier<T> write) {
-        Turn turn = enter(term);
+        WriteQueue queue = enter(term);
         try {
-            if (!turn.lock.tryLock(options.timeout().toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!queue.lock.tryLock(options.timeout().toNanos(), TimeUnit.NANOSECONDS)) {
                 throw GuardException.nothingWritten(
                         options.resource(),
                         "it waited for other writes for " + options.timeout().toMillis()
@@ -41,23 +41,23 @@ final class Turns {
             try {
                 return write.get();
             } finally {
-                turn.lock.unlock();
+                queue.lock.unlock();
             }
         } catch (InterruptedException interrupted) {
             throw GuardException.unchecked(options.resource(), term, interrupted);
         } finally {
-            leave(term, turn);
+            leave(term, queue);
         }
     }
 
-    private synchronized Turn enter(Term term) {
-        Turn turn = byTerm.computeIfAbsent(Fence.of(term), first -> new Turn());
-        turn.writes++;
-        return turn;
+    private synchronized WriteQueue enter(Term term) {
+        WriteQueue queue = byTerm.computeIfAbsent(Fence.of(term), first -> new WriteQueue());
+        queue.writes++;
+        return queue;
     }
 
-    private synchronized void leave(Term term, Turn turn) {
-        if (--turn.writes == 0) {
+    private synchronized void leave(Term term, WriteQueue queue) {
+        if (--queue.writes == 0) {
             byTerm.remove(Fence.of(term));
         }
     }

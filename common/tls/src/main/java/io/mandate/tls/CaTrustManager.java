@@ -1,6 +1,6 @@
 package io.mandate.tls;
 
-import io.mandate.tls.AuthorityLimits.Usage;
+import io.mandate.tls.CaConstraints.Usage;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A trust manager that accepts the same certificate chains as Go, and therefore as etcd. It delegates to the JVM's
  * trust manager, with three corrections. A CA is trusted only during its validity period and within {@linkplain
- * AuthorityLimits its constraints}. The key usage of the peer's certificate is ignored, though its extended key usage
+ * CaConstraints its constraints}. The key usage of the peer's certificate is ignored, though its extended key usage
  * is checked. A host name may contain an underscore. Thread-safe.
  */
-final class Authorities extends X509ExtendedTrustManager {
+final class CaTrustManager extends X509ExtendedTrustManager {
     static final Pattern ADDRESS = Pattern.compile("\\d+(\\.\\d+){3}|.*:.*");
 
     private interface Check {
@@ -38,12 +38,12 @@ final class Authorities extends X509ExtendedTrustManager {
     private final InstantSource clock;
     private volatile Current current;
 
-    Authorities(List<X509Certificate> all, InstantSource clock) throws GeneralSecurityException {
+    CaTrustManager(List<X509Certificate> all, InstantSource clock) throws GeneralSecurityException {
         this.all = List.copyOf(all);
         this.clock = clock;
         this.current = trusting(this.all);
-        for (X509Certificate authority : all) {
-            if (authority instanceof NamelessCertificate nameless) {
+        for (X509Certificate ca : all) {
+            if (ca instanceof NamelessCertificate nameless) {
                 NamelessInHandshakes.allow(nameless);
             }
         }
@@ -52,7 +52,7 @@ final class Authorities extends X509ExtendedTrustManager {
     private static Current trusting(List<X509Certificate> valid) throws GeneralSecurityException {
         KeyStore store = Pem.emptyStore();
         for (X509Certificate certificate : valid) {
-            store.setCertificateEntry("authority-" + store.size(), certificate);
+            store.setCertificateEntry("ca-" + store.size(), certificate);
         }
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(store);
@@ -66,12 +66,12 @@ final class Authorities extends X509ExtendedTrustManager {
         }
         Instant now = clock.instant();
         List<X509Certificate> valid =
-                all.stream().filter(authority -> isValid(authority, now)).toList();
+                all.stream().filter(ca -> isValid(ca, now)).toList();
         X509Certificate[] judged = chain.clone();
         judged[0] = new AnyKeyUsage(chain[0]);
         try {
             if (valid.isEmpty()) {
-                throw new CertificateException("no trusted authority is valid now");
+                throw new CertificateException("no trusted CA is valid now");
             }
             Current used = current;
             if (!used.valid().equals(valid)) {
@@ -79,30 +79,30 @@ final class Authorities extends X509ExtendedTrustManager {
                 current = used;
             }
             check.run(used.jvm(), judged);
-            AuthorityLimits.check(valid, List.of(chain), usage, host);
+            CaConstraints.check(valid, List.of(chain), usage, host);
         } catch (GeneralSecurityException refused) {
             throw explained(refused, chain, now);
         }
     }
 
-    private static boolean isValid(X509Certificate authority, Instant now) {
-        return !now.isBefore(authority.getNotBefore().toInstant())
-                && !now.isAfter(authority.getNotAfter().toInstant());
+    private static boolean isValid(X509Certificate ca, Instant now) {
+        return !now.isBefore(ca.getNotBefore().toInstant())
+                && !now.isAfter(ca.getNotAfter().toInstant());
     }
 
     /**
      * Names an expired CA in the failure, because the JVM reports only that it found no certification path.
      */
     private CertificateException explained(GeneralSecurityException refused, X509Certificate[] chain, Instant now) {
-        for (X509Certificate authority : all) {
-            if (!isValid(authority, now)
+        for (X509Certificate ca : all) {
+            if (!isValid(ca, now)
                     && Arrays.stream(chain)
                             .anyMatch(link ->
-                                    link.getIssuerX500Principal().equals(authority.getSubjectX500Principal()))) {
+                                    link.getIssuerX500Principal().equals(ca.getSubjectX500Principal()))) {
                 return new CertificateException(
-                        "the authority '" + authority.getSubjectX500Principal() + "' has expired or is not yet valid ("
-                                + authority.getNotBefore().toInstant() + " to "
-                                + authority.getNotAfter().toInstant()
+                        "the CA '" + ca.getSubjectX500Principal() + "' has expired or is not yet valid ("
+                                + ca.getNotBefore().toInstant() + " to "
+                                + ca.getNotAfter().toInstant()
                                 + "): renew it; " + refused.getMessage(),
                         refused);
             }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * also does not reveal which certification path it accepted, so this class searches for a path that satisfies the
  * constraints. Not thread-safe.
  */
-final class AuthorityLimits {
+final class CaConstraints {
     /**
      * Limits the signature checks of one search, as Go does. Cross-signed CAs can form very many paths.
      */
@@ -45,7 +45,7 @@ final class AuthorityLimits {
     private int signatures;
     private @Nullable CertificateException firstFault;
 
-    private AuthorityLimits(
+    private CaConstraints(
             List<X509Certificate> trusted, List<X509Certificate> chain, Usage usage, @Nullable String host) {
         this.trusted = trusted;
         this.candidates = Stream.concat(
@@ -67,11 +67,11 @@ final class AuthorityLimits {
         if (trusted.stream().anyMatch(known -> isTrustedAs(own, known))) {
             return;
         }
-        AuthorityLimits search = new AuthorityLimits(trusted, chain, usage, host);
+        CaConstraints search = new CaConstraints(trusted, chain, usage, host);
         if (!search.leadsToTrust(List.of(own))) {
             throw search.firstFault != null
                     ? search.firstFault
-                    : new CertificateException("no trusted authority has signed the certificate");
+                    : new CertificateException("no trusted CA has signed the certificate");
         }
     }
 
@@ -86,13 +86,13 @@ final class AuthorityLimits {
     }
 
     private boolean leadsToTrust(List<X509Certificate> path) throws CertificateException {
-        for (X509Certificate authority : candidates) {
-            if (!path.contains(authority)
-                    && hasSigned(authority, path.get(path.size() - 1))
-                    && allows(authority, path)) {
+        for (X509Certificate ca : candidates) {
+            if (!path.contains(ca)
+                    && hasSigned(ca, path.get(path.size() - 1))
+                    && allows(ca, path)) {
                 List<X509Certificate> longer = new ArrayList<>(path);
-                longer.add(authority);
-                if (trusted.contains(authority) || leadsToTrust(longer)) {
+                longer.add(ca);
+                if (trusted.contains(ca) || leadsToTrust(longer)) {
                     return true;
                 }
             }
@@ -100,43 +100,43 @@ final class AuthorityLimits {
         return false;
     }
 
-    private boolean hasSigned(X509Certificate authority, X509Certificate signed) throws CertificateException {
-        if (!authority.getSubjectX500Principal().equals(signed.getIssuerX500Principal())) {
+    private boolean hasSigned(X509Certificate ca, X509Certificate signed) throws CertificateException {
+        if (!ca.getSubjectX500Principal().equals(signed.getIssuerX500Principal())) {
             return false;
         }
         if (++signatures > SIGNATURES_MAX) {
             throw new CertificateException("the chain needs more than " + SIGNATURES_MAX
-                    + " checks of signatures: present and trust fewer authorities of the same name");
+                    + " checks of signatures: present and trust fewer CAs of the same name");
         }
         try {
-            signed.verify(authority.getPublicKey());
+            signed.verify(ca.getPublicKey());
             return true;
         } catch (GeneralSecurityException ofAnotherKey) {
             return false;
         }
     }
 
-    private boolean allows(X509Certificate authority, List<X509Certificate> below) {
-        String label = "the authority '" + authority.getSubjectX500Principal() + "'";
+    private boolean allows(X509Certificate ca, List<X509Certificate> below) {
+        String label = "the CA '" + ca.getSubjectX500Principal() + "'";
         try {
-            if (!trusted.contains(authority)) {
-                authority.checkValidity();
+            if (!trusted.contains(ca)) {
+                ca.checkValidity();
             }
-            List<String> usages = authority.getExtendedKeyUsage();
+            List<String> usages = ca.getExtendedKeyUsage();
             if (usages != null && !usages.contains(usage.oid) && !usages.contains(ANY_USAGE)) {
                 throw new CertificateException("the extended key usage of " + label + " lacks " + usage.label
-                        + ": add it there, or use another authority");
+                        + ": add it there, or use another CA");
             }
             long between = below.stream()
                     .skip(1)
                     .filter(link -> !link.getSubjectX500Principal().equals(link.getIssuerX500Principal()))
                     .count();
-            int betweenMax = authority.getBasicConstraints();
+            int betweenMax = ca.getBasicConstraints();
             if (betweenMax >= 0 && between > betweenMax) {
-                throw new CertificateException(label + " allows " + betweenMax + " authorities below it, and the chain"
+                throw new CertificateException(label + " allows " + betweenMax + " CAs below it, and the chain"
                         + " has " + between + ": raise its path length, or trust the lowest of them");
             }
-            NameConstraints.check(authority, below, host);
+            NameConstraints.check(ca, below, host);
             return true;
         } catch (CertificateException fault) {
             firstFault = firstFault == null ? fault : firstFault;
