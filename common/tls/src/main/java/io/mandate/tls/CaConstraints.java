@@ -15,16 +15,12 @@ import org.jspecify.annotations.Nullable;
  * constraints. Not thread-safe.
  */
 final class CaConstraints {
-    /**
-     * Limits the signature checks of one search, as Go does. Cross-signed CAs can form very many paths.
-     */
+    /** Limits the signature checks of one search, as Go does. Cross-signed CAs can form very many paths. */
     private static final int SIGNATURES_MAX = 100;
 
     private static final String ANY_USAGE = "2.5.29.37.0";
 
-    /**
-     * The extended key usage that the peer needs for its role in the handshake.
-     */
+    /** The extended key usage that the peer needs for its role in the handshake. */
     enum Usage {
         SERVER("serverAuth", "1.3.6.1.5.5.7.3.1"),
         CLIENT("clientAuth", "1.3.6.1.5.5.7.3.2");
@@ -75,9 +71,7 @@ final class CaConstraints {
         }
     }
 
-    /**
-     * A trusted certificate that is not a CA stays trusted when it is renewed with the same subject and key.
-     */
+    /** A trusted certificate that is not a CA stays trusted when it is renewed with the same subject and key. */
     private static boolean isTrustedAs(X509Certificate own, X509Certificate known) {
         return known.equals(own)
                 || (known.getBasicConstraints() < 0
@@ -87,9 +81,7 @@ final class CaConstraints {
 
     private boolean leadsToTrust(List<X509Certificate> path) throws CertificateException {
         for (X509Certificate ca : candidates) {
-            if (!path.contains(ca)
-                    && hasSigned(ca, path.get(path.size() - 1))
-                    && allows(ca, path)) {
+            if (!path.contains(ca) && hasSigned(ca, path.get(path.size() - 1)) && allows(ca, path)) {
                 List<X509Certificate> longer = new ArrayList<>(path);
                 longer.add(ca);
                 if (trusted.contains(ca) || leadsToTrust(longer)) {

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A trust manager that accepts the same certificate chains as Go, and therefore as etcd. It delegates to the JVM's
- * trust manager, with three corrections. A CA is trusted only during its validity period and within {@linkplain
- * CaConstraints its constraints}. The key usage of the peer's certificate is ignored, though its extended key usage
- * is checked. A host name may contain an underscore. Thread-safe.
+ * trust manager, with three corrections. A CA is trusted only during its validity period and within
+ * {@linkplain CaConstraints its constraints}. The key usage of the peer's certificate is ignored, though its extended
+ * key usage is checked. A host name may contain an underscore. Thread-safe.
  */
 final class CaTrustManager extends X509ExtendedTrustManager {
     static final Pattern ADDRESS = Pattern.compile("\\d+(\\.\\d+){3}|.*:.*");
@@ -90,15 +90,12 @@ final class CaTrustManager extends X509ExtendedTrustManager {
                 && !now.isAfter(ca.getNotAfter().toInstant());
     }
 
-    /**
-     * Names an expired CA in the failure, because the JVM reports only that it found no certification path.
-     */
+    /** Names an expired CA in the failure, because the JVM reports only that it found no certification path. */
     private CertificateException explained(GeneralSecurityException refused, X509Certificate[] chain, Instant now) {
         for (X509Certificate ca : all) {
             if (!isValid(ca, now)
                     && Arrays.stream(chain)
-                            .anyMatch(link ->
-                                    link.getIssuerX500Principal().equals(ca.getSubjectX500Principal()))) {
+                            .anyMatch(link -> link.getIssuerX500Principal().equals(ca.getSubjectX500Principal()))) {
                 return new CertificateException(
                         "the CA '" + ca.getSubjectX500Principal() + "' has expired or is not yet valid ("
                                 + ca.getNotBefore().toInstant() + " to "
@@ -165,9 +162,7 @@ final class CaTrustManager extends X509ExtendedTrustManager {
         return all.toArray(X509Certificate[]::new);
     }
 
-    /**
-     * Hides a certificate's key usage extension and the older Netscape certificate type from the JVM's checks.
-     */
+    /** Hides a certificate's key usage extension and the older Netscape certificate type from the JVM's checks. */
     private static final class AnyKeyUsage extends ForwardingCertificate {
         private static final String NETSCAPE_TYPE = "2.16.840.1.113730.1.1";
 

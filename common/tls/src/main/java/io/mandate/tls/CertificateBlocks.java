@@ -15,9 +15,7 @@ import java.util.regex.Pattern;
 final class CertificateBlocks {
     private static final Pattern COMMENT = Pattern.compile("(?m)^#.*");
 
-    /**
-     * Matches a complete block, or the stray BEGIN or END line of a damaged one, even with typographic dashes.
-     */
+    /** Matches a complete block, or the stray BEGIN or END line of a damaged one, even with typographic dashes. */
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN CERTIFICATE-----(?<content>[^-]*+)-----END CERTIFICATE-----"
                     + "|\\p{Pd} ?BEGIN (?<other>TRUSTED CERTIFICATE|X509 CERTIFICATE|PKCS7)"

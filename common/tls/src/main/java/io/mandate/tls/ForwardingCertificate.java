@@ -19,9 +19,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An X.509 certificate that delegates to another one, so that a subclass can override single methods. Immutable.
- */
+/** An X.509 certificate that delegates to another one, so that a subclass can override single methods. Immutable. */
 abstract class ForwardingCertificate extends X509Certificate {
     private final X509Certificate certificate;
 

@@ -132,7 +132,7 @@ final class NameConstraints {
                 || domain.endsWith(subtree.startsWith(".") ? subtree : "." + subtree);
     }
 
-    /** Whether the name is a wildcard that a host matches. */
+    /** Whether the name is a wildcard that matches this host. */
     private static boolean standsFor(Name name, String host) {
         int dot = host.indexOf('.');
         return name.kind() == HOST && dot > 0 && name.content().equals("*" + host.substring(dot));

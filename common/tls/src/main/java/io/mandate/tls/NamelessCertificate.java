@@ -28,7 +28,7 @@ final class NamelessCertificate extends ForwardingCertificate {
         this.encoded = encoded;
     }
 
-    /** Reads any certificate; the result is of this class only if it must be. */
+    /** Parses any certificate, and wraps it in this class only if its issuer or subject is empty. */
     static X509Certificate parse(byte[] der) throws CertificateException {
         try {
             return parseStrictly(der);

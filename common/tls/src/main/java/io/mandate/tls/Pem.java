@@ -15,9 +15,7 @@ import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/**
- * Creates the JVM's key managers and trust managers from PEM texts (RFC 7468). Thread-safe.
- */
+/** Creates the JVM's key managers and trust managers from PEM texts (RFC 7468). Thread-safe. */
 public final class Pem {
     private static final char[] NO_PASSWORD = new char[0];
 

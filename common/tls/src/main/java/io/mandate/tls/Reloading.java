@@ -34,7 +34,7 @@ public final class Reloading<T> {
     }
 
     /**
-     * Reads the files; returns whether there is a new value.
+     * Loads the value again if the files have changed, and returns whether it did.
      *
      * @throws IllegalArgumentException if they cannot be used, once for each change
      */

@@ -1,6 +1,4 @@
-/**
- * Loads and verifies PEM certificates and keys for the server and the store adapters. It is not public API.
- */
+/** Loads and verifies PEM certificates and keys for the server and the store adapters. It is not public API. */
 @NullMarked
 package io.mandate.tls;
 

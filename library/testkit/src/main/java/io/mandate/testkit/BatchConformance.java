@@ -15,9 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
-/**
- * The part of {@link StoreConformance} that tests a store's batch operations, such as {@code compareAndSetAll}.
- */
+/** The part of {@link StoreConformance} that tests a store's batch operations, such as {@code compareAndSetAll}. */
 abstract class BatchConformance extends LeaseConformance {
     private static final int TOO_MANY = LeaseStore.BATCH_MAX + 1;
 

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.extension.TestWatcher;
 
 /**
  * A JUnit extension that writes the results of a conformance test class to a file, so that stores can be compared. The
- * first line names the store. Each further line has these tab-separated fields: the suite, the test, its result ({@code
- * passed}, {@code skipped} or {@code failed}), and the reason for a skip.
+ * first line names the store. Each further line has these tab-separated fields: the suite, the test, its result
+ * ({@code passed}, {@code skipped} or {@code failed}), and the reason for a skip.
  */
 final class ConformanceResults implements BeforeTestExecutionCallback, TestWatcher, AfterAllCallback {
     /** The system property that names the directory; without it nothing is written. */

@@ -12,9 +12,7 @@ import java.util.List;
 
 /** The checks of {@link GuardConformance} in which the work or the connection fails. */
 final class GuardFaults<R> {
-    /**
-     * Thrown by the work to simulate the death of its process.
-     */
+    /** Thrown by the work to simulate the death of its process. */
     private static final class Death extends Error {
         private static final long serialVersionUID = 1L;
     }

@@ -14,9 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/**
- * The part of {@link StoreConformance} that tests the operations on keys without a lease.
- */
+/** The part of {@link StoreConformance} that tests the operations on keys without a lease. */
 abstract class KeyConformance extends ConformanceConnections {
     private static final int WRITERS = 4;
     private static final int INCREMENTS_PER_WRITER = 25;

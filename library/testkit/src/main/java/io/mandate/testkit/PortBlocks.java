@@ -16,9 +16,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * by keeping the first port of each block bound. Thread-safe.
  */
 final class PortBlocks implements AutoCloseable {
-    /**
-     * The lowest port. The range is below the ephemeral ports, which could be taken while a server restarts.
-     */
+    /** The lowest port. The range is below the ephemeral ports, which could be taken while a server restarts. */
     private static final int FIRST = 27_000;
 
     private static final int BLOCK_PORTS = 25;

@@ -36,7 +36,7 @@ final class StoreIdentity {
         closed = true;
     }
 
-    /** The first term of the store decides it. */
+    /** Returns the store's id, which is assigned when its first term needs it. */
     int id() {
         synchronized (HOLDERS) {
             if (id == 0) {

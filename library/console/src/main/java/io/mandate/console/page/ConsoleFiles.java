@@ -40,9 +40,7 @@ public final class ConsoleFiles {
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
 
-    /**
-     * The kind of program that serves the console. The page hides the sections that this program does not offer.
-     */
+    /** The kind of program that serves the console. The page hides the sections that this program does not offer. */
     public enum Host {
         NODE,
         COMMAND,

@@ -17,18 +17,14 @@ import java.util.Optional;
 public final class Holders {
     private Holders() {}
 
-    /**
-     * Returns the state of the run that the job's record lists as in progress.
-     */
+    /** Returns the state of the run that the job's record lists as in progress. */
     public static RunState stateOfRun(LeaseStore store, KeyLayout.Job job) {
         return Survey.await(store.read(job.key()))
                 .map(record -> stateOf(store, job.holder(record.value())))
                 .orElse(RunState.UNCONFIRMED);
     }
 
-    /**
-     * Returns the state of a run that the given term has started.
-     */
+    /** Returns the state of a run that the given term has started. */
     public static RunState stateOf(LeaseStore store, KeyLayout.Holder term) {
         Optional<Entry> leader = Survey.await(StoredElections.leader(store, term.election()));
         if (leader.isEmpty()) {
@@ -38,9 +34,7 @@ public final class Holders {
         return RunState.of(term.token(), token, isConfirmed(store, leader.get()));
     }
 
-    /**
-     * Whether the leader's lease is live. With emulated leases, a dead leader's key stays until a rival removes it.
-     */
+    /** Whether the leader's lease is live. With emulated leases, a dead leader's key stays until a rival removes it. */
     private static boolean isConfirmed(LeaseStore store, Entry leader) {
         return !(store instanceof EmulatedLeases emulated)
                 || Survey.await(emulated.reader().leases(List.of(leader.leaseId()))).stream()

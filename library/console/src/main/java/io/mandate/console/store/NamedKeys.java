@@ -22,9 +22,7 @@ final class NamedKeys {
         List<Entry> of(List<String> prefixes);
     }
 
-    /**
-     * Matches the fencing token at the start of each line of an election's history.
-     */
+    /** Matches the fencing token at the start of each line of an election's history. */
     private static final Pattern TOKEN = Pattern.compile("^(\\d{1,18})\t", Pattern.MULTILINE);
 
     private static final int CAUSES_MAX = 16;
@@ -115,7 +113,7 @@ final class NamedKeys {
         return refused.stream().noneMatch(prefix::startsWith);
     }
 
-    /** Elections work without the right to read the moves, so its lack matters only if one was moved. */
+    /** Reads the records of moves. Elections work without that permission, so it warns only if one was moved. */
     private void readMoves() {
         try {
             lists.of(List.of(KeyLayout.movePrefix())).forEach(into::add);
@@ -129,9 +127,7 @@ final class NamedKeys {
         }
     }
 
-    /**
-     * Whether a history has a token above the history's own revision, which only a move can cause.
-     */
+    /** Whether a history has a token above the history's own revision, which only a move can cause. */
     private boolean hasMovedElection() {
         return into.entries(KeyLayout.historyPrefix()).anyMatch(history -> {
             Matcher token = TOKEN.matcher(history.value());

@@ -8,9 +8,7 @@ import java.util.List;
  * The {@link Survey} for a store with native leases. It reads only the elections and workloads whose names are given.
  */
 public record NamedSurvey(LeaseStore store) implements Survey {
-    /**
-     * The maximum number of keys that are read under one prefix.
-     */
+    /** The maximum number of keys that are read under one prefix. */
     private static final int LISTED_MAX = 1_000;
 
     @Override

@@ -103,7 +103,7 @@ final class RecordSurvey implements Survey {
         known = present;
     }
 
-    /** A record also has the keys of other directories. */
+    /** Returns the keys with these prefixes. It filters, because a record also holds keys with other prefixes. */
     private List<Entry> withPrefixes(List<String> prefixes) {
         List<String> records =
                 prefixes.stream().map(RecordReader::recordOf).distinct().toList();
@@ -140,14 +140,12 @@ final class RecordSurvey implements Survey {
         into.dropKeysOfOtherLeases();
     }
 
-    /**
-     * Whether the holder's wall-clock timestamp of its last renewal is younger than the lease's duration.
-     */
+    /** Whether the holder's wall-clock timestamp of its last renewal is younger than the lease's duration. */
     static boolean isRecentByDate(RecordReader.Lease lease) {
         return lease.renewedAtMillis() + lease.lastsMillis() > System.currentTimeMillis();
     }
 
-    /** The holder's wall clock may be wrong, so it only shortens the countdown, and never removes a leader. */
+    /** Returns the remaining time to display. The holder's wall clock may be wrong, so it can only shorten that. */
     private static long shown(Seen state, long leftMillis) {
         RecordReader.Lease lease = state.lease;
         long byDateMillis = lease.renewedAtMillis() + lease.lastsMillis() - System.currentTimeMillis();

@@ -1,8 +1,6 @@
 package io.mandate.console.store;
 
-/**
- * Thrown to answer a console request with an HTTP error status. The browser shows the message to the user.
- */
+/** Thrown to answer a console request with an HTTP error status. The browser shows the message to the user. */
 public final class Refusal extends RuntimeException {
     public static final int BAD_REQUEST = 400;
     public static final int UNAUTHORIZED = 401;
@@ -21,9 +19,7 @@ public final class Refusal extends RuntimeException {
         this.status = status;
     }
 
-    /**
-     * Returns the HTTP status code.
-     */
+    /** Returns the HTTP status code. */
     public int status() {
         return status;
     }

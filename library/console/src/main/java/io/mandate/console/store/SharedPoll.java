@@ -21,7 +21,7 @@ final class SharedPoll implements AutoCloseable {
     private static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
     private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-    /** A large store is read for a fifth of the time at most. */
+    /** The pause after a poll as a multiple of its duration, so that polling takes at most a fifth of the time. */
     private static final int PAUSE_PER_WORK = 4;
 
     private static final long IDLE_SECONDS = 5;
@@ -79,9 +79,7 @@ final class SharedPoll implements AutoCloseable {
         return latest;
     }
 
-    /**
-     * Marks the cached result as stale, so that the page shows the effect of an action at once.
-     */
+    /** Marks the cached result as stale, so that the page shows the effect of an action at once. */
     synchronized void outdate() {
         dueNanos = clock.getAsLong();
     }

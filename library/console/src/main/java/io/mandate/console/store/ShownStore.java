@@ -21,23 +21,17 @@ public interface ShownStore {
         return new NamedSurvey(opened);
     }
 
-    /**
-     * Returns the number of Raft groups among which the user may choose.
-     */
+    /** Returns the number of Raft groups among which the user may choose. */
     default int groups(LeaseStore opened) {
         return 1;
     }
 
-    /**
-     * Returns the group to which the name of an election or workload is assigned.
-     */
+    /** Returns the group to which the name of an election or workload is assigned. */
     default int homeOf(LeaseStore opened, String name) {
         return 0;
     }
 
-    /**
-     * Returns the notice to show if a group has no keys for this name, or an empty string for no notice.
-     */
+    /** Returns the notice to show if a group has no keys for this name, or an empty string for no notice. */
     default String absenceOf(LeaseStore opened, int group, String name) {
         return "The store has no election or workload '" + name + "'.";
     }

@@ -23,9 +23,7 @@ import java.util.stream.Stream;
  * thread may read it.
  */
 public final class Snapshot implements KeySource {
-    /**
-     * The maximum total length of all keys and values.
-     */
+    /** The maximum total length of all keys and values. */
     static final long CHARS_MAX = 32_000_000;
 
     private record Lease(long ttlMillis, long remainingMillis) {}
@@ -124,9 +122,7 @@ public final class Snapshot implements KeySource {
         return unconfirmed.contains(leaseId);
     }
 
-    /**
-     * Returns the table row of a lease, with the remaining time reduced by the age of this snapshot.
-     */
+    /** Returns the table row of a lease, with the remaining time reduced by the age of this snapshot. */
     Optional<Fields> lease(long id, long ageMillis) {
         return Optional.ofNullable(leases.get(id))
                 .map(lease -> new Fields()

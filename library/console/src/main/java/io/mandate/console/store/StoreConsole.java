@@ -30,19 +30,13 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 public final class StoreConsole implements AutoCloseable {
-    /**
-     * The maximum number of elections and workloads that are read by name.
-     */
+    /** The maximum number of elections and workloads that are read by name. */
     public static final int NAMES_MAX = 200;
 
-    /**
-     * The timeout for the store, which is shorter than the browser's timeout for the request.
-     */
+    /** The timeout for the store, which is shorter than the browser's timeout for the request. */
     private static final long WAIT_SECONDS_MAX = 10;
 
-    /**
-     * The maximum number of concurrent job actions, each of which opens a connection to the store.
-     */
+    /** The maximum number of concurrent job actions, each of which opens a connection to the store. */
     private static final int ACTIONS_MAX = 2;
 
     private record Everybody(boolean steers) implements Viewer {
@@ -112,9 +106,7 @@ public final class StoreConsole implements AutoCloseable {
         return new Fields().with("result", view).json();
     }
 
-    /**
-     * Returns the poller of a group. The number is checked first, so that requests cannot create unlimited pollers.
-     */
+    /** Returns the poller of a group. The number is checked first, so that requests cannot create unlimited pollers. */
     private SharedPoll poll(int group) {
         if (group != 0 && !polls.containsKey(group)) {
             int groups = await(poll(0).reading()).groups();

@@ -17,14 +17,12 @@ import java.util.function.ToLongFunction;
 
 /**
  * Groups the raw keys of a store into elections, partitioned workloads and jobs, for the console's views. A key counts
- * as a candidate of the election {@code NAME} if it is named {@code NAME/LEASE} or {@code NAME/LEASE-…}, where {@code
- * LEASE} is the id of its lease. All other keys are recognised through the library's {@link KeyLayout}. Thread-safe if
- * its {@link KeySource} is.
+ * as a candidate of the election {@code NAME} if it is named {@code NAME/LEASE} or {@code NAME/LEASE-…}, where
+ * {@code LEASE} is the id of its lease. All other keys are recognised through the library's {@link KeyLayout}.
+ * Thread-safe if its {@link KeySource} is.
  */
 public final class ElectionIndex {
-    /**
-     * The maximum number of leased keys that are examined, and also of the keys of histories and jobs.
-     */
+    /** The maximum number of leased keys that are examined, and also of the keys of histories and jobs. */
     public static final int KEYS_MAX = 200_000;
 
     private static final int KEY_BYTES_MAX = 1_024;
@@ -86,18 +84,14 @@ public final class ElectionIndex {
         }
     }
 
-    /**
-     * Also lists an election that has a history but no candidates, because operators most need to see those.
-     */
+    /** Also lists an election that has a history but no candidates, because operators most need to see those. */
     private void addHistoryOrJob(StoredKey found) {
         String key = text(found.key());
         KeyLayout.electionOfHistory(key).ifPresent(election -> queues.putIfAbsent(election, List.of()));
         KeyLayout.jobOf(key).ifPresent(job -> jobs.put(job, found));
     }
 
-    /**
-     * Returns the number of a workload's partitions, or 0 if it has no plan.
-     */
+    /** Returns the number of a workload's partitions, or 0 if it has no plan. */
     private int partitions(String workload) {
         return keys.read(KeyLayout.planKey(workload))
                 .map(plan -> KeyLayout.partitionsOf(text(plan.value())))
@@ -124,23 +118,17 @@ public final class ElectionIndex {
                 .toList();
     }
 
-    /**
-     * Returns the names of the elections, except those of single partitions.
-     */
+    /** Returns the names of the elections, except those of single partitions. */
     SortedSet<String> elections() {
         return elections;
     }
 
-    /**
-     * Returns the number of partitions of each workload.
-     */
+    /** Returns the number of partitions of each workload. */
     SortedMap<String, Integer> workloads() {
         return workloads;
     }
 
-    /**
-     * Returns the stored record of each job.
-     */
+    /** Returns the stored record of each job. */
     SortedMap<KeyLayout.Job, StoredKey> jobs() {
         return jobs;
     }
@@ -150,9 +138,7 @@ public final class ElectionIndex {
         return owned.getOrDefault(workload, 0);
     }
 
-    /**
-     * Returns the candidates' keys in queue order, so the leader's key is first.
-     */
+    /** Returns the candidates' keys in queue order, so the leader's key is first. */
     List<StoredKey> candidates(String election) {
         return queues.getOrDefault(election, List.of());
     }
@@ -171,9 +157,7 @@ public final class ElectionIndex {
         return !queue.isEmpty() && keys.isUnconfirmed(queue.get(0).leaseId());
     }
 
-    /**
-     * Returns the state of an unfinished run that the given term has started.
-     */
+    /** Returns the state of an unfinished run that the given term has started. */
     RunState stateOf(KeyLayout.Holder term) {
         boolean mayBeMissing = candidates(term.election()).isEmpty() && isIncomplete();
         return RunState.of(term.token(), token(term.election()), !mayBeMissing && !isUnconfirmed(term.election()));

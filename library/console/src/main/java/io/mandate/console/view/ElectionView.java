@@ -11,7 +11,7 @@ import java.util.function.LongFunction;
  * one.
  */
 public final class ElectionView {
-    /** Limits a view. No history is longer, but other programs may write to its key. */
+    /** The longest history that is shown. The library writes none longer, but other programs may write to its key. */
     private static final int HISTORY_BYTES_MAX = 65_536;
 
     private ElectionView() {}

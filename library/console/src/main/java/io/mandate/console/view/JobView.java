@@ -13,13 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Builds the console's view of scheduled jobs, and executes the user's requests to run, pause or resume a job.
- */
+/** Builds the console's view of scheduled jobs, and executes the user's requests to run, pause or resume a job. */
 public final class JobView {
-    /**
-     * Truncates a schedule or failure text. The library stores 300 characters, but other programs may store more.
-     */
+    /** Truncates a schedule or failure text. The library stores 300 characters, but other programs may store more. */
     private static final int TEXT_BYTES_MAX = 1_200;
 
     private JobView() {}

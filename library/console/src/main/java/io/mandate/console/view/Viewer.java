@@ -1,8 +1,6 @@
 package io.mandate.console.view;
 
-/**
- * The permissions of the console's user: which keys the user may read, and which jobs the user may control.
- */
+/** The permissions of the console's user: which keys the user may read, and which jobs the user may control. */
 public interface Viewer {
     boolean mayReadPrefix(String prefix);
 

@@ -2,23 +2,15 @@ package io.mandate.console.view;
 
 import java.util.Optional;
 
-/**
- * The size limits that all console views share, and the methods that apply them to requests and displayed values.
- */
+/** The size limits that all console views share, and the methods that apply them to requests and displayed values. */
 public final class Views {
-    /**
-     * The maximum number of rows in a table. Users reach further rows with a filter.
-     */
+    /** The maximum number of rows in a table. Users reach further rows with a filter. */
     public static final int ROWS_MAX = 200;
 
-    /**
-     * The maximum length of a prefix or name in a request.
-     */
+    /** The maximum length of a prefix or name in a request. */
     public static final int NAME_CHARS_MAX = 1_024;
 
-    /**
-     * Keys and values are truncated to this length for display.
-     */
+    /** Keys and values are truncated to this length for display. */
     private static final int TEXT_BYTES_MAX = 300;
 
     private Views() {}

@@ -28,9 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class JobMeters {
     private static final String PREFIX = RuntimeMeters.PREFIX + "job.";
 
-    /**
-     * The limit of jobs with their own meters. Further jobs share the meters named {@code other}, without gauges.
-     */
+    /** The limit of jobs with their own meters. Further jobs share the meters named {@code other}, without gauges. */
     private static final int JOBS_MAX = 1_000;
 
     private static final Job OTHER = new Job("other", "other");

@@ -109,7 +109,7 @@ final class RuntimeMeters implements ElectionMonitor {
                 counter("guard.refusals", "Writes that a resource refused for their token", tags));
     }
 
-    /** A registry keeps the first gauge of a name, so later meters could not replace these. */
+    /** Removes the gauges. A registry keeps the first gauge of a name, so a later binder could not replace them. */
     void removeGauges() {
         gauges.forEach(registry::remove);
         jobs.removeGauges();

@@ -1,6 +1,4 @@
-/**
- * Support classes for the conformance suites and Mandate's own tests. This package is not public API.
- */
+/** Support classes for the conformance suites and Mandate's own tests. This package is not public API. */
 @NullMarked
 package io.mandate.testkit.internal;
 

@@ -73,7 +73,7 @@ final class Instance {
         notifyAll();
     }
 
-    /** Blocks while this instance is stopped, and throws once it has crashed. */
+    /** Called before each step. Blocks while this instance is paused, and throws once it has crashed. */
     synchronized void before(Step step) throws SQLException, InterruptedException {
         if (!ended && ++steps == stopsBefore) {
             stoppedAt = step;

@@ -12,8 +12,9 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a JDBC connection during a {@link JobCheck}, and reports each statement and commit to the simulated {@link
- * Instance} that opened it, which may pause or crash at that point. It also records writes that commit without a guard.
+ * Wraps a JDBC connection during a {@link JobCheck}, and reports each statement and commit to the simulated
+ * {@link Instance} that opened it, which may pause or crash at that point. It also records writes that commit without a
+ * guard.
  */
 final class ObservedConnection {
     final Connection proxy;

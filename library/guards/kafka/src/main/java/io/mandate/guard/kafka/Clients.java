@@ -11,14 +11,10 @@ import org.apache.kafka.clients.producer.Producer;
 interface Clients {
     /** What decides where the producer sends a record that names no partition. */
     enum Routing {
-        /**
-         * Kafka's built-in partitioner, which hashes the key.
-         */
+        /** Kafka's built-in partitioner, which hashes the key. */
         KEY,
         PARTITIONER,
-        /**
-         * Producer interceptors, which may even change the topic or an explicit partition.
-         */
+        /** Producer interceptors, which may even change the topic or an explicit partition. */
         INTERCEPTORS
     }
 
@@ -27,14 +23,10 @@ interface Clients {
         void forTopic(String topic);
     }
 
-    /**
-     * Creates a producer with the resource's transactional id. The caller initialises its transactions.
-     */
+    /** Creates a producer with the resource's transactional id. The caller initialises its transactions. */
     Producer<byte[], byte[]> producer(BeforeRecord step);
 
-    /**
-     * Creates a {@code read_committed} consumer that belongs to no group.
-     */
+    /** Creates a {@code read_committed} consumer that belongs to no group. */
     Consumer<byte[], byte[]> consumer();
 
     Admin admin();

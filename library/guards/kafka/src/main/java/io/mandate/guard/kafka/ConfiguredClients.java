@@ -21,14 +21,10 @@ import org.apache.kafka.common.serialization.Serializer;
  * It rejects settings that would make the guard unsafe.
  */
 final class ConfiguredClients implements Clients {
-    /**
-     * The default timeout of requests and transactions, which limits how long a paused leader blocks consumers.
-     */
+    /** The default timeout of requests and transactions, which limits how long a paused leader blocks consumers. */
     private static final int TIMEOUT_MILLIS = 10_000;
 
-    /**
-     * Fetches wait only briefly: the guard reads existing records, and closing a consumer waits for its last fetch.
-     */
+    /** Fetches wait only briefly: the guard reads existing records, and closing a consumer waits for its last fetch. */
     private static final int FETCH_WAIT_MILLIS = 10;
 
     /** A reader that skips through the fence topic throws most of a fetch away. */
@@ -113,9 +109,7 @@ final class ConfiguredClients implements Clients {
         return value.isEmpty() || value.equalsIgnoreCase(neutral);
     }
 
-    /**
-     * Returns the producer settings that the other client also knows, plus unknown ones, which plugins may need.
-     */
+    /** Returns the producer settings that the other client also knows, plus unknown ones, which plugins may need. */
     private Map<String, Object> sharedWith(Set<String> names) {
         Set<String> ofProducer = ProducerConfig.configNames();
         Set<String> ofConsumer = ConsumerConfig.configNames();

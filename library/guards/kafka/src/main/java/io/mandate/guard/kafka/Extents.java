@@ -15,9 +15,7 @@ final class Extents {
 
     static final int RANGES_MAX = 64;
 
-    /**
-     * A range of offsets that includes {@code from} and excludes {@code to}.
-     */
+    /** A range of offsets that includes {@code from} and excludes {@code to}. */
     record Range(long from, long to) {}
 
     private final List<Range> ranges = new ArrayList<>();

@@ -26,19 +26,13 @@ import org.jspecify.annotations.Nullable;
 final class FenceLog implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(20);
 
-    /**
-     * How often a blocked read checks for a hanging transaction. Most reads end sooner.
-     */
+    /** How often a blocked read checks for a hanging transaction. Most reads end sooner. */
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-    /**
-     * The check queries all brokers, and an unavailable broker must not delay the read for long.
-     */
+    /** The check queries all brokers, and an unavailable broker must not delay the read for long. */
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
 
-    /**
-     * The size of the first window of a backward search, in offsets. Each further window is four times as large.
-     */
+    /** The size of the first window of a backward search, in offsets. Each further window is four times as large. */
     private static final int WINDOW_FIRST = 128;
 
     private static final int SEARCHED_MAX = 1 << 17;
@@ -115,7 +109,7 @@ final class FenceLog implements AutoCloseable {
         return Objects.requireNonNull(latest.get());
     }
 
-    /** Shows the visitor windows of records from a stable offset backwards, until it has found something in one. */
+    /** Searches backwards from a stable offset in growing windows, until the visitor returns true for a record. */
     void search(long least, long stableEnd, Deadline deadline, Predicate<ConsumerRecord<byte[], byte[]>> visitor) {
         long floor = Math.max(least, stableEnd - SEARCHED_MAX);
         long to = stableEnd;
@@ -186,9 +180,7 @@ final class FenceLog implements AutoCloseable {
         checkOpenTransaction(deadline, transactionalId);
     }
 
-    /**
-     * Returns the first open transaction, or empty if the brokers report none. Throws if it hangs.
-     */
+    /** Returns the first open transaction, or empty if the brokers report none. Throws if it hangs. */
     private Optional<OpenTransaction> checkOpenTransaction(Deadline deadline, @Nullable String onlyOfId) {
         Deadline checkDeadline = deadline.atMost(CHECK_TIMEOUT);
         Optional<OpenTransaction> open = Optional.empty();

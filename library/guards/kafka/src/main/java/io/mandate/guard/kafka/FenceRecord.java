@@ -17,9 +17,7 @@ import java.util.List;
 record FenceRecord(Fence fence, long version, List<Writer> writers) {
     static final FenceRecord NONE = new FenceRecord(Fence.NONE, 0, List.of());
 
-    /**
-     * A lost commit response can be resolved until this many other sessions have written. Each adds about 25 bytes.
-     */
+    /** A lost commit response can be resolved until this many other sessions have written. Each adds about 25 bytes. */
     static final int WRITERS_MAX = 8;
 
     private static final String FORMAT = "mandate-fence 1";

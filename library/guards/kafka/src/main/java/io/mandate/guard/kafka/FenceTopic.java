@@ -1,6 +1,7 @@
 package io.mandate.guard.kafka;
 
 import static io.mandate.guard.kafka.GuardLog.LOG;
+
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.spi.retry.LogText;
 import java.time.Duration;
@@ -52,9 +53,7 @@ final class FenceTopic {
         return name;
     }
 
-    /**
-     * Returns partition 0, the only one in use. A partition chosen by hash would change when partitions are added.
-     */
+    /** Returns partition 0, the only one in use. A partition chosen by hash would change when partitions are added. */
     TopicPartition partition() {
         return new TopicPartition(name, 0);
     }
@@ -114,9 +113,7 @@ final class FenceTopic {
         return topic.partitions().get(0).replicas().size();
     }
 
-    /**
-     * Returns a topic's settings, except those whose values the cluster hides.
-     */
+    /** Returns a topic's settings, except those whose values the cluster hides. */
     static Map<String, String> valuesOf(Config config) {
         Map<String, String> settings = new HashMap<>();
         config.entries().stream()

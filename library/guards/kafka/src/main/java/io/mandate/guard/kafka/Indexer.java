@@ -18,14 +18,10 @@ final class Indexer {
     /** Large indexes are written less often, so that they stay below a tenth of the topic. */
     private static final int INDEX_BYTES_PER_OFFSET = 12;
 
-    /**
-     * The number of offsets until the next attempt, if the index was too large for a record.
-     */
+    /** The number of offsets until the next attempt, if the index was too large for a record. */
     private static final int INTERVAL_OFFSETS_MAX = 1 << 15;
 
-    /**
-     * The longest time by which building an index may delay a write.
-     */
+    /** The longest time by which building an index may delay a write. */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final FenceLog log;

@@ -33,9 +33,7 @@ final class KafkaFailure extends Exception {
             OutOfOrderSequenceException.class,
             TransactionAbortableException.class);
 
-    /**
-     * Whether the fence topic has proved that the transaction was aborted, so that a retry is safe.
-     */
+    /** Whether the fence topic has proved that the transaction was aborted, so that a retry is safe. */
     private final boolean aborted;
 
     private KafkaFailure(Throwable cause, boolean aborted) {
@@ -43,7 +41,7 @@ final class KafkaFailure extends Exception {
         this.aborted = aborted;
     }
 
-    /** Runs requests. What the guard itself throws among them passes as it is. */
+    /** Runs Kafka requests and wraps their failures. The guard's own exceptions pass through unchanged. */
     static <T> T from(Supplier<T> requests) throws KafkaFailure {
         try {
             return requests.get();

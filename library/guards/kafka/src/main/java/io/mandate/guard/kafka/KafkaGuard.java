@@ -61,9 +61,7 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
         private final ReentrantLock lock = new ReentrantLock(true);
         private final Transactions transactions;
 
-        /**
-         * The token of the write that holds the lock and has passed the fence; otherwise {@link Long#MAX_VALUE}.
-         */
+        /** The token of the write that holds the lock and has passed the fence; otherwise {@link Long#MAX_VALUE}. */
         private volatile long token = Long.MAX_VALUE;
 
         WriteQueue(Transactions transactions) {

@@ -33,9 +33,13 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
  * the next abort would discard committed ones.
  *
  * <p>A partition is unverified before the session's first write to it, and again after each write. Any of three proofs
- * verifies it, and the cheapest is tried first: <ol> <li>The last stable offset has passed all records that the id may
- * have there. <li>The partition lists no open transaction of the producer. That needs the permission to read the topic.
- * <li>The coordinator has ended the last transaction, and the partition has kept its leader since the last proof. </ol>
+ * verifies it, and the cheapest is tried first:
+ *
+ * <ol>
+ *   <li>The last stable offset has passed all records that the id may have there.
+ *   <li>The partition lists no open transaction of the producer. That needs the permission to read the topic.
+ *   <li>The coordinator has ended the last transaction, and the partition has kept its leader since the last proof.
+ * </ol>
  *
  * <p>Not thread-safe.
  */
@@ -43,14 +47,10 @@ final class Markers {
     /** A marker follows its commit within milliseconds. */
     private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(1), Duration.ofMillis(200));
 
-    /**
-     * How long to wait for a marker or a response before querying the brokers for the cause of the delay.
-     */
+    /** How long to wait for a marker or a response before querying the brokers for the cause of the delay. */
     private static final Duration GRACE_PERIOD = Duration.ofMillis(500);
 
-    /**
-     * After this timeout, the write is retried with new clients.
-     */
+    /** After this timeout, the write is retried with new clients. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
 
     /** What is known of a partition that the session has asked or written to. */
@@ -181,7 +181,7 @@ final class Markers {
         return held;
     }
 
-    /** The clients wait for a deleted partition as for one without a leader, but a new producer can go on at once. */
+    /** Runs a query, and fails early if a partition was deleted, which Kafka's clients would keep waiting for. */
     private <T> T ask(Set<TopicPartition> asked, Deadline deadline, Function<Deadline, T> question) {
         try {
             return question.apply(deadline.atMost(GRACE_PERIOD));

@@ -17,9 +17,9 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
  * Makes a {@link Session} wait, before it sends consumer offsets, until no earlier transaction is open on those
- * offsets. {@link Markers} does the same for records, and explains why. Applications cannot inspect {@code
- * __consumer_offsets}, so this class fetches the offsets with {@code requireStable}, which omits any offset with an
- * open transaction. Not thread-safe.
+ * offsets. {@link Markers} does the same for records, and explains why. Applications cannot inspect
+ * {@code __consumer_offsets}, so this class fetches the offsets with {@code requireStable}, which omits any offset with
+ * an open transaction. Not thread-safe.
  */
 final class OffsetMarkers {
     private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(2), Duration.ofSeconds(1));
@@ -57,7 +57,7 @@ final class OffsetMarkers {
         sent = next;
     }
 
-    /** The client logs a warning for each offset that is withheld, so the usual markers get their time first. */
+    /** Waits until the coordinator has sent its markers, because the client warns of each offset that is withheld. */
     private void awaitCoordinator(Deadline deadline) {
         try {
             for (int round = 0; !sent.isEmpty() && isSendingMarkers(deadline) && !deadline.hasPassed(); round++) {

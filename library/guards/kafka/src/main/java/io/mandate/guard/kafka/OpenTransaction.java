@@ -16,8 +16,8 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A Kafka transaction that has records in a partition but no commit or abort marker there yet, and so blocks {@code
- * read_committed} consumers.
+ * A Kafka transaction that has records in a partition but no commit or abort marker there yet, and so blocks
+ * {@code read_committed} consumers.
  *
  * <p>The transaction hangs if its coordinator will never send the marker, as after KAFKA-20734. The guard detects and
  * reports that, but leaves the repair to the operator: an abort could discard an acknowledged write, and a client
@@ -28,9 +28,7 @@ record OpenTransaction(TopicPartition partition, Epoch epoch, long startOffset) 
 
     static final String GUIDE = "\"A hanging transaction\" in docs/library/guards/kafka.md";
 
-    /**
-     * Returns the partition's earliest open transaction, which is the one that blocks consumers.
-     */
+    /** Returns the partition's earliest open transaction, which is the one that blocks consumers. */
     static Optional<OpenTransaction> firstIn(TopicPartition partition, Admin admin, Deadline deadline) {
         return allIn(partition, admin, deadline).min(Comparator.comparingLong(OpenTransaction::startOffset));
     }

@@ -26,29 +26,19 @@ import org.jspecify.annotations.Nullable;
  * can contain a tab. Some fields are in record headers, which release 0.0.3 and earlier neither read nor write.
  */
 final class ResourceState {
-    /**
-     * Limits the tombstones in one transaction, in case far more operations are stored than the guard retains.
-     */
+    /** Limits the tombstones in one transaction, in case far more operations are stored than the guard retains. */
     private static final int FORGOTTEN_PER_WRITE_MAX = 100;
 
-    /**
-     * The header of a fence record that holds {@link Fence#writer}, in decimal.
-     */
+    /** The header of a fence record that holds {@link Fence#writer}, in decimal. */
     private static final String WRITER = "mandate-writer";
 
-    /**
-     * The header of an operation record that holds how many operations its guard retains, in decimal.
-     */
+    /** The header of an operation record that holds how many operations its guard retains, in decimal. */
     private static final String KEPT = "mandate-kept";
 
-    /**
-     * The header of a fence record that holds the {@link Epoch} of its transaction.
-     */
+    /** The header of a fence record that holds the {@link Epoch} of its transaction. */
     private static final String EPOCH = "mandate-epoch";
 
-    /**
-     * The value for an operation that release 0.0.3 or earlier has written, without the {@link #KEPT} header.
-     */
+    /** The value for an operation that release 0.0.3 or earlier has written, without the {@link #KEPT} header. */
     private static final long KEPT_UNKNOWN = 0;
 
     private record Operation(String result, long kept, long offset) {}
@@ -60,9 +50,7 @@ final class ResourceState {
     private final String resource;
     private final String operationPrefix;
 
-    /**
-     * The completed operations by id, oldest first.
-     */
+    /** The completed operations by id, oldest first. */
     private final Map<String, Operation> operations = new LinkedHashMap<>();
 
     /** How many of them have each value of {@link #KEPT}. */
@@ -70,9 +58,7 @@ final class ResourceState {
 
     private FenceRecord latest = FenceRecord.NONE;
 
-    /**
-     * Why the latest fence could not be parsed. A later valid record clears it.
-     */
+    /** Why the latest fence could not be parsed. A later valid record clears it. */
     private @Nullable IllegalArgumentException unreadable;
 
     ResourceState(FenceTopic topic, String resource) {

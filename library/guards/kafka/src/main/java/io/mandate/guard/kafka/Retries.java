@@ -1,6 +1,7 @@
 package io.mandate.guard.kafka;
 
 import static io.mandate.guard.kafka.GuardLog.LOG;
+
 import io.mandate.election.spi.retry.Backoff;
 import io.mandate.election.spi.retry.LogText;
 import java.time.Duration;
@@ -8,13 +9,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Retries Kafka requests after transient failures, with randomised backoff, until a deadline.
- */
+/** Retries Kafka requests after transient failures, with randomised backoff, until a deadline. */
 final class Retries {
-    /**
-     * The pauses must grow beyond the time to start a session, or two writers could keep fencing each other.
-     */
+    /** The pauses must grow beyond the time to start a session, or two writers could keep fencing each other. */
     private static final Backoff BACKOFF = Backoff.between(Duration.ofMillis(100), Duration.ofSeconds(4));
 
     interface Step<T extends @Nullable Object> {

@@ -22,8 +22,8 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One transactional Kafka producer, together with the resource's state as it was read after the producer's {@code
- * initTransactions}. A successful commit proves that no other producer has taken the transactional id since, and
+ * One transactional Kafka producer, together with the resource's state as it was read after the producer's
+ * {@code initTransactions}. A successful commit proves that no other producer has taken the transactional id since, and
  * therefore that the cached state was current.
  *
  * <p>A session must be closed after its first failure. After an aborted transaction, a producer may obtain a new epoch
@@ -33,9 +33,7 @@ final class Session implements AutoCloseable {
     /** Closing aborts an open transaction. If that takes longer, the next session or the transaction's timeout does. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
-    /**
-     * Limits the search for whether a hanging transaction was committed or aborted.
-     */
+    /** Limits the search for whether a hanging transaction was committed or aborted. */
     private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(10);
 
     private final String id = randomId();
@@ -48,9 +46,7 @@ final class Session implements AutoCloseable {
     private final Markers markers;
     private final OffsetMarkers offsetMarkers;
 
-    /**
-     * The epoch of the next transaction, or null if the cluster does not report it.
-     */
+    /** The epoch of the next transaction, or null if the cluster does not report it. */
     private @Nullable Epoch epoch;
 
     private boolean exhausted;
@@ -130,7 +126,7 @@ final class Session implements AutoCloseable {
         return state.latest().next(admitted, id);
     }
 
-    /** Waits until the draft can be sent without deciding an earlier transaction, and returns its records. */
+    /** Waits until earlier transactions have their markers in the draft's partitions, and returns its records. */
     List<ProducerRecord<byte[], byte[]>> prepare(KafkaDraft<?, ?> draft, Deadline deadline) {
         Placement placement;
         if (routing == Clients.Routing.INTERCEPTORS) {
@@ -187,9 +183,7 @@ final class Session implements AutoCloseable {
         return sent;
     }
 
-    /**
-     * Commits. An exception leaves the outcome unknown, because the retry of a successful commit may be fenced.
-     */
+    /** Commits. An exception leaves the outcome unknown, because the retry of a successful commit may be fenced. */
     void commit(Sent sent) {
         producer.commitTransaction();
         for (int i = 0; i < sent.own().size(); i++) {

@@ -40,7 +40,7 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 final class TopicCreation {
     private static final int REPLICAS = 3;
 
-    /** The newest segment is never compacted. Services that bound the size allow the second one. */
+    /** The segment sizes to try. They are small because the active segment is never compacted. */
     private static final List<String> SEGMENT_BYTES = List.of(String.valueOf(4 << 20), String.valueOf(64 << 20));
 
     private final FenceTopic topic;
@@ -58,9 +58,7 @@ final class TopicCreation {
         this.deadline = deadline;
     }
 
-    /**
-     * Checks for the topic first, so that a client that may not create topics can call it too.
-     */
+    /** Checks for the topic first, so that a client that may not create topics can call it too. */
     void createUnlessPresent() {
         try {
             topic.verify(admin, deadline);

@@ -25,14 +25,12 @@ import org.apache.kafka.common.TopicPartition;
  * everything. Not thread-safe.
  */
 final class TopicIndex {
-    /** No resource has an empty name, so guards without indexes skip this key. */
+    /** The index's record key. Older guards skip it, because it looks like an operation of a nameless resource. */
     private static final byte[] KEY = "\tindex".getBytes(UTF_8);
 
     private static final String FORMAT = "mandate-index 1";
 
-    /**
-     * The size limit of an index. It is far below Kafka's default, because a rejected index would fail the write.
-     */
+    /** The size limit of an index. It is far below Kafka's default, because a rejected index would fail the write. */
     private static final int BYTES_MAX = 256 << 10;
 
     private static final int RANGES_IN_ALL_MAX = 4096;

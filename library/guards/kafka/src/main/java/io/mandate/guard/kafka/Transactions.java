@@ -19,17 +19,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Kafka lets only the last caller of {@code initTransactions} commit under a transactional id. That gives mutual
  * exclusion but ignores fencing tokens: the last caller may be a stale leader. So the id serves as a lock that any
- * process can take over, and the fence in the fence topic decides who may write: <ol> <li>Read the fence, and give up
- * if it refuses the term. This only avoids fencing the current leader's producer. <li>Call {@code initTransactions}.
- * When it returns, every earlier transaction is committed or aborted. <li>Read the fence topic to its end, and check
- * the term against the fence. Safety rests on this check. <li>Write the fence in each transaction. If it commits,
- * nobody has done step 2 since, so the check still held. A transaction begins only when the {@link Markers} of the
- * earlier ones have arrived. <li>After any failure, begin again with a new producer. </ol>
+ * process can take over, and the fence in the fence topic decides who may write:
+ *
+ * <ol>
+ *   <li>Read the fence, and give up if it refuses the term. This only avoids fencing the current leader's producer.
+ *   <li>Call {@code initTransactions}. When it returns, every earlier transaction is committed or aborted.
+ *   <li>Read the fence topic to its end, and check the term against the fence. Safety rests on this check.
+ *   <li>Write the fence in each transaction. If it commits, nobody has done step 2 since, so the check still held. A
+ *       transaction begins only when the {@link Markers} of the earlier ones have arrived.
+ *   <li>After any failure, begin again with a new producer.
+ * </ol>
  */
 final class Transactions {
-    /**
-     * How long a timed-out read may be resumed. Later, starting again from a newer index is probably faster.
-     */
+    /** How long a timed-out read may be resumed. Later, starting again from a newer index is probably faster. */
     private static final Duration UNFINISHED_KEPT = Duration.ofMinutes(30);
 
     private final Clients clients;
@@ -184,7 +186,8 @@ final class Transactions {
         try {
             outcome = Retries.until(deadline, resource, () -> KafkaFailure.from(() -> outcomeOf(sent, deadline)));
         } catch (KafkaFailure | GuardException unread) {
-            OutcomeUnknownException unknown = unknown(commitFailure, "the fence was not read (" + unread.getMessage() + ")");
+            OutcomeUnknownException unknown =
+                    unknown(commitFailure, "the fence was not read (" + unread.getMessage() + ")");
             unknown.addSuppressed(unread);
             throw unknown;
         }

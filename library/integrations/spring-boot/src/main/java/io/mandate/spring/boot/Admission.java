@@ -28,9 +28,7 @@ final class Admission {
         this.leave = SingletonSupplier.of(leave);
     }
 
-    /**
-     * Returns an admission for a nested call, whose caller already holds the term. Leaving it releases nothing.
-     */
+    /** Returns an admission for a nested call, whose caller already holds the term. Leaving it releases nothing. */
     static Admission ofCaller(Term term) {
         return new Admission(term, () -> CompletableFuture.completedFuture(null));
     }
@@ -39,9 +37,7 @@ final class Admission {
         return term;
     }
 
-    /**
-     * Returns the handle through which a transaction can prolong this admission; empty for a nested call.
-     */
+    /** Returns the handle through which a transaction can prolong this admission; empty for a nested call. */
     Optional<SharedAdmission> shared() {
         return Optional.ofNullable(shared);
     }
@@ -51,7 +47,7 @@ final class Admission {
         return new Admission(term, () -> leave().whenComplete((left, failure) -> action.run()), shared);
     }
 
-    /** Completes when the next call may be admitted. Harmless when repeated. */
+    /** Releases the permit, and completes when the next call may be admitted. It is idempotent. */
     CompletableFuture<Void> leave() {
         return leave.get();
     }

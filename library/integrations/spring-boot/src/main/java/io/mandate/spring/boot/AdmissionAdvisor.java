@@ -1,7 +1,8 @@
 package io.mandate.spring.boot;
 
-import org.springframework.core.Ordered;
 import org.springframework.aop.support.StaticMethodMatcherPointcutAdvisor;
+import org.springframework.core.Ordered;
+
 /** A Spring advisor that lets a method run only within a term, either of a leader or of a lock's holder. */
 abstract class AdmissionAdvisor extends StaticMethodMatcherPointcutAdvisor {
     /** Precedes the transaction advisor, so a follower begins no transaction, and a hand-over waits for the commit. */

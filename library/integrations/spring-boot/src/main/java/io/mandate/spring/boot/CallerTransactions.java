@@ -13,8 +13,7 @@ import java.util.stream.Stream;
  * call's lock or leadership until they complete, and later calls within them reuse it.
  *
  * @param open all uncompleted transactions, the outermost first. Even a suspended one waits for the call, so waiting
- * for a lock that it keeps would deadlock
- *
+ *     for a lock that it keeps would deadlock
  * @param active the open transactions that are not suspended
  */
 record CallerTransactions(List<KeptAdmissions> open, List<KeptAdmissions> active) {
@@ -66,7 +65,9 @@ record CallerTransactions(List<KeptAdmissions> open, List<KeptAdmissions> active
         // On the thread of the call before, a long queue would overflow the stack.
         CompletableFuture<Admission> admitted = earlierCalls.isDone()
                 ? earlierCalls.thenCompose(admit)
-                : earlierCalls.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).thenComposeAsync(admit);
+                : earlierCalls
+                        .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+                        .thenComposeAsync(admit);
         return admitted.whenComplete((admission, failure) -> {
                     if (failure != null) {
                         left.complete(null);

@@ -121,7 +121,7 @@ final class Calls {
         }
     }
 
-    /** Looks for transactions afterwards, because the method may have begun one that its caller completes. */
+    /** Invokes the method, and only then attaches the admission to transactions, because the method may start one. */
     private @Nullable Object proceedAndKeep(MethodInvocation call, CurrentTerm current, Admission admission)
             throws Throwable {
         try {
@@ -143,7 +143,10 @@ final class Calls {
         }
     }
 
-    /** Leaves when a returned future completes, and cancels that at the end of the term. False for other results. */
+    /**
+     * Holds the admission until a returned future completes, and cancels that future if the term ends. Returns false if
+     * the result is not a pending future.
+     */
     private static boolean follow(@Nullable Object result, Admission admission) {
         CompletableFuture<?> completes;
         Future<?> work;

@@ -1,8 +1,9 @@
 package io.mandate.spring.boot;
 
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.CompletableFuture;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Decides whether a call of a {@link LeaderOnly} or {@link WithLock} method may run, and in which term. An
  * implementation checks the leadership or acquires the lock.

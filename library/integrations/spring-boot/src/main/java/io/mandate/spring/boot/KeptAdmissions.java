@@ -14,9 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Thread-safe.
  */
 final class KeptAdmissions {
-    /**
-     * Maps each shared admission to the transaction's own share of it.
-     */
+    /** Maps each shared admission to the transaction's own share of it. */
     private final Map<SharedAdmission, Admission> kept = new LinkedHashMap<>();
 
     private final Map<Object, SharedAdmission> latest = new HashMap<>();

@@ -102,7 +102,7 @@ record LeaderJob(
                         : Schedule.cron(cron, zone));
     }
 
-    /** Spring expands its own macros. The slots are the library's, which has one rule for changes of the clocks. */
+    /** Converts Spring's expression, with macros expanded, so that the library's rule for clock changes applies. */
     private static Schedule cron(CronExpression expression, ZoneId zone) {
         return Schedule.cron(expression.toString(), zone);
     }

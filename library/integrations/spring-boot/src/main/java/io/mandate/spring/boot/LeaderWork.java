@@ -30,16 +30,12 @@ final class LeaderWork {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderWork.class);
     private static final String FORMAT = "mandate-work-1";
 
-    /**
-     * The maximum number of hashes in the record, which must fit into one value of the store.
-     */
+    /** The maximum number of hashes in the record, which must fit into one value of the store. */
     private static final int STORED_MAX = 5_000;
 
     private static final int SHOWN_MAX = 10;
 
-    /**
-     * How many times a follower polls for the leader's record, which release 0.0.2 and earlier never write.
-     */
+    /** How many times a follower polls for the leader's record, which release 0.0.2 and earlier never write. */
     private static final int POLLS_MAX = 5;
 
     private static final Executor LATER = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
@@ -78,7 +74,7 @@ final class LeaderWork {
         store = shared;
     }
 
-    /** Does not wait for the store, and tries once. */
+    /** Writes the leader's record in the background, with a single attempt. */
     void publish(Term term) {
         LeaseStore shared = store;
         if (shared != null) {
@@ -92,7 +88,7 @@ final class LeaderWork {
         }
     }
 
-    /** Compares with each leader, until the candidate is closed. */
+    /** Compares this instance's work with that of each new leader, until the candidate is closed. */
     void compareIn(Election candidate) {
         LeaseStore shared = store;
         if (shared != null && !names.isEmpty()) {

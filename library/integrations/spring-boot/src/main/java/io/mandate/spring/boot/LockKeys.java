@@ -19,18 +19,12 @@ import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
 
-/**
- * Parses the SpEL expression in {@link WithLock#key}, and encodes its value as the last segment of the lock's name.
- */
+/** Parses the SpEL expression in {@link WithLock#key}, and encodes its value as the last segment of the lock's name. */
 final class LockKeys {
-    /**
-     * The maximum length of an encoded key: half of the 256 bytes that a lock's name may have.
-     */
+    /** The maximum length of an encoded key: half of the 256 bytes that a lock's name may have. */
     private static final int CHARS_MAX = 128;
 
-    /**
-     * A key of the maximum length, for validating a lock's name at startup.
-     */
+    /** A key of the maximum length, for validating a lock's name at startup. */
     static final String LONGEST = "k".repeat(CHARS_MAX);
 
     static final ParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();

@@ -33,9 +33,7 @@ final class ManagerListeners implements BeanPostProcessor {
         return bean;
     }
 
-    /**
-     * Listens to one transaction manager, and also serves as that manager's identity.
-     */
+    /** Listens to one transaction manager, and also serves as that manager's identity. */
     private static final class Listener implements TransactionExecutionListener {
         @Override
         public void afterBegin(TransactionExecution execution, @Nullable Throwable failure) {

@@ -87,7 +87,7 @@ final class ReactiveCalls {
         return within(current, result).then().toFuture();
     }
 
-    /** Has the term in its context, and is cancelled with a {@link TermEndedException} at its end. */
+    /** Adds the term to a result's context, and fails it with {@link TermEndedException} when the term ends. */
     private static Flux<Object> within(CurrentTerm current, @Nullable Object result) {
         if (result == null) {
             return Flux.empty();

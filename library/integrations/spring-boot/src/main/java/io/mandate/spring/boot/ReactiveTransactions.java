@@ -23,9 +23,7 @@ final class ReactiveTransactions {
 
     private ReactiveTransactions() {}
 
-    /**
-     * The context's transactions in which calls were made. It is a transaction resource, so it survives suspension.
-     */
+    /** The context's transactions in which calls were made. It is a transaction resource, so it survives suspension. */
     private record Met(List<KeptAdmissions> open) {}
 
     private record Open(KeptAdmissions admissions, Met met) implements TransactionSynchronization {

@@ -38,7 +38,7 @@ record RunObservations(ObservationRegistry registry, Object bean, Method method)
         private static final ScheduledTaskObservationConvention CONVENTION =
                 new DefaultScheduledTaskObservationConvention();
 
-        /** The keys of a run are no tags, because Prometheus needs the same tags on all timers of one name. */
+        /** Job, slot and token are not meter tags, because Prometheus needs the same tags on all timers of one name. */
         static void observe(RunObservations of, Run run, Observed work) throws Exception {
             ScheduledTaskObservationContext context = new ScheduledTaskObservationContext(of.bean, of.method);
             Observation observation = ScheduledTaskObservationDocumentation.TASKS_SCHEDULED_EXECUTION

@@ -16,9 +16,9 @@ final class TermEnds {
     private TermEnds() {}
 
     /**
-     * Runs an action when the term is over, perhaps twice.
+     * Runs an action when the term ends, possibly twice.
      *
-     * @return takes the action back
+     * @return a task that unregisters the action
      */
     static Runnable whenOver(Term term, Runnable action) {
         Set<Runnable> fresh = ConcurrentHashMap.newKeySet();

@@ -45,7 +45,7 @@ final class ThreadTransactions {
         return new CallerTransactions(open.stream().map(each -> each.admissions).toList(), active);
     }
 
-    /** Forgets those that have completed, which JTA may have done on another thread. */
+    /** Returns this thread's open transactions, and drops those that JTA may have completed on another thread. */
     static List<Open> open() {
         List<Open> open = OPEN.get();
         if (open != null) {
@@ -98,7 +98,7 @@ final class ThreadTransactions {
             }
         }
 
-        /** Waits, so that the caller's next try finds the locks free. */
+        /** Releases the transaction's locks, and waits for that so that the caller's next attempt finds them free. */
         @Override
         public void afterCompletion(int status) {
             admissions.complete().join();

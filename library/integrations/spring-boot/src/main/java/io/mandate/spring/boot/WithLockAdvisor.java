@@ -21,7 +21,6 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.aop.support.StaticMethodMatcherPointcutAdvisor;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.expression.MethodBasedEvaluationContext;
 import org.springframework.core.MethodClassKey;
@@ -42,9 +41,7 @@ final class WithLockAdvisor extends AdmissionAdvisor {
 
     private static final Duration TIMEOUT_MAX = Duration.ofDays(1);
 
-    /**
-     * With a timeout of zero, how long the single attempt waits for the store's response.
-     */
+    /** With a timeout of zero, how long the single attempt waits for the store's response. */
     private static final long TRY_SECONDS_MAX = 30;
 
     /** An annotation, parsed. */

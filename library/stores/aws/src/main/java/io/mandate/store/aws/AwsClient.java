@@ -18,9 +18,7 @@ public interface AwsClient<C> extends AutoCloseable {
         return "";
     }
 
-    /**
-     * Whether a custom endpoint is addressed with HTTPS, which it may not support. Any thread may call it.
-     */
+    /** Whether a custom endpoint is addressed with HTTPS, which it may not support. Any thread may call it. */
     default boolean mayLackTls() {
         return false;
     }

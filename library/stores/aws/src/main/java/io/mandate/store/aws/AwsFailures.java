@@ -12,11 +12,8 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
  * Translates AWS SDK failures into a {@link StoreException} whose message gives the cause and a remedy. Immutable.
  *
  * @param store the store's name in messages
- *
  * @param service the service's name, such as "DynamoDB"
- *
  * @param timeout the timeout of one request
- *
  * @param remedy maps a service-specific error code to advice, or to an empty string
  */
 public record AwsFailures(String store, String service, Duration timeout, UnaryOperator<String> remedy) {

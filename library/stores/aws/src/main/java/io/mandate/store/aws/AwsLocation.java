@@ -10,7 +10,6 @@ import java.util.regex.Pattern;
  * The region and endpoint of an AWS service, as given in the parameters of a store's address.
  *
  * @param region the region, or an empty string to let the SDK find it
- *
  * @param endpoint a URL, or an empty string for the region's default endpoint
  */
 public record AwsLocation(String region, String endpoint) {

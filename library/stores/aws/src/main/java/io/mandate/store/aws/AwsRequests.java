@@ -33,17 +33,13 @@ import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
  * @param <C> the client of a service
  */
 public final class AwsRequests<C> implements AutoCloseable {
-    /**
-     * The limit of lease requests in flight, and of other requests. Both fit the SDK's pool of 50 connections.
-     */
+    /** The limit of lease requests in flight, and of other requests. Both fit the SDK's pool of 50 connections. */
     private static final int UNDER_WAY_MAX = 24;
 
     /** While the SDK blocks, requests time out and their slots go to the next ones. */
     private static final int WAITING_MAX = 1_000;
 
-    /**
-     * The minimum timeout of the first requests: five times what the SDK's startup takes on an idle host.
-     */
+    /** The minimum timeout of the first requests: five times what the SDK's startup takes on an idle host. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
     private final AwsClient<C> client;
@@ -65,9 +61,7 @@ public final class AwsRequests<C> implements AutoCloseable {
         this(threadName, client, failures, false);
     }
 
-    /**
-     * Creates an instance whose timeout optionally {@linkplain RequestTimeout follows the TTL}.
-     */
+    /** Creates an instance whose timeout optionally {@linkplain RequestTimeout follows the TTL}. */
     public AwsRequests(String threadName, AwsClient<C> client, AwsFailures failures, boolean timeoutFollowsTtl) {
         this.client = client;
         this.failures = failures;
@@ -85,9 +79,7 @@ public final class AwsRequests<C> implements AutoCloseable {
                 .build();
     }
 
-    /**
-     * Returns the overrides for every request, which disable the SDK's retries and set its timeout.
-     */
+    /** Returns the overrides for every request, which disable the SDK's retries and set its timeout. */
     public AwsRequestOverrideConfiguration limits() {
         return sentOnceWithin(limit());
     }
@@ -112,9 +104,7 @@ public final class AwsRequests<C> implements AutoCloseable {
         return ask(forLease, request, new Asked<>(question, Repeats::ofRead));
     }
 
-    /**
-     * Like {@link #read}, for a conditional write, which is retried only if it certainly had no effect.
-     */
+    /** Like {@link #read}, for a conditional write, which is retried only if it certainly had no effect. */
     public <A> CompletableFuture<A> write(boolean forLease, String request, Function<C, CompletionStage<A>> question) {
         return ask(forLease, request, new Asked<>(question, Repeats::ofWrite));
     }

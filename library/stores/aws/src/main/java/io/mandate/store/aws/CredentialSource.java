@@ -26,11 +26,10 @@ import software.amazon.awssdk.utils.SystemSetting;
  * another identity, such as the host's (aws-sdk-java-v2 #6638).
  *
  * @param name the source's name in messages
- *
  * @param remedy the advice to give if the source supplies no credentials
  */
 record CredentialSource(String name, String remedy, Supplier<AwsCredentialsProvider> newProvider) {
-    /** A profile with none of them has only settings, such as a region. */
+    /** The profile properties that define an identity. Other profiles have only settings, such as a region. */
     private static final Set<String> OF_AN_IDENTITY = Set.of(
             ProfileProperty.AWS_ACCESS_KEY_ID,
             ProfileProperty.CREDENTIAL_PROCESS,

@@ -4,9 +4,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Creates single-thread executors for blocking AWS SDK calls. The thread is a daemon, and exits while it is idle.
- */
+/** Creates single-thread executors for blocking AWS SDK calls. The thread is a daemon, and exits while it is idle. */
 final class IdleThread {
     private static final long IDLE_SECONDS_MAX = 10;
 

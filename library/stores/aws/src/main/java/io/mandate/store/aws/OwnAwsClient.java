@@ -29,9 +29,7 @@ import software.amazon.awssdk.regions.Region;
 public final class OwnAwsClient<C extends SdkClient> implements AwsClient<C> {
     private static final long CLOSE_MILLIS_MAX = 1_000;
 
-    /**
-     * Idle connections are closed early, because each dead one in the pool would cost a request its timeout.
-     */
+    /** Idle connections are closed early, because each dead one in the pool would cost a request its timeout. */
     private static final Duration CONNECTION_IDLE_MAX = Duration.ofSeconds(5);
 
     /** By default a connection that is in use is kept for ever, wherever the name of the endpoint leads by now. */

@@ -28,14 +28,10 @@ import software.amazon.awssdk.utils.IoUtils;
 public final class RenewedCredentials implements AwsCredentialsProvider, AutoCloseable {
     static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /**
-     * A short wait for a refresh from a cache or file, so that the first request after idle time has current keys.
-     */
+    /** A short wait for a refresh from a cache or file, so that the first request after idle time has current keys. */
     private static final Duration GLANCE = Duration.ofMillis(20);
 
-    /**
-     * How long a request waits for a refresh if it has no usable credentials.
-     */
+    /** How long a request waits for a refresh if it has no usable credentials. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(60);
 
     private static final Logger LOG = LoggerFactory.getLogger(RenewedCredentials.class);
@@ -65,9 +61,7 @@ public final class RenewedCredentials implements AwsCredentialsProvider, AutoClo
         this.refusedNanos = nanoTime.getAsLong() - PAUSE_NANOS;
     }
 
-    /**
-     * Returns a provider for the first source that is configured for this process. It fetches nothing yet.
-     */
+    /** Returns a provider for the first source that is configured for this process. It fetches nothing yet. */
     public static RenewedCredentials ofThisProcess() {
         return new RenewedCredentials(CredentialSource::ofThisProcess, System::nanoTime);
     }
@@ -166,7 +160,7 @@ public final class RenewedCredentials implements AwsCredentialsProvider, AutoClo
         }
     }
 
-    /** The service takes them no more, whatever their expiry says: the provider is replaced, with its cache. */
+    /** Notes that AWS has rejected the credentials, so that the next refresh replaces the provider and its cache. */
     synchronized void refused() {
         long nowNanos = nanoTime.getAsLong();
         if (nowNanos - refusedNanos >= PAUSE_NANOS) {

@@ -53,9 +53,7 @@ public final class Repeats {
         return OF_CREDENTIALS.contains(code(failure));
     }
 
-    /**
-     * Whether a write was certainly rejected and may be retried. A 5xx status, even S3's SlowDown, is no proof.
-     */
+    /** Whether a write was certainly rejected and may be retried. A 5xx status, even S3's SlowDown, is no proof. */
     static boolean ofWrite(Throwable failure) {
         return failure instanceof AwsServiceException refused
                 && refused.statusCode() < 500
@@ -75,9 +73,7 @@ public final class Repeats {
                 || failure.getCause() instanceof UncheckedIOException;
     }
 
-    /**
-     * Returns a random pause before the next attempt: up to 25 ms, then 50 ms, and from then on 100 ms.
-     */
+    /** Returns a random pause before the next attempt: up to 25 ms, then 50 ms, and from then on 100 ms. */
     public static long pauseMillis(int attempts) {
         return PAUSES.pause(attempts - 1, ThreadLocalRandom.current()).toMillis();
     }

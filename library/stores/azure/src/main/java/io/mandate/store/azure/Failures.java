@@ -23,9 +23,7 @@ final class Failures {
 
     private static final String FOR_BOTH_KINDS = "use another credential: the account does not accept this kind";
 
-    /**
-     * The remedies by error code. Azure's own messages suffice for the other errors.
-     */
+    /** The remedies by error code. Azure's own messages suffice for the other errors. */
     private static final Map<String, String> REMEDIES = Map.ofEntries(
             Map.entry("AuthenticationFailed", FOR_THE_CREDENTIAL),
             Map.entry("InvalidAuthenticationInfo", FOR_THE_CREDENTIAL),

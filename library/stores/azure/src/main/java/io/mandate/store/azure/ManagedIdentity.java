@@ -36,9 +36,7 @@ import java.util.stream.Stream;
  * access token" on a virtual machine, and "OAuth 2.0 client credentials flow" with a federated credential.
  */
 final class ManagedIdentity implements Supplier<Issued<String>> {
-    /**
-     * The size limit of the token file. A real token has a few thousand bytes.
-     */
+    /** The size limit of the token file. A real token has a few thousand bytes. */
     private static final int TOKEN_FILE_BYTES_MAX = 1 << 20;
 
     private static final String RESOURCE = "https://storage.azure.com/";
@@ -46,7 +44,7 @@ final class ManagedIdentity implements Supplier<Issued<String>> {
     /** The metadata service of a virtual machine has the same address everywhere, and answers in milliseconds. */
     private static final String METADATA_HOST = "http://169.254.169.254";
 
-    /** Outside Azure nobody refuses the connection, and a request must fail before its time is over. */
+    /** A short connect timeout, because outside Azure the metadata address neither accepts nor refuses connections. */
     private static final Duration CONNECTION_MAX = Duration.ofMillis(500);
 
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
@@ -93,7 +91,7 @@ final class ManagedIdentity implements Supplier<Issued<String>> {
                 .orElse(Issued.of(token));
     }
 
-    /** The time limit of Java's client would end with the head of the answer. */
+    /** Sends a request with a timeout of its own, because that of Java's client covers only the response headers. */
     private static HttpResponse<String> send(HttpRequest request) {
         HttpClient.Builder client = HttpClient.newBuilder();
         if (request.method().equals("GET")) {

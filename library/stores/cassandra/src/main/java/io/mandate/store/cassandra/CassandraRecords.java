@@ -21,9 +21,7 @@ final class CassandraRecords implements CasStore, RequestTimeout.Owner {
     /** A lease is renewed three times in this time, and a write that others contend with may take a second. */
     private static final long TTL_MILLIS_MIN = 2_000;
 
-    /**
-     * The size limit of a batch read. Each record takes its own request, because Paxos runs per partition.
-     */
+    /** The size limit of a batch read. Each record takes its own request, because Paxos runs per partition. */
     private static final int READ_ALL_MAX = 32;
 
     private final CassandraOptions options;

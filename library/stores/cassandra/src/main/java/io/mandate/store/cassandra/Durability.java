@@ -30,9 +30,7 @@ final class Durability {
 
     private static final String PAXOS = "paxos_variant";
 
-    /**
-     * Limits the nodes whose settings each process checks at startup, because a cluster may have a thousand.
-     */
+    /** Limits the nodes whose settings each process checks at startup, because a cluster may have a thousand. */
     private static final int OTHER_NODES_MAX = 15;
 
     private Durability() {}

@@ -33,9 +33,7 @@ final class OwnSession implements SessionSource {
     /** By default the driver notices a frozen node after half a minute. */
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
 
-    /**
-     * The heartbeat's timeout, which is shorter than its interval.
-     */
+    /** The heartbeat's timeout, which is shorter than its interval. */
     private static final Duration HEARTBEAT_TIMEOUT = Duration.ofMillis(1_500);
 
     private static final Duration CONNECT_TIMEOUT_OF_DRIVER = Duration.ofSeconds(5);
@@ -48,9 +46,7 @@ final class OwnSession implements SessionSource {
     private @Nullable CompletableFuture<CqlSession> session;
     private boolean closed;
 
-    /**
-     * Creates an instance with the default timeout.
-     */
+    /** Creates an instance with the default timeout. */
     OwnSession(List<InetSocketAddress> nodes, Map<String, String> environment) {
         this(nodes, environment, CassandraOptions.TIMEOUT_DEFAULT);
     }

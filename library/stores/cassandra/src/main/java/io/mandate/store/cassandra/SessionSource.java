@@ -3,9 +3,7 @@ package io.mandate.store.cassandra;
 import com.datastax.oss.driver.api.core.CqlSession;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Supplies a store with its Cassandra session, which is either the application's or the store's own. Thread-safe.
- */
+/** Supplies a store with its Cassandra session, which is either the application's or the store's own. Thread-safe. */
 interface SessionSource extends AutoCloseable {
     /** The session. Opens one, which may take seconds, if there is none and the last attempt has failed. */
     CompletableFuture<CqlSession> open();

@@ -84,9 +84,7 @@ final class ConsulClient implements AutoCloseable {
                 .build();
     }
 
-    /**
-     * Consults the file for each request, because with an outdated token Consul may hide keys instead of failing.
-     */
+    /** Consults the file for each request, because with an outdated token Consul may hide keys instead of failing. */
     private String token() {
         return tokenFile == null ? options.token() : tokenFile.lines().get(0).strip();
     }

@@ -22,9 +22,7 @@ final class ConsulRecords implements CasStore, RequestTimeout.Owner {
     /** Most operations in a transaction of Consul 1.8; later versions accept more. */
     private static final int OPERATIONS_MAX = 64;
 
-    /**
-     * A suffix that keeps any key from being a prefix of another, because possibly missing keys are read by prefix.
-     */
+    /** A suffix that keeps any key from being a prefix of another, because possibly missing keys are read by prefix. */
     private static final String KEY_END = ".record";
 
     private final ConsulOptions options;

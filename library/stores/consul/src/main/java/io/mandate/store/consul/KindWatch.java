@@ -31,7 +31,7 @@ final class KindWatch {
     private final List<Runnable> callbacks = new ArrayList<>();
     private boolean running;
 
-    /** Editions without namespaces ignore them in transactions, and refuse them here. */
+    /** Whether the server lacks namespaces. It then ignores them in transactions, but rejects them in this query. */
     private volatile boolean refusesScope;
 
     /** @param prefix what the keys begin with, up to the slash before the record's number */

@@ -9,7 +9,6 @@ import java.util.List;
  * A key and its value in the response to a Consul transaction.
  *
  * @param value the decoded value, which is empty in the response to a write
- *
  * @param modifyIndex the Raft index of the key's last write, which serves as the record's version
  */
 record KvEntry(String key, String value, String modifyIndex) {

@@ -39,9 +39,7 @@ final class RecordsPlace {
         this.probes = options.root() + "/probe/";
     }
 
-    /**
-     * Returns the scope to use. The decision is cached, and is made again only after a failure.
-     */
+    /** Returns the scope to use. The decision is cached, and is made again only after a failure. */
     synchronized CompletableFuture<Scope> scope() {
         if (scope == null || scope.isCompletedExceptionally()) {
             scope = named.equals(Scope.OF_TOKEN) ? CompletableFuture.completedFuture(named) : find();

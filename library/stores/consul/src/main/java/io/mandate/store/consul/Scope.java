@@ -5,13 +5,10 @@ package io.mandate.store.consul;
  * in each of its operations, because it ignores the URL parameters that other requests use.
  *
  * @param namespace the namespace, or an empty string for that of the ACL token
- *
  * @param partition the admin partition, or an empty string for that of the ACL token
  */
 record Scope(String namespace, String partition) {
-    /**
-     * The ACL token's default scope, which applies when a request names no namespace or partition.
-     */
+    /** The ACL token's default scope, which applies when a request names no namespace or partition. */
     static final Scope OF_TOKEN = new Scope("", "");
 
     /** Reads all keys that begin with a prefix. */
@@ -26,16 +23,12 @@ record Scope(String namespace, String partition) {
                 + (partition.isEmpty() ? "" : ",\"Partition\":\"" + partition + "\"") + "}}";
     }
 
-    /**
-     * Returns the URL parameters for a request that is not a transaction.
-     */
+    /** Returns the URL parameters for a request that is not a transaction. */
     String parameters() {
         return (namespace.isEmpty() ? "" : "&ns=" + namespace) + (partition.isEmpty() ? "" : "&partition=" + partition);
     }
 
-    /**
-     * Returns the flags for the {@code consul} command, each preceded by a space.
-     */
+    /** Returns the flags for the {@code consul} command, each preceded by a space. */
     String flags() {
         return (namespace.isEmpty() ? "" : " -namespace " + namespace)
                 + (partition.isEmpty() ? "" : " -partition " + partition);

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Parses an etcd address, with its query parameters for TLS and credentials, into {@link EtcdOptions}. {@link
- * EtcdOptions#ofAddress} documents the syntax.
+ * Parses an etcd address, with its query parameters for TLS and credentials, into {@link EtcdOptions}.
+ * {@link EtcdOptions#ofAddress} documents the syntax.
  */
 final class EtcdAddress {
     private static final String UNVERIFIED = "insecure-skip-tls-verify";

@@ -58,8 +58,7 @@ public final class EtcdSecurity {
      */
     public EtcdSecurity withCertificate(Path certificate, Path key) {
         return new EtcdSecurity(
-                new ClientTls.Settings(tls.caFile(), List.of(certificate, key), tls.verifies(), null),
-                credentials);
+                new ClientTls.Settings(tls.caFile(), List.of(certificate, key), tls.verifies(), null), credentials);
     }
 
     /**

@@ -22,9 +22,7 @@ import org.jspecify.annotations.Nullable;
  * has. It tries the endpoints in order until one responds or the connect timeout expires.
  */
 final class Greeting {
-    /**
-     * How long to wait for the first response, because the machine may still be starting its services.
-     */
+    /** How long to wait for the first response, because the machine may still be starting its services. */
     private static final long CONNECT_TIMEOUT_MILLIS = 10_000;
 
     private final Endpoints endpoints;

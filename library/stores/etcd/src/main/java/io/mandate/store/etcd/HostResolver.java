@@ -15,9 +15,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A gRPC name resolver for host names that {@link URI}, and therefore gRPC's own resolver, rejects, such as {@code
- * stack_etcd}. gRPC calls it in the channel's synchronization context, and calls it again after a connection or a
- * lookup has failed.
+ * A gRPC name resolver for host names that {@link URI}, and therefore gRPC's own resolver, rejects, such as
+ * {@code stack_etcd}. gRPC calls it in the channel's synchronization context, and calls it again after a connection or
+ * a lookup has failed.
  */
 final class HostResolver extends NameResolver {
     private static final String SCHEME = "host";

@@ -27,9 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class KeepAlives implements AutoCloseable {
     private record Renewal(long sentNanos, CompletableFuture<Long> answer) {}
 
-    /**
-     * Observes the current keep-alive stream. Its methods are never called concurrently.
-     */
+    /** Observes the current keep-alive stream. Its methods are never called concurrently. */
     interface Streams {
         Streams PLAIN = new Streams() {};
 
@@ -64,7 +62,7 @@ final class KeepAlives implements AutoCloseable {
                 leaseId, Unary.TOKENS_MAX, System.nanoTime() + timeout.present().toNanos());
     }
 
-    /** A stream ends with the token that it began with; the next one has another. */
+    /** Renews, and retries on a new stream if the auth token is rejected, because a stream cannot change its token. */
     private CompletableFuture<Long> renew(long leaseId, int tokens, long endNanos) {
         Renewal renewal = new Renewal(System.nanoTime(), new CompletableFuture<>());
         events.handle(() -> send(leaseId, renewal));
@@ -98,7 +96,7 @@ final class KeepAlives implements AutoCloseable {
         open.send(leaseId, renewal);
     }
 
-    /** The streams end when they owe nothing, or with their channels. */
+    /** Refuses further renewals. Each stream ends when it has no pending responses, or when its channel closes. */
     @Override
     public void close() {
         events.handle(() -> {
@@ -115,9 +113,7 @@ final class KeepAlives implements AutoCloseable {
         private final Link link;
         private final int connection;
 
-        /**
-         * The unanswered renewals of each lease in the order sent, including those that have timed out.
-         */
+        /** The unanswered renewals of each lease in the order sent, including those that have timed out. */
         private final Map<Long, Queue<Renewal>> waiting = new HashMap<>();
 
         private @Nullable ClientCallStreamObserver<LeaseKeepAliveRequest> requests;

@@ -76,9 +76,7 @@ final class KeyReads {
         return Batches.ask(ranges, this::rangesAtOnce);
     }
 
-    /**
-     * Reads several ranges in one read-only transaction.
-     */
+    /** Reads several ranges in one read-only transaction. */
     private CompletableFuture<List<RangeResponse>> rangesAtOnce(List<RangeRequest> ranges) {
         TxnRequest.Builder all = TxnRequest.newBuilder();
         ranges.forEach(range -> all.addSuccess(RequestOp.newBuilder().setRequestRange(range)));

@@ -17,17 +17,13 @@ import java.util.function.LongSupplier;
  * the old connection, so a server that was only slow can still answer them.
  */
 final class Link {
-    /**
-     * How long requests must fail before a reconnect. It doubles each time, so that a slow handshake can finish.
-     */
+    /** How long requests must fail before a reconnect. It doubles each time, so that a slow handshake can finish. */
     private static final Backoff TIMEOUTS = Backoff.between(Duration.ofMillis(500), Duration.ofSeconds(8));
 
     /** After a connection has lasted this long, the doubling begins anew. */
     private static final long SETTLED_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /**
-     * The minimum interval between resets of gRPC's reconnect backoff, so that a starting server is not flooded.
-     */
+    /** The minimum interval between resets of gRPC's reconnect backoff, so that a starting server is not flooded. */
     private static final long HURRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final int endpoint;

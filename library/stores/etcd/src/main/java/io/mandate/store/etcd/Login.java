@@ -40,9 +40,7 @@ final class Login {
     /** A simple token lasts while it is used, but on the other members only for their TTL: 5 minutes by default. */
     private static final long RENEW_MILLIS_MAX = 120_000;
 
-    /**
-     * The minimum pause between background logins, and after a refused login.
-     */
+    /** The minimum pause between background logins, and after a refused login. */
     private static final long PAUSE_MILLIS = 500;
 
     private static final String SUPPLIER_FAILED = "the supplier of credentials has failed: ";
@@ -173,9 +171,7 @@ final class Login {
             }
         }
 
-        /**
-         * Returns a hint about invisible mistakes in a rejected password, such as a trailing space.
-         */
+        /** Returns a hint about invisible mistakes in a rejected password, such as a trailing space. */
         private static String oddityOf(String password) {
             if (password.isEmpty()) {
                 return "; the password is empty";

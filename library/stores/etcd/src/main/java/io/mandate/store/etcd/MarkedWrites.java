@@ -143,9 +143,7 @@ final class MarkedWrites {
         return repeated ? cancelled(holder, mark, conflict) : CompletableFuture.completedFuture(conflict);
     }
 
-    /**
-     * Blocks delayed attempts by writing their mark, because a comparison that failed now could succeed later.
-     */
+    /** Blocks delayed attempts by writing their mark, because a comparison that failed now could succeed later. */
     private CompletableFuture<GuardedWrite<Long>> cancelled(
             Holder holder, ByteString mark, GuardedWrite<Long> conflict) {
         TxnRequest txn = TxnRequest.newBuilder()

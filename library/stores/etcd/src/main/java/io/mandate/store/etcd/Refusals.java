@@ -12,9 +12,7 @@ final class Refusals {
     /** The largest answer that a channel accepts. */
     static final int RESPONSE_BYTES_MAX = 64 << 20;
 
-    /**
-     * The retryable status codes: the request's outcome is unknown, or another attempt may succeed.
-     */
+    /** The retryable status codes: the request's outcome is unknown, or another attempt may succeed. */
     private static final Set<Status.Code> WORTH_REPEATING = Set.of(
             Status.Code.UNAVAILABLE,
             Status.Code.DEADLINE_EXCEEDED,
@@ -24,9 +22,7 @@ final class Refusals {
             Status.Code.ABORTED,
             Status.Code.RESOURCE_EXHAUSTED);
 
-    /**
-     * The error for a full database, which needs an operator. etcd may have applied the write that reports it.
-     */
+    /** The error for a full database, which needs an operator. etcd may have applied the write that reports it. */
     private static final String NO_SPACE = "database space exceeded";
 
     private static final String TOO_MANY_OPERATIONS = "etcdserver: too many operations in txn request";
@@ -65,9 +61,7 @@ final class Refusals {
                 "mandate: the answer would be larger than");
     }
 
-    /**
-     * Returns advice to append to the error message, with a leading space, or an empty string if there is none.
-     */
+    /** Returns advice to append to the error message, with a leading space, or an empty string if there is none. */
     static String remedy(Status status) {
         if (says(status, NO_SPACE)) {
             return " (delete keys, compact and defragment it, or raise its --quota-backend-bytes; then run"

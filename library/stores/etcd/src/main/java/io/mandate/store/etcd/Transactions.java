@@ -9,9 +9,7 @@ import io.mandate.etcdapi.RequestOp;
 import io.mandate.etcdapi.TxnRequest;
 import java.util.List;
 
-/**
- * Builds the etcd {@code Txn} requests that this adapter sends, such as a compare-and-set, and their parts.
- */
+/** Builds the etcd {@code Txn} requests that this adapter sends, such as a compare-and-set, and their parts. */
 final class Transactions {
     private Transactions() {}
 
@@ -33,7 +31,7 @@ final class Transactions {
                 .build();
     }
 
-    /** Several at once. Those of etcd are decided before any is carried out, so none may touch a key of another. */
+    /** Nests transactions in one. etcd evaluates all comparisons first, so they must not share keys. */
     static TxnRequest all(List<TxnRequest> transactions) {
         TxnRequest.Builder all = TxnRequest.newBuilder();
         transactions.forEach(each -> all.addSuccess(RequestOp.newBuilder().setRequestTxn(each)));

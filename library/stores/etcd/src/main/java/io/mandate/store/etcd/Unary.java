@@ -27,23 +27,17 @@ import org.jspecify.annotations.Nullable;
  * timeout expires. Thread-safe.
  */
 final class Unary {
-    /**
-     * The limit of requests in flight, which is more than one election runtime sends at a time.
-     */
+    /** The limit of requests in flight, which is more than one election runtime sends at a time. */
     private static final int UNDER_WAY_MAX = 20_000;
 
-    /**
-     * The initial pause between attempts, so that a cluster without a leader is not flooded.
-     */
+    /** The initial pause between attempts, so that a cluster without a leader is not flooded. */
     static final long RETRY_PAUSE_MILLIS = 25;
 
     /** Longer pauses than 200 ms would add to the time that a failover takes. */
     private static final Backoff RETRIES =
             Backoff.between(Duration.ofMillis(RETRY_PAUSE_MILLIS), Duration.ofMillis(200));
 
-    /**
-     * How many auth tokens a request may try: the cached one, a newer one, and one from its own login.
-     */
+    /** How many auth tokens a request may try: the cached one, a newer one, and one from its own login. */
     static final int TOKENS_MAX = 3;
     /** After so many attempts without an answer, the whole store may be slow. */
     private static final int SILENCES_WHEN_SLOW = 2;
@@ -118,7 +112,8 @@ final class Unary {
                             link.channel(), MetadataUtils.newAttachHeadersInterceptor(metadata.at(attempt)))
                     .newCall(
                             method,
-                            CallOptions.DEFAULT.withDeadlineAfter(Math.max(1, attemptTimeoutNanos), TimeUnit.NANOSECONDS));
+                            CallOptions.DEFAULT.withDeadlineAfter(
+                                    Math.max(1, attemptTimeoutNanos), TimeUnit.NANOSECONDS));
             ClientCalls.asyncUnaryCall(call, request.at(attempt), new StreamObserver<>() {
                 private @Nullable A value;
 

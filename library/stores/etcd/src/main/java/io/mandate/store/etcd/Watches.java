@@ -48,9 +48,7 @@ final class Watches implements AutoCloseable {
 
     private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(50), Duration.ofMillis(3_200));
 
-    /**
-     * The timeout for a stream's first response. Pings do not detect a connection that has never responded.
-     */
+    /** The timeout for a stream's first response. Pings do not detect a connection that has never responded. */
     private static final long OPEN_SECONDS_MAX = 10;
 
     private final Endpoints endpoints;
@@ -166,9 +164,7 @@ final class Watches implements AutoCloseable {
             }
         }
 
-        /**
-         * Creates watches again after a refusal or a compaction. Starting at the current revision is enough.
-         */
+        /** Creates watches again after a refusal or a compaction. Starting at the current revision is enough. */
         private void createLater(List<Long> watchIds) {
             later(RETRIES.pause(Integer.MAX_VALUE, ThreadLocalRandom.current()).toMillis(), () -> {
                 if (stream == this) {

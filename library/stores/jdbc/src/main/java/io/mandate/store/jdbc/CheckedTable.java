@@ -34,9 +34,7 @@ import org.slf4j.LoggerFactory;
 final class CheckedTable {
     private static final Logger LOG = LoggerFactory.getLogger(CheckedTable.class);
 
-    /**
-     * How long a check stays valid. It is repeated in the background after half of this time.
-     */
+    /** How long a check stays valid. It is repeated in the background after half of this time. */
     static final long KNOWN_NANOS_MAX = TimeUnit.SECONDS.toNanos(20);
 
     /** What the names of barriers begin with. */
@@ -54,16 +52,12 @@ final class CheckedTable {
 
     private final LongSupplier clock;
     private final Discovery discovery;
-    /**
-     * The version of each record that is known to be replicated. There are some ten thousand records at most.
-     */
+    /** The version of each record that is known to be replicated. There are some ten thousand records at most. */
     private final Map<String, String> replicated = new ConcurrentHashMap<>();
 
     private volatile boolean notifies;
     private volatile @Nullable Known known;
-    /**
-     * Whether a statement on the table has succeeded. Until then the table may be missing, so no check is cached.
-     */
+    /** Whether a statement on the table has succeeded. Until then the table may be missing, so no check is cached. */
     private volatile boolean exists;
 
     /** @param clock as {@link System#nanoTime} */
@@ -195,7 +189,7 @@ final class CheckedTable {
         return database != null && database.found.sql().isPostgresItself();
     }
 
-    /** A later answer may be that of a commit whose wait the statement's timeout has cancelled. */
+    /** Whether the timeout has not expired. A later success may be a commit whose wait for a replica was cancelled. */
     private boolean isInTime(long startNanos, Duration limit) {
         return clock.getAsLong() - startNanos < limit.toNanos();
     }
@@ -208,9 +202,7 @@ final class CheckedTable {
                 && !database.checkTaken.getAndSet(true);
     }
 
-    /**
-     * Checks the database again. If that fails, the next request repeats the check and reports the cause.
-     */
+    /** Checks the database again. If that fails, the next request repeats the check and reports the cause. */
     Discovery.Found check(Connection connection, Duration limit) throws SQLException {
         return limited(connection, limit, this::discover);
     }
@@ -235,9 +227,7 @@ final class CheckedTable {
         }
     }
 
-    /**
-     * Returns the cached check result, or checks now if it has expired. Concurrent requests may each check.
-     */
+    /** Returns the cached check result, or checks now if it has expired. Concurrent requests may each check. */
     private Discovery.Found know(Connection connection) throws SQLException {
         Known database = known;
         return database == null || clock.getAsLong() - database.sinceNanos >= KNOWN_NANOS_MAX

@@ -9,9 +9,7 @@ import javax.sql.DataSource;
  * Thread-safe.
  */
 interface Connections extends AutoCloseable {
-    /**
-     * Returns a connection. It may block indefinitely.
-     */
+    /** Returns a connection. It may block indefinitely. */
     Connection take() throws SQLException;
 
     /** As {@link #take()}, with a limit for the test of an idle connection. */
@@ -21,9 +19,7 @@ interface Connections extends AutoCloseable {
 
     void giveBack(Connection connection) throws SQLException;
 
-    /**
-     * Closes a connection that is broken or leads to the wrong server. Call it instead of {@link #giveBack}.
-     */
+    /** Closes a connection that is broken or leads to the wrong server. Call it instead of {@link #giveBack}. */
     void discard(Connection connection) throws SQLException;
 
     /** Whether the application may lack a connection for each one that the store keeps. */

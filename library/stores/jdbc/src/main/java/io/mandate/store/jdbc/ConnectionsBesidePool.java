@@ -27,9 +27,7 @@ final class ConnectionsBesidePool implements Connections {
             + "|DriverManager|SimpleDriver)DataSource|.*\\$EmbeddedDataSourceProxy");
 
     private static final long LOGIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /**
-     * How long the store economises on connections after a shortage. It exceeds HikariCP's retry pause.
-     */
+    /** How long the store economises on connections after a shortage. It exceeds HikariCP's retry pause. */
     private static final long SCARCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final DataSource source;
@@ -45,9 +43,7 @@ final class ConnectionsBesidePool implements Connections {
         this.pool = Connections.of(pool);
     }
 
-    /**
-     * Returns dedicated connections if the kind of pool is supported, and otherwise those of the data source.
-     */
+    /** Returns dedicated connections if the kind of pool is supported, and otherwise those of the data source. */
     static Connections ifPossible(DataSource dataSource) {
         return PoolLogins.of(dataSource)
                 .<Connections>map(login -> new ConnectionsBesidePool(login, dataSource))

@@ -1,8 +1,6 @@
 package io.mandate.store.jdbc;
 
-/**
- * Creates daemon threads for JDBC calls, which can hang in the driver and must not keep the JVM from exiting.
- */
+/** Creates daemon threads for JDBC calls, which can hang in the driver and must not keep the JVM from exiting. */
 final class Daemons {
     private Daemons() {}
 

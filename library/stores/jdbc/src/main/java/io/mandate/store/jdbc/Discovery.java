@@ -47,9 +47,7 @@ final class Discovery {
         return options.replication() == Replication.SYNCHRONOUS;
     }
 
-    /**
-     * Examines the connection's database, and fails if it is unsafe for elections.
-     */
+    /** Examines the connection's database, and fails if it is unsafe for elections. */
     Found of(Connection connection) throws SQLException {
         String product = connection.getMetaData().getDatabaseProductName();
         Dialect dialect = Dialect.of(connection);
@@ -73,9 +71,7 @@ final class Discovery {
         return new Found(new RecordSql(dialect, table(), dialect.role()), safeguards, "");
     }
 
-    /**
-     * Records which table the store uses. Concurrent requests may each search for it, and the first result wins.
-     */
+    /** Records which table the store uses. Concurrent requests may each search for it, and the first result wins. */
     private synchronized void settle(String found) {
         if (ofPool != null) {
             table = found;
@@ -148,9 +144,7 @@ final class Discovery {
         return timeline == null ? "" : timeline;
     }
 
-    /**
-     * Rejects asynchronous replication, and warns of undeclared replication, on a database without timelines.
-     */
+    /** Rejects asynchronous replication, and warns of undeclared replication, on a database without timelines. */
     void requireNoLoss(Dialect dialect, String product) {
         if (options.replication() == Replication.ASYNCHRONOUS) {
             throw new StoreException("a failover that loses commits is not noticed on " + product + ": a later leader"

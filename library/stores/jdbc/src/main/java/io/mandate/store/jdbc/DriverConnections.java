@@ -23,14 +23,10 @@ import org.slf4j.LoggerFactory;
  */
 final class DriverConnections implements Connections {
     private static final Logger LOG = LoggerFactory.getLogger(DriverConnections.class);
-    /**
-     * A connection is not validated if it was idle for less than this, or if its last use took at least this long.
-     */
+    /** A connection is not validated if it was idle for less than this, or if its last use took at least this long. */
     private static final long TRUSTED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /**
-     * How long a spare connection may be idle. The most recently used connection always stays open.
-     */
+    /** How long a spare connection may be idle. The most recently used connection always stays open. */
     static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     /** An address can move to another server while the former one goes on answering. */
@@ -113,7 +109,7 @@ final class DriverConnections implements Connections {
         return taken(kept.connection, kept.loginNanos);
     }
 
-    /** The old ones serve until then: a login that is slow or refused must not cost a renewal. */
+    /** Opens a replacement while the old connections stay in use, so that a slow login cannot delay a renewal. */
     private void replaceOld(long now) {
         try {
             Connection fresh = taken(login.open(), now);
@@ -167,7 +163,7 @@ final class DriverConnections implements Connections {
         }
     }
 
-    /** The idle ones go too: they lead to the same server, and each would cost a request to find that out. */
+    /** Closes the idle connections too, because they lead to the same server and would each fail a request. */
     @Override
     public void discard(Connection connection) {
         lent.remove(connection);
@@ -184,9 +180,7 @@ final class DriverConnections implements Connections {
         return drained;
     }
 
-    /**
-     * Closes the idle connections on another thread, because the driver may wait for a silent server.
-     */
+    /** Closes the idle connections on another thread, because the driver may wait for a silent server. */
     @Override
     public void close() {
         closed = true;

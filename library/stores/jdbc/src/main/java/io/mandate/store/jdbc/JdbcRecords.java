@@ -17,8 +17,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link CasStore} on a SQL database, with one table row for each record. It runs statements through {@link
- * Requests}, and on PostgreSQL can listen for notifications of changes. Thread-safe.
+ * The {@link CasStore} on a SQL database, with one table row for each record. It runs statements through
+ * {@link Requests}, and on PostgreSQL can listen for notifications of changes. Thread-safe.
  */
 final class JdbcRecords implements CasStore, RequestTimeout.Owner {
     static final int RECORD_BYTES_MAX = 250_000;
@@ -26,9 +26,7 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
     /** A renewal then has a third of a second, which is enough for a commit and a short pause of the JVM. */
     private static final long TTL_MILLIS_MIN = 500;
 
-    /**
-     * The connection on which the store listens for PostgreSQL's notifications.
-     */
+    /** The connection on which the store listens for PostgreSQL's notifications. */
     enum Hears {
         NOWHERE,
         /** On a direct connection that does nothing else. */
@@ -45,9 +43,7 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
     private final @Nullable Listening notifications;
     private final RecordWatches watches = new RecordWatches();
     private final CheckedTable table;
-    /**
-     * The source for each {@link KeptConnection}: the data source for notifications, if the user has set one.
-     */
+    /** The source for each {@link KeptConnection}: the data source for notifications, if the user has set one. */
     private final Connections direct;
 
     private final Set<KeptConnection> kept = ConcurrentHashMap.newKeySet();
@@ -136,9 +132,7 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
         return requests.ask(view.limit(), connection -> view.list(connection, prefix));
     }
 
-    /**
-     * Triggers all watches after a failover, which may have lost a leader's key without any notification.
-     */
+    /** Triggers all watches after a failover, which may have lost a leader's key without any notification. */
     private void noteTimeline(String present) {
         if (!present.equals(timeline)) {
             timeline = present;
@@ -184,9 +178,7 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
         return answer;
     }
 
-    /**
-     * Repeats the database check in a separate request, so that it does not use up a renewal's timeout.
-     */
+    /** Repeats the database check in a separate request, so that it does not use up a renewal's timeout. */
     private void checkIfDue(Duration limit) {
         if (table.takeDueCheck()) {
             requests.ask(limit, connection -> table.check(connection, limit));

@@ -28,9 +28,7 @@ import java.util.stream.Collectors;
  * have seen the lock. Otherwise other clients could take a live holder for dead.
  */
 final class KeptConnection implements LeaseBinding {
-    /**
-     * Identifies one run of the server. A backend's crash clears locks and statistics, but keeps the start time.
-     */
+    /** Identifies one run of the server. A backend's crash clears locks and statistics, but keeps the start time. */
     private static final String INCARNATION = "concat((extract(epoch FROM pg_postmaster_start_time()) * 1000)::bigint,"
             + " '/', (extract(epoch FROM pg_stat_get_bgwriter_stat_reset_time()) * 1000)::bigint)";
 
@@ -65,9 +63,7 @@ final class KeptConnection implements LeaseBinding {
     private final LongFunction<CompletableFuture<Boolean>> isSeenByStore;
     private final CasStore.ConnectionListener listener;
     private final CountDownLatch closed = new CountDownLatch(1);
-    /**
-     * Confined to the connection's thread.
-     */
+    /** Confined to the connection's thread. */
     private int triesSinceOpened;
 
     /** @param isSeenByStore asks {@link #isLocked} on a connection of the store */
@@ -116,7 +112,7 @@ final class KeptConnection implements LeaseBinding {
         }
     }
 
-    /** A connection that has had the lock and the settings is of no use to others. */
+    /** Holds the lock on a connection, and then discards it, because its session has been changed. */
     private void use(Connection connection) throws SQLException {
         String obstacle = "";
         try {
@@ -132,7 +128,7 @@ final class KeptConnection implements LeaseBinding {
         }
     }
 
-    /** Returns why no connection will do; empty if this one has served. */
+    /** Holds the lock until this object closes. Returns why the feature is unsupported, or else an empty string. */
     private String hold(Connection connection) throws SQLException {
         if (Dialect.of(connection) != Dialect.POSTGRESQL) {
             return "of the databases, only PostgreSQL reports closed connections";
@@ -175,9 +171,7 @@ final class KeptConnection implements LeaseBinding {
         }
     }
 
-    /**
-     * Fails unless the store's connections see the lock. The caller retries, as a failover may be in progress.
-     */
+    /** Fails unless the store's connections see the lock. The caller retries, as a failover may be in progress. */
     private void requireSeenByStore(long key) throws SQLException {
         try {
             if (!isSeenByStore.apply(key).join()) {

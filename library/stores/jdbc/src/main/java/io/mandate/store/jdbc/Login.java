@@ -8,9 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 
-/**
- * Opens a new physical database connection, outside any pool. Thread-safe.
- */
+/** Opens a new physical database connection, outside any pool. Thread-safe. */
 interface Login {
     /** A login may take much longer than a request: it has several round trips, and may wake a server. */
     Duration TIMEOUT_MIN = Duration.ofSeconds(10);
@@ -33,9 +31,7 @@ interface Login {
         return () -> DriverManager.getConnection(url, properties);
     }
 
-    /**
-     * Returns the driver's socket timeouts. PostgreSQL's {@code loginTimeout} would leave a waiting thread behind.
-     */
+    /** Returns the driver's socket timeouts. PostgreSQL's {@code loginTimeout} would leave a waiting thread behind. */
     private static Map<String, Long> timeouts(String url, Duration limit) {
         long seconds = limit.toSeconds();
         long millis = limit.toMillis();

@@ -24,9 +24,7 @@ final class MySqlSafeguards implements Safeguards {
     private static final int CAUSAL = 7;
 
     private final Discovery discovery;
-    /**
-     * The variables of each server that has been checked. A pool's connections may lead to several servers.
-     */
+    /** The variables of each server that has been checked. A pool's connections may lead to several servers. */
     private final Map<String, MySqlVariables> inspected = new ConcurrentHashMap<>();
 
     private volatile @Nullable MySqlVariables last;
@@ -132,7 +130,7 @@ final class MySqlSafeguards implements Safeguards {
         }
     }
 
-    /** The status alone can stay on without a replica, and commits then do not wait. */
+    /** Fails unless a semi-synchronous replica is connected. The status variable can stay on without one. */
     private static void requireReplica(Connection connection) throws SQLException {
         MySqlVariables status = MySqlVariables.shown(connection, "SHOW GLOBAL STATUS LIKE 'Rpl_semi_sync_%'");
         for (String role : List.of("master", "source")) {

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * A snapshot of the MySQL or MariaDB variables that describe a server's role, durability and replication, for {@link
- * MySqlSafeguards}. Reading them needs no privilege.
+ * A snapshot of the MySQL or MariaDB variables that describe a server's role, durability and replication, for
+ * {@link MySqlSafeguards}. Reading them needs no privilege.
  */
 record MySqlVariables(Map<String, String> values) {
     private static final List<String> WANTED = List.of(

@@ -34,9 +34,7 @@ final class Notifications implements Listening {
     /** A listener that shows no progress for so many intervals hangs in the driver. */
     private static final int INTERVALS_MAX = 3;
 
-    /**
-     * The limit of listener threads, including those that hang. Each of those doubles the pause before the next.
-     */
+    /** The limit of listener threads, including those that hang. Each of those doubles the pause before the next. */
     private static final int LISTENERS_MAX = 16;
 
     private final Connections connections;

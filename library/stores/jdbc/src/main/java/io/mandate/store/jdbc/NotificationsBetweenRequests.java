@@ -33,9 +33,7 @@ import org.slf4j.LoggerFactory;
 final class NotificationsBetweenRequests implements Listening {
     private static final Logger LOG = LoggerFactory.getLogger(NotificationsBetweenRequests.class);
 
-    /**
-     * The longest pause between urgent polls. It adds to a hand-over's latency, but each poll costs CPU time.
-     */
+    /** The longest pause between urgent polls. It adds to a hand-over's latency, but each poll costs CPU time. */
     private static final long PAUSE_MILLIS_MAX = 50;
     /** The pause of an idle store that has no urgent watch. */
     private static final long IDLE_PAUSE_MILLIS = 300;
@@ -180,7 +178,7 @@ final class NotificationsBetweenRequests implements Listening {
         askedNanos = System.nanoTime();
     }
 
-    /** Gives up for good if it does not. */
+    /** Returns whether the connection can be used for listening, and disables notifications if it cannot. */
     private boolean suits(Connection connection) throws SQLException {
         Dialect dialect = Dialect.of(connection);
         if (dialect == Dialect.COCKROACHDB && !onlyIfDirect) {

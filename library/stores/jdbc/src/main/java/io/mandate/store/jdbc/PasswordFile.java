@@ -11,9 +11,7 @@ import java.util.Properties;
  * connection, so that another program can rotate the password.
  */
 record PasswordFile(Path file) {
-    /**
-     * The size limit of the file. An IAM token has a few thousand bytes.
-     */
+    /** The size limit of the file. An IAM token has a few thousand bytes. */
     private static final int BYTES_MAX = 65_536;
 
     private static final String REMEDY =

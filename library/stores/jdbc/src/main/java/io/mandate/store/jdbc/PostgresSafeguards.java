@@ -13,9 +13,7 @@ final class PostgresSafeguards {
     static final String TIMELINE = "substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)"
             + " || (SELECT system_identifier FROM pg_control_system())";
 
-    /**
-     * Raises {@code synchronous_commit} from off to local, or a crash could lose commits within one timeline.
-     */
+    /** Raises {@code synchronous_commit} from off to local, or a crash could lose commits within one timeline. */
     private static final String LOCAL_COMMIT =
             "coalesce(nullif(current_setting('synchronous_commit'), 'off'), 'local')";
 
@@ -25,7 +23,7 @@ final class PostgresSafeguards {
 
     private static final String STANDBYS = "SELECT current_setting('synchronous_standby_names')";
 
-    /** All that can change on a server with timelines without making a statement fail. */
+    /** The settings that affect durability and can change without making a statement fail. */
     private static final String SETTINGS = "concat((SELECT relpersistence FROM pg_class WHERE oid = to_regclass(?)),"
             + " ' ', current_setting('fsync'), ' ', current_setting('synchronous_standby_names'))";
 
@@ -81,9 +79,7 @@ final class PostgresSafeguards {
         return value.isPresent();
     }
 
-    /**
-     * Returns the safeguards for a server with no readable timeline, where only synchronous standbys are safe.
-     */
+    /** Returns the safeguards for a server with no readable timeline, where only synchronous standbys are safe. */
     private static Safeguards withoutTimeline(Connection connection, Discovery discovery) throws SQLException {
         Optional<String> names = ask(connection, STANDBYS);
         if (names.isEmpty()) {
@@ -101,7 +97,7 @@ final class PostgresSafeguards {
         return PostgresSafeguards::begin;
     }
 
-    /** Timelines keep tokens from repeating, but not the claim of a job's slot from being lost. */
+    /** Checks for synchronous standbys even with timelines, because a failover could still lose a job's claim. */
     private static Safeguards.Session begin(Connection connection) {
         return () -> !Queries.text(connection, STANDBYS).isEmpty();
     }

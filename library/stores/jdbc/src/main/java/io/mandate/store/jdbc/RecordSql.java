@@ -7,12 +7,10 @@ import java.time.Duration;
  * the update are the new version, the content, the summary and the record's name.
  *
  * @param table the table's name, as in {@link JdbcOptions#table}
- *
  * @param timeline a SQL expression for the server's timeline (see {@link RecordVersion}), or an empty string. A write
- * requires the timeline of the preceding read, and so has no effect after a failover
- *
+ *     requires the timeline of the preceding read, and so has no effect after a failover
  * @param settings a SQL expression for server settings that each read also returns, with the table's name as its
- * parameter; or an empty string
+ *     parameter; or an empty string
  */
 record RecordSql(Dialect dialect, String table, String timeline, String settings) {
     RecordSql(Dialect dialect, String table, String timeline) {
@@ -46,9 +44,7 @@ record RecordSql(Dialect dialect, String table, String timeline, String settings
                         + " AS timeline) server LEFT JOIN " + name() + " ON" + where;
     }
 
-    /**
-     * Returns the insert, which may also take the timeline. For an existing record, it does nothing or fails.
-     */
+    /** Returns the insert, which may also take the timeline. For an existing record, it does nothing or fails. */
     String insert(Duration limit) {
         String columns = "INSERT INTO " + name() + " (version, content, summary, name) ";
         return !writesNameTimeline()
@@ -57,9 +53,7 @@ record RecordSql(Dialect dialect, String table, String timeline, String settings
                         + lockTimeout(limit) + " ON CONFLICT DO NOTHING";
     }
 
-    /**
-     * Returns the update, which also takes the expected version and, if writes check it, the timeline.
-     */
+    /** Returns the update, which also takes the expected version and, if writes check it, the timeline. */
     String update(Duration limit) {
         return "UPDATE " + name() + " SET version = ?, content = ?, summary = ? WHERE name = ? AND version = ?"
                 + (writesNameTimeline() ? " AND " + timeline + " = ?" : "")
@@ -78,9 +72,7 @@ record RecordSql(Dialect dialect, String table, String timeline, String settings
                 : "";
     }
 
-    /**
-     * Returns the clause that makes {@link #update} also require another record's name and version, as parameters.
-     */
+    /** Returns the clause that makes {@link #update} also require another record's name and version, as parameters. */
     String precondition() {
         return " AND EXISTS (SELECT 1 FROM " + name() + " witness WHERE witness.name = ? AND witness.version = ?)";
     }

@@ -43,9 +43,7 @@ final class Requests {
     private static final int WAITING_MAX = 1_000;
     private static final int LEASES_WAITING_MAX = 10_000;
 
-    /**
-     * The delay from a request's timeout to the abort. Statement timeouts start later, and have whole seconds.
-     */
+    /** The delay from a request's timeout to the abort. Statement timeouts start later, and have whole seconds. */
     static final long ABORT_MILLIS = 1_500;
     /**
      * The first request checks the database, in about so many statements. Where the timeout has grown with the TTL,
@@ -53,19 +51,13 @@ final class Requests {
      */
     private static final int STATEMENTS_MAX = 10;
 
-    /**
-     * While requests wait, workers are checked for being overdue this many times in each request timeout.
-     */
+    /** While requests wait, workers are checked for being overdue this many times in each request timeout. */
     private static final int CHECKS_PER_TIMEOUT = 4;
     /** A request does not wait for a worker that has been busy for so long: about the time of a login. */
     private static final long SLOW_MILLIS = 50;
-    /**
-     * This many concurrent requests count as load. Two overlap occasionally even in an idle store.
-     */
+    /** This many concurrent requests count as load. Two overlap occasionally even in an idle store. */
     private static final int LOAD_REQUESTS = 3;
-    /**
-     * How long requests may use several connections after load or a slow request.
-     */
+    /** How long requests may use several connections after load or a slow request. */
     private static final long PARALLEL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** What to do on a connection. */
@@ -303,9 +295,7 @@ final class Requests {
         }
     }
 
-    /**
-     * Picks the request to fail after a failed connect: a lease request last, and none if the attempt is overdue.
-     */
+    /** Picks the request to fail after a failed connect: a lease request last, and none if the attempt is overdue. */
     private synchronized @Nullable Asked<?> refusedWith(Workers.Worker worker) {
         long now = System.nanoTime();
         if (worker.isOverdue(now)) {
@@ -456,9 +446,7 @@ final class Requests {
             });
         }
 
-        /**
-         * Aborts the connection, unless it has been returned and may be in use by others.
-         */
+        /** Aborts the connection, unless it has been returned and may be in use by others. */
         private synchronized void abort() {
             Connection connection = used;
             if (connection != null) {

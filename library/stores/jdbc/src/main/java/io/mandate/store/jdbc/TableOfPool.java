@@ -162,9 +162,7 @@ final class TableOfPool {
         return '"' + schema.replace("\"", "\"\"") + "\"." + table;
     }
 
-    /**
-     * Returns the schemas (on MySQL, the catalogs) that have a table with the store's name.
-     */
+    /** Returns the schemas (on MySQL, the catalogs) that have a table with the store's name. */
     private List<String> schemasWithTable(Connection own) throws SQLException {
         DatabaseMetaData server = own.getMetaData();
         String name = JdbcOptions.partsOf(table).get(0);

@@ -13,9 +13,7 @@ import org.jspecify.annotations.Nullable;
  * conflict are retried. Immutable.
  */
 final class TableSetup {
-    /**
-     * The limit of attempts after conflicts, which exceeds the number of concurrent writers of a record.
-     */
+    /** The limit of attempts after conflicts, which exceeds the number of concurrent writers of a record. */
     private static final int TRIES_MAX = 20;
 
     private final RecordSql sql;
@@ -94,9 +92,7 @@ final class TableSetup {
         }
     }
 
-    /**
-     * Retries a statement after a conflict, which is safe because nothing was written.
-     */
+    /** Retries a statement after a conflict, which is safe because nothing was written. */
     private static <A> A orRepeat(Step<A> step) throws SQLException {
         for (int tries = 1; ; tries++) {
             try {

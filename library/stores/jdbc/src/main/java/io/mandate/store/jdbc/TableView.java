@@ -19,9 +19,7 @@ import java.util.Map;
  * Immutable.
  */
 record TableView(String table, Duration limit) {
-    /**
-     * The row limit of a query, which exceeds the possible number of records of one kind.
-     */
+    /** The row limit of a query, which exceeds the possible number of records of one kind. */
     private static final int ROWS_MAX = 100_000;
 
     private interface Row {

@@ -9,8 +9,8 @@ import java.sql.SQLException;
  */
 final class Transactions {
     /**
-     * Whether the last connection that was asked needed no change. Further ones are not asked then, since some drivers
-     * ask the server. What is restored is always the connection's own setting.
+     * Whether the last inspected connection needed no change. Later ones are then not inspected, because that costs a
+     * round trip with some drivers.
      */
     private volatile boolean ordinary;
 

@@ -21,9 +21,7 @@ final class UnsuitableServerException extends SQLException {
         this.standby = standby;
     }
 
-    /**
-     * Returns the exception for a standby. Throw it only before anything was written.
-     */
+    /** Returns the exception for a standby. Throw it only before anything was written. */
     static UnsuitableServerException standby(String table, String sign) {
         return new UnsuitableServerException(
                 "the server with table " + table + " is a standby, or read-only" + sign + ": connect to the primary;"

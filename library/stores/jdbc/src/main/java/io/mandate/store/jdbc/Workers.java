@@ -12,9 +12,7 @@ import org.jspecify.annotations.Nullable;
  * after half of the outage so far. An outage of a minute thus costs a dozen threads, and one of a day about thirty.
  */
 final class Workers {
-    /**
-     * The limit of all workers, including overdue ones.
-     */
+    /** The limit of all workers, including overdue ones. */
     static final int THREADS_MAX = 64;
 
     /** What a worker does. */
@@ -71,18 +69,14 @@ final class Workers {
         this.timeoutNanos = timeoutNanos;
     }
 
-    /**
-     * Returns the number of workers that perform this task and are not overdue.
-     */
+    /** Returns the number of workers that perform this task and are not overdue. */
     int count(Task task, long nowNanos) {
         return (int) all.stream()
                 .filter(worker -> worker.task == task && !worker.isOverdue(nowNanos))
                 .count();
     }
 
-    /**
-     * Returns the number of workers that are not overdue.
-     */
+    /** Returns the number of workers that are not overdue. */
     int active(long nowNanos) {
         return (int) all.stream().filter(worker -> !worker.isOverdue(nowNanos)).count();
     }

@@ -10,11 +10,8 @@ import org.jspecify.annotations.Nullable;
  * A snapshot of the credentials and connection settings for requests to the Kubernetes API server.
  *
  * @param token the bearer token, or an empty string for none
- *
  * @param impersonation the {@code Impersonate-*} headers to send
- *
  * @param tls the TLS context, which stays the same object until a certificate changes
- *
  * @param proxy the HTTP proxy, or null for the JVM's settings
  */
 record Access(
@@ -27,9 +24,7 @@ record Access(
         this(token, List.of(), tls, null);
     }
 
-    /**
-     * Omits the token, which is secret.
-     */
+    /** Omits the token, which is secret. */
     @Override
     public String toString() {
         return "Access";

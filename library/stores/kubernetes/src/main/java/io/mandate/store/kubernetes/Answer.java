@@ -43,9 +43,7 @@ final class Answer {
         return response.statusCode();
     }
 
-    /**
-     * Returns the JSON body, which is empty if the response is not JSON.
-     */
+    /** Returns the JSON body, which is empty if the response is not JSON. */
     Json object() {
         return object;
     }

@@ -33,9 +33,7 @@ import org.jspecify.annotations.Nullable;
  * it had no effect: after status 401 with new credentials, and after status 429. Thread-safe.
  */
 final class ApiClient implements AutoCloseable {
-    /**
-     * The limit of lease requests in flight, and of other requests. Each uses a connection to a shared server.
-     */
+    /** The limit of lease requests in flight, and of other requests. Each uses a connection to a shared server. */
     private static final int UNDER_WAY_MAX = 16;
 
     private static final long IDLE_THREAD_SECONDS = 10;
@@ -127,9 +125,7 @@ final class ApiClient implements AutoCloseable {
         });
     }
 
-    /**
-     * Returns the exception for an unexpected response.
-     */
+    /** Returns the exception for an unexpected response. */
     StoreException unexpected(Answer answer) {
         return new StoreException(name + answer.problem(options.namespace()));
     }

@@ -16,9 +16,7 @@ final class Certificates {
 
     private Certificates() {}
 
-    /**
-     * Returns the JVM's default context, which trusts the JVM's CAs.
-     */
+    /** Returns the JVM's default context, which trusts the JVM's CAs. */
     static SSLContext ofJvm() {
         try {
             return SSLContext.getDefault();
@@ -36,15 +34,12 @@ final class Certificates {
         return context(trust(ca), keys);
     }
 
-    /**
-     * An empty {@code ca} selects the JVM's CAs, and an empty {@code certificate} means no client certificate.
-     */
+    /** An empty {@code ca} selects the JVM's CAs, and an empty {@code certificate} means no client certificate. */
     static SSLContext of(String ca, String certificate, String key) {
         if (ca.isEmpty() && certificate.isEmpty()) {
             return ofJvm();
         }
-        return context(
-                ca.isEmpty() ? null : trust(ca), certificate.isEmpty() ? null : keys(certificate, key));
+        return context(ca.isEmpty() ? null : trust(ca), certificate.isEmpty() ? null : keys(certificate, key));
     }
 
     private static KeyManager[] keys(String certificate, String key) {
@@ -60,8 +55,7 @@ final class Certificates {
         try {
             return new TrustManager[] {Pem.trust(ca)};
         } catch (GeneralSecurityException unusable) {
-            throw new IllegalArgumentException(
-                    "the CA certificate cannot be used: " + unusable.getMessage(), unusable);
+            throw new IllegalArgumentException("the CA certificate cannot be used: " + unusable.getMessage(), unusable);
         }
     }
 

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An {@link SSLContext} that delegates to another one, for one of two purposes. It either follows the current
- * certificates of a {@link Login} as they are rotated, or verifies the server against a kubeconfig's {@code
- * tls-server-name} instead of the URL's host. Thread-safe.
+ * certificates of a {@link Login} as they are rotated, or verifies the server against a kubeconfig's
+ * {@code tls-server-name} instead of the URL's host. Thread-safe.
  */
 final class ClusterTls extends SSLContext {
     private final @Nullable Login login;
@@ -28,9 +28,7 @@ final class ClusterTls extends SSLContext {
         this.login = login;
     }
 
-    /**
-     * Returns a context that always uses the login's current certificates.
-     */
+    /** Returns a context that always uses the login's current certificates. */
     static SSLContext of(Login login) {
         return new ClusterTls(new Forwarding(() -> login.access().get().tls(), ""), login);
     }

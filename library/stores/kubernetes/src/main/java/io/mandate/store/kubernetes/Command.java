@@ -17,7 +17,7 @@ final class Command {
     /** A program that asks a cloud may take some seconds. */
     private static final Duration TIME_MAX = Duration.ofSeconds(30);
 
-    /** A kubeconfig with some thousand clusters. */
+    /** The output limit, which suffices for a kubeconfig with some thousand clusters. */
     private static final int OUTPUT_BYTES_MAX = 16 << 20;
 
     private static final int ERROR_BYTES_MAX = 2_000;

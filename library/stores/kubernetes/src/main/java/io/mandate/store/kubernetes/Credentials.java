@@ -47,7 +47,7 @@ final class Credentials {
         return new Shown(token, certificates == tokens ? token : certificates.get());
     }
 
-    /** Waits for the sources. Equal to what was refused if they have nothing else. */
+    /** Waits for fresh credentials after a rejection. Returns the same ones if the sources have nothing newer. */
     Shown instead(Shown refused) {
         Access token = tokens.instead(refused.ofToken());
         if (certificates == null) {
@@ -56,9 +56,7 @@ final class Credentials {
         return new Shown(token, certificates == tokens ? token : certificates.instead(refused.ofTls()));
     }
 
-    /**
-     * Reloads the certificates after a TLS failure, because the CA or the client certificate may have been rotated.
-     */
+    /** Reloads the certificates after a TLS failure, because the CA or the client certificate may have been rotated. */
     void reloadCertificates(Shown failed) {
         if (certificates != null) {
             certificates.instead(failed.ofTls());

@@ -21,9 +21,7 @@ import org.jspecify.annotations.Nullable;
  * thread at a time.
  */
 final class Kubeconfig {
-    /**
-     * The workaround that error messages suggest for any unsupported setting.
-     */
+    /** The workaround that error messages suggest for any unsupported setting. */
     static final String DETOUR = "run kubectl proxy, and use its address";
 
     /** A plugin that does not say when its credential ends is run again after this time. */
@@ -153,9 +151,7 @@ final class Kubeconfig {
         return plugin == null ? Issued.of(access) : new Issued<>(access, secrets.end(), PLUGIN_KEPT_MAX);
     }
 
-    /**
-     * Returns the cluster's CA certificates in PEM, or an empty string if the JVM's CAs are to be trusted.
-     */
+    /** Returns the cluster's CA certificates in PEM, or an empty string if the JVM's CAs are to be trusted. */
     String ca() {
         return cluster.pem("certificate-authority");
     }
@@ -165,7 +161,7 @@ final class Kubeconfig {
         return new UserSecrets(token(), certificate, certificate.isEmpty() ? "" : user.pem("client-key"), Instant.MAX);
     }
 
-    /** The file goes before the token, which stands in for it while it cannot be read. */
+    /** Returns the token from {@code tokenFile}, or the inline token if that file is not set or not readable. */
     private String token() {
         String written = user.settings().text("token");
         if (!user.has("tokenFile")) {

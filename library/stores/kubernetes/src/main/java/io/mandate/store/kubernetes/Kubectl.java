@@ -28,9 +28,7 @@ record Kubectl(String program, Map<String, String> environment) {
         return !environment.getOrDefault(VARIABLE, "").isEmpty();
     }
 
-    /**
-     * Returns the kubeconfig files that kubectl reads, in its order.
-     */
+    /** Returns the kubeconfig files that kubectl reads, in its order. */
     private List<Path> files() {
         if (!isDirected()) {
             return List.of(
@@ -104,9 +102,7 @@ record Kubectl(String program, Map<String, String> environment) {
                 "put it on the PATH of this process; in a pod, unset " + VARIABLE + " to use the service account");
     }
 
-    /**
-     * Omits the environment, which may contain secrets.
-     */
+    /** Omits the environment, which may contain secrets. */
     @Override
     public String toString() {
         return program;

@@ -44,9 +44,7 @@ final class LeaseObjects implements CasStore, RequestTimeout.Owner {
     /** All annotations of an object have at most 262,144 bytes, with their names. */
     private static final int CONTENT_BYTES_MAX = 250_000;
 
-    /**
-     * The size limit of a batch read. Each record takes a request, because a list would scan the whole namespace.
-     */
+    /** The size limit of a batch read. Each record takes a request, because a list would scan the whole namespace. */
     private static final int READ_ALL_MAX = 16;
 
     /** Busy API servers sometimes need a second for a write. */
@@ -115,9 +113,7 @@ final class LeaseObjects implements CasStore, RequestTimeout.Owner {
                 });
     }
 
-    /**
-     * Returns the metadata of the Lease in a successful response, and throws for any other response.
-     */
+    /** Returns the metadata of the Lease in a successful response, and throws for any other response. */
     private Json metadata(Answer answer, int status) {
         if (answer.status() != status || !answer.object().text("kind").equals("Lease")) {
             throw api.unexpected(answer);

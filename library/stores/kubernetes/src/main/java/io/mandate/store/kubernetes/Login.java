@@ -1,15 +1,15 @@
 package io.mandate.store.kubernetes;
 
-import java.net.URI;
 import io.mandate.election.store.StoreException;
 import io.mandate.store.support.RenewedCredential;
 import io.mandate.store.support.RenewedCredential.Issued;
+import java.net.URI;
 import java.util.function.Supplier;
 
 /**
- * The automatically refreshed token and certificates of a pod's service account or a kubeconfig's user. {@link
- * KubernetesOptions} has only a token supplier and an SSL context, so this object acts as that supplier and is wrapped
- * in a {@link ClusterTls}. {@link Credentials} unwraps it from both. Thread-safe.
+ * The automatically refreshed token and certificates of a pod's service account or a kubeconfig's user.
+ * {@link KubernetesOptions} has only a token supplier and an SSL context, so this object acts as that supplier and is
+ * wrapped in a {@link ClusterTls}. {@link Credentials} unwraps it from both. Thread-safe.
  */
 final class Login implements Supplier<String> {
     private final RenewedCredential<Access> access;
@@ -42,9 +42,7 @@ final class Login implements Supplier<String> {
         return access;
     }
 
-    /**
-     * Returns the token to outside callers. They cannot report a rejected token, so a cheap source is read again.
-     */
+    /** Returns the token to outside callers. They cannot report a rejected token, so a cheap source is read again. */
     @Override
     public String get() {
         Access present = access.get();

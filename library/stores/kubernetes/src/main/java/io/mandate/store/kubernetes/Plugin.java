@@ -52,7 +52,6 @@ final class Plugin {
      * Runs the plugin and waits for its result.
      *
      * @param ca the cluster's CA certificates in PEM, or an empty string
-     *
      * @throws IllegalStateException if it fails, or prints no credential
      */
     UserSecrets run(String ca) {

@@ -15,9 +15,7 @@ import java.util.Optional;
  * @param account the directory with the files of the service account
  */
 record Pod(Map<String, String> environment, Path account) {
-    /**
-     * The size limit of a service account's files, the same as for any certificate file.
-     */
+    /** The size limit of a service account's files, the same as for any certificate file. */
     private static final int FILE_BYTES_MAX = 16 << 20;
 
     private static final String HOST = "KUBERNETES_SERVICE_HOST";
@@ -58,9 +56,7 @@ record Pod(Map<String, String> environment, Path account) {
         return new Access(token, contexts.of(read(account.resolve("ca.crt")), "", "", ""));
     }
 
-    /**
-     * Reads a file of the service account. The kubelet replaces these files when the token or the CA changes.
-     */
+    /** Reads a file of the service account. The kubelet replaces these files when the token or the CA changes. */
     private static String read(Path file) {
         try {
             String text = TextFile.read(file, FILE_BYTES_MAX).text().strip();

@@ -16,9 +16,7 @@ import java.util.function.LongSupplier;
 final class Throttling {
     private static final long ADDED_MILLIS_MAX = 3_000;
 
-    /**
-     * The pause to use if the server's {@code Retry-After} is zero.
-     */
+    /** The pause to use if the server's {@code Retry-After} is zero. */
     private static final long PAUSE_MILLIS_MIN = 100;
 
     /** @param isAdded whether it prolongs the timeout */

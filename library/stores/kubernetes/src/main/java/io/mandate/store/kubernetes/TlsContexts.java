@@ -16,9 +16,7 @@ final class TlsContexts {
      * Returns the context for these texts, each of which may be empty.
      *
      * @param ca the CA certificates in PEM; if it is empty, the JVM's CAs are trusted
-     *
      * @param serverName the name to verify instead of the URL's host
-     *
      * @throws IllegalArgumentException if a certificate or the key cannot be used
      */
     synchronized SSLContext of(String ca, String certificate, String key, String serverName) {

@@ -7,13 +7,10 @@ import java.time.Instant;
  * empty strings.
  *
  * @param certificate the client certificate in PEM, which is also the format of the key
- *
  * @param end when the credentials expire, or {@link Instant#MAX} if that is unknown
  */
 record UserSecrets(String token, String certificate, String key, Instant end) {
-    /**
-     * Omits the secrets.
-     */
+    /** Omits the secrets. */
     @Override
     public String toString() {
         return "UserSecrets[end=" + end + "]";

@@ -115,9 +115,7 @@ final class Address {
                 + "; percent-encode : / ? # @ % in a login, or give it in " + USER + " and " + PASSWORD);
     }
 
-    /**
-     * Logs ignored or unsafe options. They are accepted so that the store can share the application's address.
-     */
+    /** Logs ignored or unsafe options. They are accepted so that the store can share the application's address. */
     private void logIgnoredAndUnsafeOptions() {
         WriteConcern writes = parsed.getWriteConcern();
         ReadPreference reads = parsed.getReadPreference();

@@ -34,9 +34,7 @@ final class ChangeStream implements AutoCloseable {
     /** How long the server holds a request without changes, and so how long the thread outlives the last watch. */
     private static final Duration AWAIT = Duration.ofSeconds(2);
 
-    /**
-     * Selects only record names, and skips leases, or every process would receive every renewal.
-     */
+    /** Selects only record names, and skips leases, or every process would receive every renewal. */
     private static final List<Bson> PIPELINE = List.of(
             Aggregates.match(Filters.not(Filters.regex("documentKey._id", "^lease/"))),
             Aggregates.project(Projections.include("documentKey")));
@@ -84,7 +82,7 @@ final class ChangeStream implements AutoCloseable {
         return watch;
     }
 
-    /** Once it has said no, the next watch starts another thread. */
+    /** Whether the thread should continue. After it has returned false, the next watch starts a new thread. */
     private synchronized boolean goesOn() {
         running = isWanted();
         return running;

@@ -2,9 +2,7 @@ package io.mandate.store.mongodb;
 
 import java.util.concurrent.ThreadFactory;
 
-/**
- * Creates named daemon threads, so that the store does not keep the JVM from exiting.
- */
+/** Creates named daemon threads, so that the store does not keep the JVM from exiting. */
 final class Daemons {
     private Daemons() {}
 

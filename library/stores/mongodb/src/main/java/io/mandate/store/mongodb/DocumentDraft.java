@@ -85,9 +85,7 @@ final class DocumentDraft {
                 : value;
     }
 
-    /**
-     * Applies the work's changes to a stored value, and keeps the fields that the codec has dropped.
-     */
+    /** Applies the work's changes to a stored value, and keeps the fields that the codec has dropped. */
     private static BsonValue merged(BsonValue stored, BsonValue before, BsonValue after) {
         if (identical(before, after)) {
             return stored;

@@ -34,9 +34,7 @@ final class Failures {
     private static final int LOCK_TIMEOUT = 24;
     private static final int UNAUTHORIZED = 13;
 
-    /**
-     * The operation was interrupted, for example by {@code killSessions}.
-     */
+    /** The operation was interrupted, for example by {@code killSessions}. */
     private static final int INTERRUPTED = 11_601;
 
     /** The numbers are a bad value, a field that begins with $, a changed _id, and the size. */
@@ -53,9 +51,7 @@ final class Failures {
             DUPLICATE_KEY,
             SHARD_KEY_NOT_IN_FILTER);
 
-    /**
-     * Matches the driver's messages for a standalone server and for a replica set that was never initiated.
-     */
+    /** Matches the driver's messages for a standalone server and for a replica set that was never initiated. */
     private static final Pattern NO_REPLICA_SET =
             Pattern.compile("only allowed on a replica set member|servers=\\[\\{[^{}]*type=REPLICA_SET_GHOST[^{}]*}]");
 
@@ -77,7 +73,7 @@ final class Failures {
                                         && labelled.hasErrorLabel(MongoException.TRANSIENT_TRANSACTION_ERROR_LABEL)));
     }
 
-    /** Whether another writer was in the way, for which MongoDB lets no transaction wait. */
+    /** Whether the failure is a conflict with another writer, for which MongoDB fails a transaction at once. */
     static boolean isContention(Throwable failure) {
         return causes(failure).anyMatch(cause -> has(cause, WRITE_CONFLICT) || has(cause, LOCK_TIMEOUT));
     }

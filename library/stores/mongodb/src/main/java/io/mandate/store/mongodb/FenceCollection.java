@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * tests can inject faults.
  *
  * <p>A document is {@code {_id: resource, election, token, version, writer, writerVersion}}. Guards of release 0.0.3
- * and earlier increment {@code version} without updating {@code writer}, so that field is valid only while {@code
- * writerVersion} equals {@code version}.
+ * and earlier increment {@code version} without updating {@code writer}, so that field is valid only while
+ * {@code writerVersion} equals {@code version}.
  */
 class FenceCollection {
     static final String NAME = "mandate_fence";
@@ -68,9 +68,7 @@ class FenceCollection {
         }
     }
 
-    /**
-     * Writes the fence for a term's first write. A concurrent change since the snapshot causes a write conflict.
-     */
+    /** Writes the fence for a term's first write. A concurrent change since the snapshot causes a write conflict. */
     private void take(ClientSession session, Fence own, long version) {
         Bson fields = Updates.combine(
                 Updates.set("election", own.election()),
@@ -89,9 +87,7 @@ class FenceCollection {
         }
     }
 
-    /**
-     * Checks the term against the fence without locking it. Returns the fence's version, or 0 if there is none.
-     */
+    /** Checks the term against the fence without locking it. Returns the fence's version, or 0 if there is none. */
     final long admit(ClientSession session, Term term) {
         BsonDocument present = fences.find(session, Filters.eq(resource)).first();
         parse(resource, present).admit(resource, term);

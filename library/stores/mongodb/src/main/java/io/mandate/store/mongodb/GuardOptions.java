@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
  * retry pause.
  *
  * @param resource the resource's name in messages
- *
  * @param timeout the timeout of a request, and of the wait for other writers
  */
 record GuardOptions(String database, String resource, Duration timeout) {
@@ -38,9 +37,7 @@ record GuardOptions(String database, String resource, Duration timeout) {
         return Failures.reason(failure, database, timeout);
     }
 
-    /**
-     * Returns the exception for a failed request that cannot have written the resource.
-     */
+    /** Returns the exception for a failed request that cannot have written the resource. */
     GuardException notWritten(Term term, MongoException failure) {
         if (failure instanceof MongoInterruptedException) {
             term.requireValid(Duration.ZERO);
@@ -53,9 +50,7 @@ record GuardOptions(String database, String resource, Duration timeout) {
                 resource, reason(failure) + "; repeat the write if it was done by once(…), else read first", failure);
     }
 
-    /**
-     * Pauses before a retry, for a random time so that two conflicting writers do not collide again.
-     */
+    /** Pauses before a retry, for a random time so that two conflicting writers do not collide again. */
     void pause(Term term, int failuresBefore) {
         try {
             TimeUnit.NANOSECONDS.sleep(

@@ -27,9 +27,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class GuardedTransaction {
-    /**
-     * The maximum number of runs of the work. Conflicts with other writers are retried until the timeout.
-     */
+    /** The maximum number of runs of the work. Conflicts with other writers are retried until the timeout. */
     static final int RUNS_MAX = 10;
 
     /** MongoDB answers a repeated commit with the outcome of the first one, also after a failover. */

@@ -20,9 +20,7 @@ final class Majority {
 
     private static final Pattern DATABASE = Pattern.compile("[^/\\\\. \"$\\p{Cntrl}]{1,63}");
 
-    /**
-     * MongoDB's own databases. In {@code local}, it ignores the write concern and replicates nothing.
-     */
+    /** MongoDB's own databases. In {@code local}, it ignores the write concern and replicates nothing. */
     private static final Set<String> RESERVED = Set.of("local", "config", "admin");
 
     private Majority() {}
@@ -38,16 +36,12 @@ final class Majority {
         }
     }
 
-    /**
-     * Returns the database with the safe settings and a timeout for each request.
-     */
+    /** Returns the database with the safe settings and a timeout for each request. */
     static MongoDatabase database(MongoClient client, String name, Duration timeout) {
         return database(client, name).withTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /**
-     * Returns the database without a timeout, because the driver rejects one for requests inside a transaction.
-     */
+    /** Returns the database without a timeout, because the driver rejects one for requests inside a transaction. */
     static MongoDatabase database(MongoClient client, String name) {
         return client.getDatabase(name)
                 .withCodecRegistry(MongoClientSettings.getDefaultCodecRegistry())

@@ -25,9 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class OperationCollection {
     static final String NAME = "mandate_operation";
 
-    /**
-     * Long enough for a retry after an outage that lasts a whole weekend.
-     */
+    /** Long enough for a retry after an outage that lasts a whole weekend. */
     static final Duration RETENTION_DEFAULT = Duration.ofDays(7);
 
     private static final Duration RETENTION_MIN = Duration.ofSeconds(1);

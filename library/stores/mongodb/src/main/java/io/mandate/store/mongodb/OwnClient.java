@@ -61,9 +61,7 @@ final class OwnClient implements ClientSource {
         closeSoon(client);
     }
 
-    /**
-     * Closes a client on another thread, because the driver first ends its sessions on a server that may be silent.
-     */
+    /** Closes a client on another thread, because the driver first ends its sessions on a server that may be silent. */
     private static void closeSoon(MongoClient client) {
         Daemons.named("mandate-mongodb-close").newThread(client::close).start();
     }

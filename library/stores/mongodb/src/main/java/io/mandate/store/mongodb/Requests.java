@@ -24,19 +24,13 @@ import org.jspecify.annotations.Nullable;
  * checked the servers. Each request fails after the request timeout, which the driver enforces too. Thread-safe.
  */
 final class Requests implements AutoCloseable {
-    /**
-     * The limit of lease requests in flight, and of other requests. Each takes a thread and a connection.
-     */
+    /** The limit of lease requests in flight, and of other requests. Each takes a thread and a connection. */
     private static final int UNDER_WAY_MAX = 8;
 
-    /**
-     * The minimum timeout of the first contact, which in a new JVM takes seconds for class loading, TLS and login.
-     */
+    /** The minimum timeout of the first contact, which in a new JVM takes seconds for class loading, TLS and login. */
     private static final Duration OPEN_TIMEOUT_MIN = Duration.ofSeconds(5);
 
-    /**
-     * Added to the timeout so that the driver fails first, because its exception describes each server's state.
-     */
+    /** Added to the timeout so that the driver fails first, because its exception describes each server's state. */
     private static final long GRACE_MILLIS = 100;
 
     /** What is sent. The collection's timeout is what is left of the request's. */
@@ -110,9 +104,7 @@ final class Requests implements AutoCloseable {
                 }));
     }
 
-    /**
-     * Returns the check of the deployment, which is cached and is repeated only after a failure.
-     */
+    /** Returns the check of the deployment, which is cached and is repeated only after a failure. */
     private synchronized CompletableFuture<Boolean> examined() {
         if (examined == null || examined.isCompletedExceptionally()) {
             // The first contact, and two short requests.

@@ -59,7 +59,7 @@ final class StoredDocument {
         return found.isEmpty() ? null : found.get(0);
     }
 
-    /** What is read counts only if the write, which expects it, reaches a majority. */
+    /** Reads with the local read concern, which is safe because the following conditional write needs a majority. */
     @Nullable
     BsonDocument find(Term term) {
         try {
@@ -136,9 +136,7 @@ final class StoredDocument {
                 options.resource(), "it is too large; keep it below 8 MB, or use MongoGuard", unsent);
     }
 
-    /**
-     * Returns the exception for a write that has certainly failed.
-     */
+    /** Returns the exception for a write that has certainly failed. */
     GuardException refused(Term term, MongoException failure) {
         String why = switch (failure.getCode()) {
             case UniqueIds.SHARD_KEY_NOT_FOUND ->

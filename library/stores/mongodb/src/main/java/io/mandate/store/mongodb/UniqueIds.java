@@ -17,9 +17,7 @@ final class UniqueIds {
 
     private UniqueIds() {}
 
-    /**
-     * Returns the options for an {@code updateMany} whose filter has an equality only on {@code _id}.
-     */
+    /** Returns the options for an {@code updateMany} whose filter has an equality only on {@code _id}. */
     static UpdateOptions upsert() {
         return new UpdateOptions().upsert(true);
     }

@@ -19,10 +19,10 @@ import org.bson.BsonString;
 import org.bson.conversions.Bson;
 
 /**
- * Records in the collection {@code mandate_writer} which sessions are writing to a resource, so that {@link
- * Predecessors} can kill those of a stale leader. MongoDB does not reveal which transaction has locked a document, so
- * each writer registers its session before it updates the fence. Safety does not depend on this collection, so its
- * writes do not wait for a majority.
+ * Records in the collection {@code mandate_writer} which sessions are writing to a resource, so that
+ * {@link Predecessors} can kill those of a stale leader. MongoDB does not reveal which transaction has locked a
+ * document, so each writer registers its session before it updates the fence. Safety does not depend on this
+ * collection, so its writes do not wait for a majority.
  *
  * <pre>
  * {_id: session, resource, election, token}                  a transaction of the guard, whose commit removes it
@@ -53,9 +53,7 @@ final class WriterCollection {
         this.resource = resource;
     }
 
-    /**
-     * Registers a session. Call it before the transaction starts, so that its snapshot contains the document.
-     */
+    /** Registers a session. Call it before the transaction starts, so that its snapshot contains the document. */
     void announce(ClientSession session, Term term) {
         writers.updateOne(
                 session,
@@ -67,14 +65,12 @@ final class WriterCollection {
                 new UpdateOptions().upsert(true));
     }
 
-    /** Within the transaction, so that its commit removes the session, and those that crashed leaders have left. */
+    /** Deletes this session's entry and those of crashed leaders, inside the transaction. */
     void withdrawOnCommit(ClientSession session, Term term) {
         writers.deleteMany(session, Filters.or(own(session), earlier("", term.token())));
     }
 
-    /**
-     * Unregisters a session after a write that did not commit.
-     */
+    /** Unregisters a session after a write that did not commit. */
     void withdraw(ClientSession session) {
         writers.deleteOne(own(session));
     }
@@ -112,7 +108,7 @@ final class WriterCollection {
                 ofCaller ? OptionalLong.of(found.getNumber("transaction").longValue()) : OptionalLong.empty());
     }
 
-    /** Removes the transactions of callers that the fence, which has this token, lets pass no more. */
+    /** Deletes the entries of application transactions whose tokens are below the fence's token. */
     void forgetCallersBelow(long token) {
         writers.deleteMany(earlier("_id.", token));
     }

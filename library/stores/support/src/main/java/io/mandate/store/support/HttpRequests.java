@@ -38,9 +38,7 @@ import org.jspecify.annotations.Nullable;
  * connections from one host; a Consul agent allows 200 for all processes together.
  */
 public final class HttpRequests implements AutoCloseable {
-    /**
-     * The limit of lease requests in flight, and separately of other requests.
-     */
+    /** The limit of lease requests in flight, and separately of other requests. */
     private static final int UNDER_WAY_MAX = 16;
 
     /** Those of the slots, of watches, and of overdue requests that still wait for a token. */

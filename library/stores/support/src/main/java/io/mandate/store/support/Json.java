@@ -21,9 +21,7 @@ public final class Json {
         NULL
     }
 
-    /**
-     * The members of an object, or the elements of an array under the names 0, 1 and so on.
-     */
+    /** The members of an object, or the elements of an array under the names 0, 1 and so on. */
     private final Map<String, Json> members;
 
     private final Kind kind;

@@ -6,9 +6,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Parses JSON text (RFC 8259) into a {@link Json} value.
- */
+/** Parses JSON text (RFC 8259) into a {@link Json} value. */
 final class JsonParser {
     /** Objects of Kubernetes have about ten levels. */
     private static final int DEPTH_MAX = 100;

@@ -60,9 +60,7 @@ final class Connection implements AutoCloseable {
     /** A connection that breaks earlier is a failure too: a login is refused after connecting. */
     private static final long SUCCESS_NANOS = 2_000_000_000;
 
-    /**
-     * The limit of lease requests in flight, and of others. Servers answer in order, so it bounds a renewal's wait.
-     */
+    /** The limit of lease requests in flight, and of others. Servers answer in order, so it bounds a renewal's wait. */
     private static final int UNDER_WAY_MAX = 32;
 
     private static final long DIGESTS_PAUSE_NANOS = 1_000_000_000;
@@ -131,9 +129,7 @@ final class Connection implements AutoCloseable {
     private final ZKClientConfig config;
     private final BiConsumer<ZooKeeper, List<String>> begun;
     private final RequestTimeout timeout;
-    /**
-     * The configured request timeout, before any extension for a long TTL.
-     */
+    /** The configured request timeout, before any extension for a long TTL. */
     private final int leastMillis;
     /** Connections that were lost since an answer came within that time. */
     private final AtomicInteger losses = new AtomicInteger();
@@ -272,7 +268,7 @@ final class Connection implements AutoCloseable {
         }
     }
 
-    /** A connection cannot give up an identity, so other digests need another one. */
+    /** Reconnects when the credentials change, because a connection cannot drop an identity. */
     private void followDigests() {
         try {
             while (!closing.await(DIGESTS_PAUSE_NANOS, TimeUnit.NANOSECONDS)) {
@@ -351,9 +347,7 @@ final class Connection implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns a random pause before reconnecting, because a failed server disconnects all its clients at once.
-     */
+    /** Returns a random pause before reconnecting, because a failed server disconnects all its clients at once. */
     private synchronized long pauseNanos() {
         return PAUSES.pauseUpToBound(failures++, ThreadLocalRandom.current()).toNanos();
     }

@@ -11,9 +11,7 @@ import org.jspecify.annotations.Nullable;
  * may be rotated. Thread-safe.
  */
 final class Digests {
-    /**
-     * The limit of credentials in the file, each of which becomes an ACL entry of every new record.
-     */
+    /** The limit of credentials in the file, each of which becomes an ACL entry of every new record. */
     private static final int LINES_MAX = 8;
 
     private final List<String> fixed;

@@ -4,9 +4,7 @@ import io.mandate.election.store.StoreException;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
 
-/**
- * Translates ZooKeeper's result codes into a {@link StoreException} with a cause and a remedy. Immutable.
- */
+/** Translates ZooKeeper's result codes into a {@link StoreException} with a cause and a remedy. Immutable. */
 final class Failures {
     private final String store;
     private final String root;

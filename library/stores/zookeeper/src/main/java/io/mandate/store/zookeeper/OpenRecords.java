@@ -119,7 +119,7 @@ final class OpenRecords {
             }
         }
 
-        /** Who should not be able to change the znode, and can. Other users are an administrator's choice. */
+        /** Describes who can change the znode but should not. Other named users count as an administrator's choice. */
         private Optional<String> stranger(List<ACL> acl) {
             List<ACL> writers = acl.stream()
                     .filter(entry -> (entry.getPerms() & ~ZooDefs.Perms.READ) != 0)

@@ -97,7 +97,7 @@ final class ZooKeeperRecords implements CasStore, RequestTimeout.Owner {
                                 (passed, found) -> found));
     }
 
-    /** A check that fails is committed like one that holds. */
+    /** Commits a no-op transaction, so that following reads are current. Even a failed check is committed. */
     private CompletableFuture<Boolean> readBarrier(ZooKeeper client) {
         CompletableFuture<Code> checked = new CompletableFuture<>();
         client.multi(
@@ -194,9 +194,7 @@ final class ZooKeeperRecords implements CasStore, RequestTimeout.Owner {
         return replaced;
     }
 
-    /**
-     * Writes twice in one transaction, to skip the version -1, which ZooKeeper cannot compare.
-     */
+    /** Writes twice in one transaction, to skip the version -1, which ZooKeeper cannot compare. */
     private static CompletableFuture<Written> setTwice(
             ZooKeeper client, String path, ZnodeVersion expected, byte[] content) {
         CompletableFuture<Written> replaced = new CompletableFuture<>();

@@ -27,8 +27,8 @@ record Exchange(
     }
 
     /**
-     * Refuses a page of another origin, even if the application's CORS rules allow it. The browser's own verdict also
-     * holds behind a proxy that changes the host, but browsers give it only to HTTPS and to localhost.
+     * Rejects cross-origin requests, even if the application's CORS rules allow them. {@code Sec-Fetch-Site} also works
+     * behind a proxy that changes the host, but browsers send it only to HTTPS and localhost.
      */
     void requireOwnPage() {
         String site = headers.apply("Sec-Fetch-Site");

@@ -35,7 +35,7 @@ final class JoinedElections implements BeanPostProcessor, ElectionMonitor, Initi
         return bean;
     }
 
-    /** Locks may have a name for each key. The election of a spread job is found through the job. */
+    /** Records a name, except those of locks, which may be numerous, and of spread jobs, which are found by job. */
     @Override
     public void campaigns(Subject subject) {
         int spread = subject.name().lastIndexOf("/jobs/");

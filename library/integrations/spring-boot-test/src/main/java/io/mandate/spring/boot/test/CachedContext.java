@@ -104,9 +104,7 @@ final class CachedContext implements SmartLifecycle {
         }
     }
 
-    /**
-     * Starts this bean before the candidates, and before a move to another store.
-     */
+    /** Starts this bean before the candidates, and before a move to another store. */
     @Override
     public int getPhase() {
         return DEFAULT_PHASE - 2;

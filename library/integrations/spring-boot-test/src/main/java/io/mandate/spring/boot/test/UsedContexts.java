@@ -9,9 +9,7 @@ import org.springframework.test.context.support.AbstractTestExecutionListener;
  * context under test takes over the elections from idle cached contexts. It is registered in {@code spring.factories}.
  */
 final class UsedContexts extends AbstractTestExecutionListener {
-    /**
-     * Runs this listener after a dirty context is closed, and before SQL scripts and the test's transaction.
-     */
+    /** Runs this listener after a dirty context is closed, and before SQL scripts and the test's transaction. */
     private static final int ORDER = 3_500;
 
     private static final String UNDER_WAY = UsedContexts.class.getName();

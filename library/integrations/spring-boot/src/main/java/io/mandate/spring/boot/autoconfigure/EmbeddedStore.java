@@ -15,7 +15,7 @@ import java.util.List;
  * it as the store. It is a separate class because the server is an optional dependency.
  */
 final class EmbeddedStore {
-    /** Elections read no history, and without compaction it would fill the node. */
+    /** How long the node keeps old revisions. Elections need none, and without compaction they would fill the node. */
     private static final Duration HISTORY = Duration.ofHours(1);
 
     private final Node node;

@@ -16,9 +16,9 @@ import org.springframework.core.env.Environment;
 
 /**
  * Warns of environment variables and system properties that look like misspelt {@code mandate.*} properties. Spring
- * Boot rejects unknown names only in other property sources. The {@code mandate} command and Kubernetes also set {@code
- * MANDATE_*} variables, so a name is reported only if it resembles a real property or starts with a known section, such
- * as {@code mandate.store}.
+ * Boot rejects unknown names only in other property sources. The {@code mandate} command and Kubernetes also set
+ * {@code MANDATE_*} variables, so a name is reported only if it resembles a real property or starts with a known
+ * section, such as {@code mandate.store}.
  */
 final class MisspeltVariables {
     private static final Logger LOG = LoggerFactory.getLogger(MisspeltVariables.class);

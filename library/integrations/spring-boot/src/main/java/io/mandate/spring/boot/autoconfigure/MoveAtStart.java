@@ -20,8 +20,8 @@ import org.springframework.context.SmartLifecycle;
 /**
  * Moves the application's elections to another store or name at startup, as {@link MoveProperties} specifies. It runs
  * just before the candidates start, when the rest of the startup is done, so the elections are leaderless only briefly.
- * Message listeners and the web server start earlier and may take locks, so until the move is complete a {@link
- * MoveFollower} directs each lock to the right store. Thread-safe.
+ * Message listeners and the web server start earlier and may take locks, so until the move is complete a
+ * {@link MoveFollower} directs each lock to the right store. Thread-safe.
  */
 final class MoveAtStart implements SmartLifecycle, AutoCloseable {
     private final MoveProperties properties;

@@ -24,9 +24,7 @@ final class MovedNames {
     /** The region of the starter's registry for Spring Integration. */
     static final String REGISTRY = "locks";
 
-    /**
-     * The annotation is referenced by name, because ShedLock is an optional dependency.
-     */
+    /** The annotation is referenced by name, because ShedLock is an optional dependency. */
     private static final String SCHEDULER_LOCK = "net.javacrumbs.shedlock.spring.annotation.SchedulerLock";
 
     private static final String SHEDLOCK = "shedlock";
@@ -92,7 +90,7 @@ final class MovedNames {
         return made == null ? beans.getType(bean, false) : AopUtils.getTargetClass(made);
     }
 
-    /** Single locks move, because other applications may have theirs in the same store. */
+    /** Returns a method's ShedLock name. Locks move singly, because other applications may share the store. */
     private @Nullable String schedulerLock(Method method) {
         MergedAnnotation<?> annotation = MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
                 .get(SCHEDULER_LOCK);

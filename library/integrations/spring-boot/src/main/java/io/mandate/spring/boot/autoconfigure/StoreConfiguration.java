@@ -204,9 +204,7 @@ class StoreConfiguration {
                 : JdbcStore.on(pool, options);
     }
 
-    /**
-     * Unwraps the proxies that are known to use their target's database. Spring JDBC is optional, hence the names.
-     */
+    /** Unwraps the proxies that are known to use their target's database. Spring JDBC is optional, hence the names. */
     private static DataSource withoutSpringProxies(DataSource dataSource) {
         if (dataSource instanceof WatchedDataSource watched) {
             return withoutSpringProxies(watched.unwatched());
@@ -226,9 +224,7 @@ class StoreConfiguration {
                 properties.jdbc().table(), properties.jdbc().replication(), properties.timeout(), notifications);
     }
 
-    /**
-     * Stops the embedded node. Spring has closed the store by now, because it destroys beans in reverse order.
-     */
+    /** Stops the embedded node. Spring has closed the store by now, because it destroys beans in reverse order. */
     @PreDestroy
     void stopNode() {
         if (embedded != null) {

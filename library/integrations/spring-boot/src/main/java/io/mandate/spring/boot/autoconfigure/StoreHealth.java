@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * candidacy is refused, is still UP, because it can serve requests.
  */
 record StoreHealth(String status, Map<String, Object> details) {
-    /** Stores have shorter timeouts of their own. */
+    /** An upper bound on the wait for the store, whose own timeout is normally shorter. */
     private static final long ANSWER_SECONDS_MAX = 5;
 
     static StoreHealth of(LeaseStore store, ApplicationCandidates candidates) {

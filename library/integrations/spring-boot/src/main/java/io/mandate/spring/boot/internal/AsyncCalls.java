@@ -52,7 +52,7 @@ final class AsyncCalls {
         }
     }
 
-    /** A task that a priority queue compares has to stay the same object. */
+    /** Wraps a task with the job's context, unless it is comparable: a priority queue needs the original object. */
     private static Runnable handOverTask(Runnable task) {
         Callable<Object> plain = Executors.callable(task);
         Callable<Object> marked = GuardedRuns.handOver(plain);

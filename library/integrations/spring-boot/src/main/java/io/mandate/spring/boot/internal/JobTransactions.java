@@ -28,8 +28,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /**
- * Runs the work of a {@code @GuardedJob} in new transactions of the job's Spring transaction manager. A {@code
- * @Transactional} on the job's method sets their isolation level and timeout.
+ * Runs the work of a {@code @GuardedJob} in new transactions of the job's Spring transaction manager. A
+ * {@code @Transactional} on the job's method sets their isolation level and timeout.
  */
 record JobTransactions(PlatformTransactionManager manager, DataSource dataSource, TransactionDefinition definition)
         implements GuardedRuns.Transactions {

@@ -14,16 +14,12 @@ public final class LostSessions {
 
     private LostSessions() {}
 
-    /**
-     * Registers a check that throws if a successor has terminated the transaction that this thread is completing.
-     */
+    /** Registers a check that throws if a successor has terminated the transaction that this thread is completing. */
     public static void suspect(Consumer<Exception> verdict) {
         VERDICT.set(verdict);
     }
 
-    /**
-     * Runs the registered check if a rollback has failed. The failure is null after any other outcome.
-     */
+    /** Runs the registered check if a rollback has failed. The failure is null after any other outcome. */
     public static void completed(@Nullable Throwable failure) {
         Consumer<Exception> verdict = VERDICT.get();
         VERDICT.remove();

@@ -92,7 +92,7 @@ public final class SuspendedFence implements TransactionSynchronization {
         }
     }
 
-    /** Work after the commit has left no fence. */
+    /** Stops monitoring, because work that runs after the commit does not bypass the guard. */
     @Override
     public void beforeCompletion() {
         connection = null;

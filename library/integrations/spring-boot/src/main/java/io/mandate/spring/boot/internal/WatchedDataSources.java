@@ -30,8 +30,8 @@ import org.springframework.util.function.SingletonSupplier;
 
 /**
  * A bean post-processor that wraps each data source in a proxy, so that the statements of a {@code @GuardedJob} can be
- * checked for writes that bypass its guard. It does nothing in an application without such a job or a {@link
- * JobObserver}.
+ * checked for writes that bypass its guard. It does nothing in an application without such a job or a
+ * {@link JobObserver}.
  */
 public final class WatchedDataSources implements BeanPostProcessor {
     /** Without {@link RawTargetAccess}, Spring would return the proxy in place of its target. */

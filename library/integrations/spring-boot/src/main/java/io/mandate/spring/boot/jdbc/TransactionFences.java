@@ -60,9 +60,7 @@ final class TransactionFences implements TransactionSynchronization {
         }
     }
 
-    /**
-     * The transaction's fences, in the order in which they were entered.
-     */
+    /** The transaction's fences, in the order in which they were entered. */
     private final List<Fence> fences = new ArrayList<>();
 
     /** How many fences were entered before each savepoint. One that is missing is older than all of them. */
@@ -77,9 +75,7 @@ final class TransactionFences implements TransactionSynchronization {
 
     private TransactionFences() {}
 
-    /**
-     * Returns the instance for the current transaction, and registers one if there is none.
-     */
+    /** Returns the instance for the current transaction, and registers one if there is none. */
     static TransactionFences current() {
         for (TransactionSynchronization each : TransactionSynchronizationManager.getSynchronizations()) {
             if (each instanceof TransactionFences present) {
@@ -146,8 +142,9 @@ final class TransactionFences implements TransactionSynchronization {
     }
 
     /**
-     * Once all fences are confirmed, the commit may have been sent, and no verdict of a guard would be true. A probe
-     * takes a moment, so only one fence gets it: that of a term which is over, or else the oldest.
+     * Arranges a check for whether a successor has terminated this transaction. It is skipped once all fences are
+     * confirmed, because the commit may then have been sent. The check takes time, so it covers only one fence: that of
+     * a term which has ended, or else the oldest.
      */
     @Override
     public void afterCompletion(int status) {

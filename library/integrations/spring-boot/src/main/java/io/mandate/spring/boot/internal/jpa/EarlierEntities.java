@@ -1,6 +1,5 @@
 package io.mandate.spring.boot.internal.jpa;
 
-import io.mandate.election.spi.jdbc.CallerWarning;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.IdentityHashMap;

@@ -42,7 +42,7 @@ final class HibernateInternals {
         return ClassUtils.isPresent(type, HibernateInternals.class.getClassLoader());
     }
 
-    /** The API tells the values only since Hibernate 7. */
+    /** Returns a filter's parameter values, which the public API exposes only since Hibernate 7. */
     @SuppressWarnings("deprecation")
     static Map<String, ?> parametersOf(Filter filter) {
         if (HAS_FILTER && filter instanceof FilterImpl own) {

@@ -81,7 +81,7 @@ record LoadedEntity(SessionImplementor session, Object entity, EntityEntry entry
                 : new LoadedEntity(copies, copy, copies.getPersistenceContext().getEntry(copy)).loadedState();
     }
 
-    /** Hibernate keeps none for an entity that is read-only. */
+    /** Returns the values as they were loaded, or the current ones for a read-only entity, which has no snapshot. */
     private Object[] loadedState() {
         return Objects.requireNonNullElseGet(
                 entry.getLoadedState(), () -> entry.getPersister().getValues(entity));

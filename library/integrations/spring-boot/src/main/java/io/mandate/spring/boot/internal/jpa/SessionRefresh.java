@@ -27,14 +27,12 @@ import org.springframework.util.ClassUtils;
  * Reloads the entities of a Hibernate session after a guard has fenced its transaction, so that they include the
  * previous leader's last writes.
  *
- * <p>A second session loads copies on the same connection, and only the differences are applied. Hibernate's own {@code
- * refresh} would take one query for each entity, discard unflushed changes, and detach the collections that the
+ * <p>A second session loads copies on the same connection, and only the differences are applied. Hibernate's own
+ * {@code refresh} would take one query for each entity, discard unflushed changes, and detach the collections that the
  * application holds.
  */
 final class SessionRefresh {
-    /**
-     * The batch size for reloading entities, which is below every database's limit for an IN list.
-     */
+    /** The batch size for reloading entities, which is below every database's limit for an IN list. */
     private static final int IDS_PER_QUERY = 500;
 
     /** Reading so many entities takes about a second. */
@@ -46,15 +44,11 @@ final class SessionRefresh {
             "each new fence reads the loaded entities again, over " + COSTLY_ENTITIES + " in this transaction",
             "flush and clear the EntityManager between the fences, or use keepingEntities() of the guard");
 
-    /**
-     * Whether a session's fetch batch size can be set, as it can since Hibernate 6.3.
-     */
+    /** Whether a session's fetch batch size can be set, as it can since Hibernate 6.3. */
     private static final boolean FETCHES_IN_BATCHES =
             ClassUtils.hasMethod(Session.class, "setFetchBatchSize", int.class);
 
-    /**
-     * Caches for each entity persister whether its table exists.
-     */
+    /** Caches for each entity persister whether its table exists. */
     private static final Map<Object, Boolean> HAS_TABLE = Collections.synchronizedMap(new WeakHashMap<>());
 
     private final SessionImplementor session;

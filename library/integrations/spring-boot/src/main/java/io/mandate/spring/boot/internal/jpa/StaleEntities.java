@@ -1,6 +1,7 @@
 package io.mandate.spring.boot.internal.jpa;
 
 import io.mandate.election.spi.jdbc.CallerWarning;
+
 /**
  * Holds the warning that is logged when JPA entities were loaded before a guard's fence and cannot be refreshed, so
  * that they may lack the previous leader's last writes.

@@ -118,7 +118,7 @@ record Values(SessionImplementor session) {
                 .getIdentifierType();
     }
 
-    /** An entity that was saved keeps the digits that its column has dropped. */
+    /** Whether the stored value is the given one after rounding. A saved entity keeps digits that its column drops. */
     @SuppressWarnings("JavaUtilDate") // Entities have such attributes.
     private static boolean isRoundedTo(Object value, Object stored) {
         if (value instanceof BigDecimal exact && stored instanceof BigDecimal rounded) {
