@@ -1,20 +1,37 @@
 const pagesOf = (folder) => (...names) => names.map((name) => `docs/${folder}/${name}`)
-const [library, server, internals] = ['library', 'server', 'internals'].map(pagesOf)
-const tutorials = pagesOf('start')('two-processes', 'spring-job', 'three-nodes')
+const [start, library, server, internals] = ['start', 'library', 'server', 'internals'].map(pagesOf)
 
 /** Each section lists beginnings of paths. A page goes to the longest that fits, and the empty one fits all. */
 const SECTIONS = [
-    { text: 'Start', paths: ['README.md', ...tutorials, ...library('why-a-leader', 'migration'), 'UPGRADING.md'] },
     {
-      text: 'Library',
-      paths: library('guarded-jobs', 'elections', 'take-over', 'run', 'schedules', 'partitions', '', 'spring/'),
+        text: 'Run a job',
+        paths: ['README.md', ...start('spring-job'), ...library('guarded-jobs', 'schedules', 'spring/boot')],
     },
-    { text: 'Guards', paths: library('guards/index', 'guards/jdbc', 'guards/') },
-    { text: 'Stores', paths: library('stores/index', 'stores/'), shut: true },
-    { text: 'Server', paths: server('install', 'configuration', 'members', 'security', 'backup', 'upgrades', '') },
+    {
+        text: 'Go to production',
+        paths: [...library('setups', 'take-over', 'metrics', 'moving'), 'docs/reference/library-events', 'UPGRADING'],
+    },
+    { text: 'Choose a store', paths: library('stores/index', 'stores/jdbc', 'stores/'), shut: true },
+    {
+        text: 'Lead, lock or share work',
+        paths: [
+            ...library('why-a-leader'),
+            ...start('two-processes'),
+            ...library('elections', 'spring/methods', 'partitions', 'run', 'testing', ''),
+        ],
+    },
+    { text: 'Guard other writes', paths: library('guards/index', 'guards/jdbc', 'guards/', 'guards/custom') },
+    { text: 'Replace another library', paths: library('migration', 'spring/shedlock', 'spring/integration') },
+    {
+        text: "Run Mandate's store",
+        paths: [
+            ...start('three-nodes'),
+            ...server('install', 'configuration', 'members', 'security', 'backup', 'upgrades', ''),
+        ],
+    },
     { text: 'Reference', paths: ['docs/reference/', 'docs/'] },
     { text: 'Internals', paths: ['ARCHITECTURE.md', ...internals('elections', 'jobs', 'raft', '')], shut: true },
-    { text: 'Project', paths: [''], shut: true },
+    { text: 'Project', paths: ['', ...library('extending')], shut: true },
 ]
 const LONGEST_FIRST = SECTIONS.flatMap((section) => section.paths).sort((a, b) => b.length - a.length)
 
