@@ -129,7 +129,7 @@ class ElectionCommandsTest {
     void aNameThatNoElectionCanHaveIsRefusedInOneLine(String command) {
         Outcome refused = mandate(command, "billing//eu");
         assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE);
-        assertThat(refused.err()).contains("'billing//eu'", "slash");
+        assertThat(refused.err()).contains("'billing//eu'", "slash", "omit it");
         assertThat(refused.err().lines()).hasSize(1);
         assertThat(refused.out()).isEmpty();
     }

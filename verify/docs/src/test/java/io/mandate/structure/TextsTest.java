@@ -95,7 +95,7 @@ class TextsTest {
                             "NewerDisk",
                             "PeerAdmission",
                             "RefusedDisk",
-                            "RestoredFounders",
+                            "RestoredMembers",
                             // The directory is etcd's, and stays.
                             "MistakenDirectory");
         }

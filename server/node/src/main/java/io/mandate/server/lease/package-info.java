@@ -1,4 +1,4 @@
-/** Lease expiry and renewal. Only the leader keeps the deadlines, and renewals are never written to the log. */
+/** Lease expiry and renewal. Only the leader keeps the deadlines, so renewing a busy lease writes no log entry. */
 @NullMarked
 package io.mandate.server.lease;
 

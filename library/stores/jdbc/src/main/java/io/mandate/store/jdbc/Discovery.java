@@ -154,9 +154,9 @@ final class Discovery {
                 && dialect.needsDeclaredReplication()
                 && warned.add(product)) {
             LOG.warn(
-                    "replication-undeclared table={} database=\"{}\" remedy=\"if no failover loses commits, declare"
-                            + " Replication.SYNCHRONOUS (Spring Boot: mandate.store.jdbc.replication=synchronous);"
-                            + " otherwise fencing tokens may repeat\"",
+                    "replication-undeclared table={} database=\"{}\" remedy=\"with one server, or if no failover"
+                            + " loses commits, declare Replication.SYNCHRONOUS (Spring Boot:"
+                            + " mandate.store.jdbc.replication=synchronous); otherwise fencing tokens may repeat\"",
                     LogText.word(table()),
                     LogText.escaped(product));
         }

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads all usable data from a locked and possibly damaged data directory for {@code --force-new-cluster}, and logs
- * what is lost. It changes no file. docs/internals/storage.md has the rules.
+ * what is lost. It changes no file. {@link GroupSalvage} has the rules.
  */
 final class Salvage {
     private static final Logger LOG = LoggerFactory.getLogger(Salvage.class);
