@@ -64,6 +64,7 @@ public final class RequestParser implements MethodDescriptor.Marshaller<Object>,
     }
 
     private final ServerMethodDefinition<Object, Object> method;
+    private final Descriptor requestType;
     private final int fieldsMax;
     private final PortMemory port;
 
@@ -72,6 +73,8 @@ public final class RequestParser implements MethodDescriptor.Marshaller<Object>,
         this.method = (ServerMethodDefinition<Object, Object>) method;
         this.fieldsMax = messageBytesMax / MESSAGE_BYTES_PER_FIELD;
         this.port = port;
+        // Protobuf builds all descriptors at the first use of one, which must not stall the event loop and its leases.
+        this.requestType = prototype().getDescriptorForType();
     }
 
     public static ServerServiceDefinition before(
@@ -117,7 +120,7 @@ public final class RequestParser implements MethodDescriptor.Marshaller<Object>,
     private Object parseCounting(InputStream stream, int length, IntConsumer counted) throws IOException {
         byte[] bytes = new byte[length];
         stream.readNBytes(bytes, 0, length);
-        int fields = fields(CodedInputStream.newInstance(bytes), prototype().getDescriptorForType(), 0);
+        int fields = fields(CodedInputStream.newInstance(bytes), requestType, 0);
         counted.accept(fields);
         if (fields > fieldsMax) {
             return tooManyFields(fieldsMax);
