@@ -56,8 +56,7 @@ final class Structure {
         if (type.isTopLevelClass() && !type.getSimpleName().equals("package-info") && !from.startsWith(GENERATED)) {
             classesByPackage.merge(packageName(type), 1, Integer::sum);
         }
-        if (module.startsWith("library/")
-                && !type.getSimpleName().equals("package-info")) {
+        if (module.startsWith("library/") && !type.getSimpleName().equals("package-info")) {
             addWithinPackage(type);
         }
         type.getDirectDependenciesFromSelf().stream()
@@ -138,10 +137,7 @@ final class Structure {
         return packagesByModule;
     }
 
-    /**
-     * The classes of each package of the library; a nested class counts as its
-     * top-level class.
-     */
+    /** The classes of each package of the library; a nested class counts as its top-level class. */
     SortedMap<String, Dependencies> classesOfLibrary() {
         return classesOfLibrary;
     }

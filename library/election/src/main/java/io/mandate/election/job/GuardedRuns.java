@@ -73,7 +73,9 @@ public final class GuardedRuns {
         if (fence == null) {
             OtherThreads.Work work = OtherThreads.find();
             Connection real = open.call();
-            return work == null ? real : new ConnectionProxy(real, new RunConnection(work, real)).proxy;
+            return work == null
+                    ? real
+                    : new ConnectionProxy(real, new RunConnection(work.run(), work::beforeWrite, real)).proxy;
         }
         Connection real = RunFence.unwatched(open);
         return new ConnectionProxy(real, new RunConnection(fence, source, real)).proxy;

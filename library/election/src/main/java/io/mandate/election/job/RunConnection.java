@@ -8,6 +8,7 @@ import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.election.spi.jdbc.Callers;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +34,8 @@ final class RunConnection {
     private final Connection real;
     private final boolean isOfJobsDatabase;
 
-    /** Null on the thread of the run. */
-    private final OtherThreads.@Nullable Work elsewhere;
+    /** Logs or refuses a statement that writes. Null on the run's own thread. */
+    private final @Nullable Consumer<String> writeOnOtherThread;
 
     private @Nullable FencedTransaction fenced;
     private HiddenCommits hiddenCommits;
@@ -46,16 +47,16 @@ final class RunConnection {
         this.fence = fence;
         this.real = real;
         this.isOfJobsDatabase = source == fence.dataSource;
-        this.elsewhere = null;
+        this.writeOnOtherThread = null;
         this.hiddenCommits = new HiddenCommits(real);
     }
 
     /** A connection of another thread is never fenced. */
-    RunConnection(OtherThreads.Work elsewhere, Connection real) {
-        this.fence = elsewhere.run();
+    RunConnection(RunFence fence, Consumer<String> writeOnOtherThread, Connection real) {
+        this.fence = fence;
         this.real = real;
         this.isOfJobsDatabase = false;
-        this.elsewhere = elsewhere;
+        this.writeOnOtherThread = writeOnOtherThread;
         this.hiddenCommits = new HiddenCommits(real);
     }
 
@@ -78,9 +79,9 @@ final class RunConnection {
     }
 
     void beforeStatement(String sql) throws Exception {
-        if (elsewhere != null) {
+        if (writeOnOtherThread != null) {
             if (!Unguarded.isDeclared() && writes(sql)) {
-                elsewhere.beforeWrite(SqlText.beginning(sql));
+                writeOnOtherThread.accept(SqlText.beginning(sql));
             }
             return;
         }

@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
  * message is not logged again. Confined to the membership's loop.
  */
 final class MemberErrors {
-    private static final Logger LOG = LoggerFactory.getLogger(PartitionMembership.class);
+    /** The logger of the public class, by whose name users set its level. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.mandate.election.partition.PartitionMembership");
 
     private final String workload;
     private final String member;
