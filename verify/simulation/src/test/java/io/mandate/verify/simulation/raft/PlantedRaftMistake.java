@@ -12,7 +12,7 @@ import net.bytebuddy.asm.Advice;
  * The mistakes that implementations of Raft are known for: each takes away a rule of the core. "Assertion" is what the
  * core detects itself.
  */
-enum PlantedRaftMistake {
+public enum PlantedRaftMistake {
     VOTE_TOLD_BEFORE_IT_IS_DURABLE(
             2_603, "Outbox", "isHardStateDurable", AlwaysTrue.class, "Election Safety|Assertion"),
     ACKNOWLEDGED_BEFORE_FORCED(84, "RaftLog", "durableIndex", LastIndex.class, "Leader Completeness"),
@@ -66,7 +66,7 @@ enum PlantedRaftMistake {
         this.violated = violated;
     }
 
-    MutatedSimulation simulation() {
+    public MutatedSimulation simulation() {
         return new MutatedSimulation(RaftSimulation.class, type, method, advice);
     }
 

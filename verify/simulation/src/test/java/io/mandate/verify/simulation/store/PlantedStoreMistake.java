@@ -15,7 +15,7 @@ import net.bytebuddy.implementation.bytecode.assign.Assigner;
 import org.jspecify.annotations.Nullable;
 
 /** Mistakes of what surrounds the consensus core, each with the invariant that it breaks. */
-enum PlantedStoreMistake {
+public enum PlantedStoreMistake {
     VOTE_FORGOTTEN_BY_A_RESTART(31, "server.log.SegmentLog", "note", Empty.class, "Election Safety"),
     APPLIED_TWICE_AFTER_A_RESTART(11, "server.raft.group.Applier", "restore", OneLess.class, "State Machine Safety"),
     HEARTBEATS_TAKEN_FOR_ANOTHER_GROUPS(
@@ -116,7 +116,7 @@ enum PlantedStoreMistake {
         this.violated = violated;
     }
 
-    MutatedSimulation simulation() {
+    public MutatedSimulation simulation() {
         return new MutatedSimulation(StoreSimulation.class, mutations());
     }
 
