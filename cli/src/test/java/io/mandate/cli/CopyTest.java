@@ -140,7 +140,7 @@ class CopyTest {
     }
 
     private static void awaitInSync(RunningCommand copy, long revision) {
-        copy.awaitOut("in sync with revision " + revision + " ");
+        copy.awaitOut("level with revision " + revision + " ");
     }
 
     @ParameterizedTest

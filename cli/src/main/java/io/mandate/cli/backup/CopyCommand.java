@@ -122,7 +122,7 @@ public final class CopyCommand implements Callable<Integer> {
     private boolean inSync(long revision, CopyWriter writer) {
         output.print(
                 writer.addCounts(new Fields().withExact("revision", revision)),
-                "in sync with revision " + revision + " of the source: " + writer.summary());
+                "level with revision " + revision + " of the source: " + writer.summary());
         return !untilLevel;
     }
 

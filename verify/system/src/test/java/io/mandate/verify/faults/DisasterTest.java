@@ -235,7 +235,7 @@ class DisasterTest {
                                 .build())
                         .getHeader()
                         .getRevision();
-                eventually("the sync", out::toString, said -> said.contains("in sync with revision " + last + " "));
+                eventually("the sync", out::toString, said -> said.contains("level with revision " + last + " "));
             } finally {
                 copy.interrupt();
                 copy.join();
