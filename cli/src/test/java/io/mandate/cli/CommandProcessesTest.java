@@ -33,7 +33,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that all processes of a command end with {@code mandate run}. */
-@Tag("integration")
+@Tag("slow")
 @Timeout(120)
 @EnabledOnOs(OS.LINUX)
 class CommandProcessesTest {
@@ -239,7 +239,6 @@ class CommandProcessesTest {
     }
 
     @Test
-    @Tag("slow")
     void aProcessThatCannotBeKilledKeepsTheElectionFromBeingReleased() throws Exception {
         assumeTrue(System.getProperty("user.name").equals("root"), "only root can start a process as another user");
         List<String> mayNotKill = new ArrayList<>(List.of("setpriv", "--bounding-set=-kill", "--inh-caps=-kill"));

@@ -26,12 +26,14 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code mandate console} over HTTP, on a store with etcd's API. */
 @Timeout(120)
+@Tag("slow")
 class ConsoleCommandTest {
     private static final String TOKEN = "0123456789abcdef";
     private static final String VIEW = "POST /v3/mandate/console";

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands that take part in elections or show them, against a single node. */
-@Tag("integration")
+@Tag("slow")
 @Timeout(120)
 class ElectionCommandsTest {
     @TempDir

@@ -39,6 +39,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The views of a store without leases, with a clock of the test's. */
 @Timeout(120)
+@Tag("slow")
 class StoreViewsTest {
     /** Each poll takes a second by the test's clock, and no lease must end while a test waits. */
     private static final Duration TTL = Duration.ofDays(1);

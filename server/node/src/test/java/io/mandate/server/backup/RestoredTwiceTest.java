@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One file is restored twice with the same options, and a member of the first cluster is left over. */
-@Tag("integration")
+@Tag("slow")
 class RestoredTwiceTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("key");
 

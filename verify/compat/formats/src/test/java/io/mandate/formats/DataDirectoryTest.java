@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Nodes of the present build start on what the nodes of a release have left, and go on from there. */
-@Tag("integration")
+@Tag("slow")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Execution(ExecutionMode.SAME_THREAD) // The ports are fixed.
 class DataDirectoryTest {

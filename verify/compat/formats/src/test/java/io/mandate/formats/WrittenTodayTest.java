@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * library writes the fixtures again, and their lines must have the same fields as those of 0.0.4. They must also have
  * those of 0.0.3 and 0.0.2, apart from the additions that a release skips. Each addition is named here.
  */
-@Tag("integration")
+@Tag("slow")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class WrittenTodayTest {
     private static final String MARK = "-x<mark>";

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Elections and partitions with {@link EarlyTakeOvers}. A failure names the command that replays its seed. */
-@Tag("integration")
+@Tag("slow")
 class EarlyTakeOverSimulationTest {
     /** A search ends with the first seed that detects the mistake. */
     private static final long SEEDS_MAX = 2_000;

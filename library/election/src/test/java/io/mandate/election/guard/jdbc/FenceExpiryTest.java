@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The fences of keyed locks are deleted, and no stale term writes afterwards. */
 @ParameterizedClass
 @EnumSource(Database.class)
-@Tag("integration")
+@Tag("slow")
 class FenceExpiryTest {
     /** Longer than the default retention. */
     private static final Duration IDLE = Duration.ofDays(8);

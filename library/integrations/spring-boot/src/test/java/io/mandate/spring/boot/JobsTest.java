@@ -36,7 +36,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 
-@Tag("integration")
+@Tag("slow")
 @Timeout(120)
 class JobsTest {
     @AutoClose

@@ -48,7 +48,7 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 
 /** Rolling deployments with {@code mandate.move.*}. The job has no {@code once}, so a repeated slot shows. */
-@Tag("integration")
+@Tag("slow")
 class MoveTest {
     private static final long PERIOD_MILLIS = 200;
     private static final String PLAIN = "mandate.enabled=true";

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A store that is overloaded, silent, or no longer what it was. */
-@Tag("integration")
+@Tag("slow")
 @Timeout(120)
 class TroubledStoreTest {
     private static final long WAIT_SECONDS_MAX = 20;

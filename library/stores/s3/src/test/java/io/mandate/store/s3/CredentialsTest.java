@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Where a process gets its credentials, and what happens when they change. One process serves all tests. It knows only
  * the mocks of this class, and its default profile has keys that a skipped source would give way to.
  */
-@Tag("integration")
+@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // JUnit calls start() first.
 class CredentialsTest {

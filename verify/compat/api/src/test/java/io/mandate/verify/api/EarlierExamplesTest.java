@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * The examples that the README and the guides of 5c16062 printed. They are compiled here, so no formatter sees them.
  */
-@Tag("integration")
+@Tag("slow")
 @ExtendWith(ElectionExtension.class)
 @SuppressWarnings("NullAway.Init") // JUnit calls compile() first.
 class EarlierExamplesTest {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Changes over many seeds; {@code -Dsimulation.seed} chooses others. */
-@Tag("integration")
+@Tag("slow")
 class ChangeSimulationTest {
     @Test
     void invariantsHold() {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Deployments of a job over many seeds; {@code -Dsimulation.seed} chooses others. */
-@Tag("integration")
+@Tag("slow")
 class RolloutSimulationTest {
     @Test
     void invariantsHold() {

@@ -29,7 +29,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** A guarded job, a lock and the endpoint work on the oldest Spring Boot that the manual names. */
-@Tag("integration")
+@Tag("slow")
 @Timeout(120)
 class OldestBootTest {
     private static final String PAUSE = "steer('pause', 'shop', 'bill')";

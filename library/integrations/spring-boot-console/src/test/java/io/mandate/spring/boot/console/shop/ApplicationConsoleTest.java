@@ -30,7 +30,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /** The console over HTTP, behind the default rules of Spring Security, in Spring MVC and WebFlux. */
-@Tag("integration")
+@Tag("slow")
 @Timeout(180)
 class ApplicationConsoleTest {
     private static final String EXPOSED = "management.endpoints.web.exposure.include=mandateconsole";
