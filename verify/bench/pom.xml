@@ -11,7 +11,7 @@
   </parent>
   <artifactId>mandate-bench</artifactId>
   <name>Mandate :: bench</name>
-  <description>The side-by-side runs against etcd. Not published.</description>
+  <description>The benchmarks, and the generator of the performance page. Not published.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -75,13 +75,8 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
-    <!-- For verify/bench/elections: the stores that do not come with the command, what their servers need, and the
+    <!-- For verify/bench/page: the stores that do not come with the command, what their servers need, and the
       other libraries. The scope keeps them off the class path of verify/bench/run and of its nodes. -->
-    <dependency>
-      <groupId>io.mandate</groupId>
-      <artifactId>mandate-store-dynamodb</artifactId>
-      <scope>provided</scope>
-    </dependency>
     <dependency>
       <groupId>io.mandate</groupId>
       <artifactId>mandate-store-zookeeper</artifactId>
@@ -208,12 +203,12 @@
 
   <build>
     <plugins>
-      <!-- The class paths for verify/bench/run and for verify/bench/elections. -->
+      <!-- The class paths for verify/bench/run and for verify/bench/page. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <id>elections-class-path</id>
+            <id>page-class-path</id>
             <phase>package</phase>
             <goals>
               <goal>build-classpath</goal>
@@ -221,7 +216,7 @@
             <configuration>
               <!-- Only this scope has both the provided libraries and those for run time. -->
               <includeScope>test</includeScope>
-              <outputFile>${project.build.directory}/elections-class-path</outputFile>
+              <outputFile>${project.build.directory}/page-class-path</outputFile>
             </configuration>
           </execution>
         </executions>

@@ -4,24 +4,18 @@ import io.grpc.Status;
 import io.mandate.bench.harness.Connections;
 import io.mandate.bench.harness.FirstWrite;
 import io.mandate.bench.harness.HotMethods;
-import io.mandate.bench.harness.LiveHeap;
 import io.mandate.bench.harness.Measurement;
 import io.mandate.bench.harness.Settings;
 import io.mandate.bench.harness.Target;
 import io.mandate.bench.measurement.ColdMeasurement;
-import io.mandate.bench.measurement.DelayMeasurement;
-import io.mandate.bench.measurement.ElectionsMeasurement;
 import io.mandate.bench.measurement.FailoverMeasurement;
 import io.mandate.bench.measurement.FanOutMeasurement;
 import io.mandate.bench.measurement.HandOverMeasurement;
 import io.mandate.bench.measurement.Heating;
 import io.mandate.bench.measurement.IdleMeasurement;
-import io.mandate.bench.measurement.LeaseMemoryMeasurement;
 import io.mandate.bench.measurement.LoopMeasurement;
-import io.mandate.bench.measurement.PartitionsMeasurement;
 import io.mandate.bench.measurement.RenewMeasurement;
 import io.mandate.bench.measurement.ResidentMeasurement;
-import io.mandate.bench.measurement.TakeOverMeasurement;
 import io.mandate.bench.metric.Metrics;
 import io.mandate.bench.metric.Product;
 import io.mandate.bench.metric.Results;
@@ -46,9 +40,6 @@ final class ProductRun {
     private static final Duration START_DEADLINE = Duration.ofSeconds(60);
     private static final int NODES = 3;
     private static final double NANOS_PER_SECOND = 1e9;
-
-    /** One stream for every four renewals in flight. */
-    private static final int MANY_STREAMS = 64;
 
     private final Product product;
     private final ServerBinary binary;
@@ -81,17 +72,10 @@ final class ProductRun {
         List<Measurement> mild = mildMeasurements();
         List<Measurement> cold = coldMeasurements();
         if (!mild.isEmpty() || !cold.isEmpty() || settings.wants(Row.START)) {
-            onFreshCluster(cold, mild, List.of());
-        }
-        if (settings.wants(Row.LEASES)) {
-            // etcd samples its locks while it serves its profiler, so nothing else is measured on such nodes.
-            onFreshCluster(
-                    List.of(),
-                    List.of(new LeaseMemoryMeasurement()),
-                    product == Product.ETCD ? List.of(LiveHeap.ETCD_FLAG) : List.of());
+            onFreshCluster(cold, mild);
         }
         if (settings.wants(Row.FAILOVER)) {
-            onFreshCluster(List.of(), List.of(new FailoverMeasurement()), List.of());
+            onFreshCluster(List.of(), List.of(new FailoverMeasurement()));
         }
         if (settings.wants(Row.GROUPS) && product == Product.MANDATE) {
             new GroupsRun(binary, directory, settings, results, progress).run();
@@ -99,9 +83,9 @@ final class ProductRun {
     }
 
     /** Starts a cluster, and heats it between the cold measurements and the others. */
-    private void onFreshCluster(List<Measurement> cold, List<Measurement> measurements, List<String> flags)
+    private void onFreshCluster(List<Measurement> cold, List<Measurement> measurements)
             throws InterruptedException {
-        try (ProcessCluster cluster = ProcessCluster.of(binary, NODES, directory, flags.toArray(String[]::new))) {
+        try (ProcessCluster cluster = ProcessCluster.of(binary, NODES, directory)) {
             Target target = new Target(product, cluster, settings, results);
             try {
                 start(target);
@@ -214,30 +198,18 @@ final class ProductRun {
 
     private static List<Measurement> measurementsOf(Row row) {
         return switch (row) {
-            case START, COLD, RSS, LEASES, FAILOVER, GROUPS -> List.of();
+            case START, COLD, RSS, FAILOVER, GROUPS -> List.of();
             case CAS ->
                 List.of(
                         LoopMeasurement.compareAndSwap(Metrics.CAS_1, 1),
                         LoopMeasurement.compareAndSwap(Metrics.CAS_64, 64),
                         LoopMeasurement.compareAndSwap(Metrics.CAS_256, 256));
             case READS -> List.of(LoopMeasurement.reads(Metrics.READ_64, 64));
-            case WATCH ->
-                List.of(
-                        new DelayMeasurement(Metrics.DELAY_IDLE, false),
-                        new DelayMeasurement(Metrics.DELAY_BUSY, true));
             case FANOUT -> List.of(new FanOutMeasurement());
-            case RENEW ->
-                List.of(
-                        new RenewMeasurement(Metrics.RENEW_ONE_LEADER, 1, true),
-                        new RenewMeasurement(Metrics.RENEW_MANY_LEADER, MANY_STREAMS, true),
-                        new RenewMeasurement(Metrics.RENEW_ONE_FOLLOWER, 1, false),
-                        new RenewMeasurement(Metrics.RENEW_MANY_FOLLOWERS, MANY_STREAMS, false));
+            case RENEW -> List.of(new RenewMeasurement());
             case IDLE -> List.of(new IdleMeasurement());
             case GRANT -> List.of(LoopMeasurement.grants(Metrics.GRANT_64, 64));
             case HANDOVER -> List.of(new HandOverMeasurement());
-            case TAKEOVER -> List.of(new TakeOverMeasurement());
-            case ELECTIONS -> List.of(new ElectionsMeasurement());
-            case PARTITIONS -> List.of(new PartitionsMeasurement());
         };
     }
 }

@@ -44,13 +44,12 @@ public final class SideBySide implements Callable<Integer> {
     private static final int EXIT_VOID = 3;
     private static final long COLD_MILLIS = 10_000;
     private static final int RESIDENT_WRITES = 300_000;
-    private static final int PARTITION_MEMBERS = 10;
 
     @Option(
             names = "--rows",
             defaultValue = "all",
-            description = "Comma-separated: start, cold, cas, reads, rss, watch, fanout, renew, idle, grant, handover, "
-                    + "takeover, elections, partitions, leases, failover, groups. Default: all.")
+            description = "Comma-separated: start, cold, cas, reads, rss, fanout, renew, idle, grant, handover, "
+                    + "failover, groups. Default: all.")
     private String rows = "all";
 
     @Option(names = "--only", description = "etcd or mandate: measure one product, without ratios.")
@@ -102,12 +101,6 @@ public final class SideBySide implements Callable<Integer> {
             defaultValue = "5",
             description = "Leaders killed in each round. Default: ${DEFAULT-VALUE}.")
     private int kills;
-
-    @Option(
-            names = "--leases",
-            defaultValue = "100000",
-            description = "Leases whose memory is measured. Default: ${DEFAULT-VALUE}.")
-    private int leases;
 
     @Option(
             names = "--group-counts",
@@ -216,9 +209,7 @@ public final class SideBySide implements Callable<Integer> {
                 millis(idleSeconds),
                 watchers,
                 kills,
-                leases,
                 RESIDENT_WRITES,
-                PARTITION_MEMBERS,
                 leaderOnly,
                 clientThreads,
                 groupCounts,
@@ -236,9 +227,7 @@ public final class SideBySide implements Callable<Integer> {
                 300,
                 50,
                 1,
-                1_000,
                 10_000,
-                2,
                 leaderOnly,
                 clientThreads,
                 List.of(4),

@@ -11,6 +11,7 @@ import io.mandate.bench.guards.ShortTtlCost;
 import io.mandate.bench.guards.WriteCost;
 import io.mandate.bench.page.Findings;
 import io.mandate.fixtures.ExternalTool;
+import io.mandate.fixtures.ServedStore;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
@@ -132,7 +133,7 @@ final class PagePart {
     }
 
     private void leaderless(StoreKind store, Library... libraries) throws Exception {
-        try (StoreKind.Running running = store.startDurable(directory)) {
+        try (ServedStore running = store.start(directory)) {
             for (Library library : libraries) {
                 new Leaderless(library, running.address(), directory)
                         .measure(findings, library.title + " on " + store.title, smoke ? 1 : 10);

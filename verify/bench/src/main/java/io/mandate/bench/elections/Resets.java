@@ -6,6 +6,7 @@ import io.mandate.bench.page.Findings;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.testkit.LossyProxy;
 import io.mandate.verify.process.Pause;
+import io.mandate.fixtures.ServedStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ final class Resets {
     private Resets() {}
 
     static void measure(Findings findings, StoreKind store, int resets, Path directory) throws Exception {
-        try (StoreKind.Running running = store.startDurable(directory)) {
+        try (ServedStore running = store.start(directory)) {
             List<List<LossyProxy>> proxies = new ArrayList<>();
             List<LivingLeader> leaders = new ArrayList<>();
             List<LeaseStore> clients = new ArrayList<>();
@@ -34,14 +35,14 @@ final class Resets {
             findings.count(store.title, "deposed leaders", 0);
             for (int i = 0; i < LEADERS; i++) {
                 List<LossyProxy> toServers = new ArrayList<>();
-                for (int port : running.served().ports()) {
+                for (int port : running.ports()) {
                     toServers.add(LossyProxy.to(port));
                 }
                 proxies.add(toServers);
                 String hosts = toServers.stream()
                         .map(proxy -> "127.0.0.1:" + proxy.port())
                         .collect(Collectors.joining(","));
-                LeaseStore own = Await.store(running.served().addressAt().apply(hosts));
+                LeaseStore own = Await.store(running.addressAt().apply(hosts));
                 LeaseStore rivals = Await.store(running.address());
                 clients.addAll(List.of(own, rivals));
                 leaders.add(new LivingLeader("resets-" + leaders.size(), own, rivals, reason -> {

@@ -5,6 +5,7 @@ import static io.mandate.testkit.Eventually.eventually;
 import io.mandate.bench.page.Findings;
 import io.mandate.verify.process.ServerBinary;
 import io.mandate.verify.process.ServerProcess;
+import io.mandate.fixtures.ServedStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,7 @@ final class Supervisor {
 
     /** Each successor is the next to be stopped or killed, in turn. */
     static void measure(Findings findings, StoreKind store, int kills, Path directory) throws Exception {
-        try (StoreKind.Running running = store.startDurable(directory);
+        try (ServedStore running = store.start(directory);
                 Host observer = Library.MANDATE.connect(running.address(), LivingLeader.TTL)) {
             Supervisor leader = new Supervisor(running.address(), directory);
             long command = leader.awaitCommand();

@@ -1,5 +1,5 @@
 /**
- * Elections of this library and of others, on the same servers: {@code verify/bench/elections}. The other libraries
+ * Elections of this library and of others, on the same servers, for {@code verify/bench/page}. The other libraries
  * have the scope "provided", so no other package may use this one.
  */
 @NullMarked

@@ -20,9 +20,7 @@ import java.util.TreeMap;
  * @param idleMillis the time measured without load
  * @param fanoutWatchers watchers of one key
  * @param kills leaders killed in each round
- * @param leases leases whose memory is measured; the result is scaled to 100,000
  * @param residentWrites the writes after which resident memory is measured
- * @param partitionMembers processes that share partitions, 200 each
  * @param leaderOnly whether all connections of the loops lead to the leader, instead of one to each node
  * @param clientThreads event loops of the client; on a small machine, a second one takes more from the servers than it
  *     adds
@@ -39,9 +37,7 @@ public record Settings(
         long idleMillis,
         int fanoutWatchers,
         int kills,
-        int leases,
         int residentWrites,
-        int partitionMembers,
         boolean leaderOnly,
         int clientThreads,
         List<Integer> groupCounts,
@@ -63,8 +59,6 @@ public record Settings(
         requirePositive("idleMillis", idleMillis);
         requirePositive("fanoutWatchers", fanoutWatchers);
         requirePositive("kills", kills);
-        requirePositive("leases", leases);
-        requirePositive("partitionMembers", partitionMembers);
         requirePositive("clientThreads", clientThreads);
     }
 
@@ -80,9 +74,7 @@ public record Settings(
                 idleMillis,
                 fanoutWatchers,
                 kills,
-                leases,
                 residentWrites,
-                partitionMembers,
                 leaderOnly,
                 clientThreads,
                 groupCounts,
@@ -104,9 +96,7 @@ public record Settings(
         facts.put("idleMillis", Long.toString(idleMillis));
         facts.put("fanoutWatchers", Integer.toString(fanoutWatchers));
         facts.put("killsPerRound", Integer.toString(kills));
-        facts.put("leases", Integer.toString(leases));
         facts.put("residentWrites", Integer.toString(residentWrites));
-        facts.put("partitionMembers", Integer.toString(partitionMembers));
         facts.put("connections", leaderOnly ? "3 to the leader" : "1 to each node");
         facts.put("clientThreads", Integer.toString(clientThreads));
         facts.put("groupCounts", groupCounts.toString());

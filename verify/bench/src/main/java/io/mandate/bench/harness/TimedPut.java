@@ -14,11 +14,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * One put, with the time when its answer was read on the event loop: the wake-up of the waiting thread is not measured.
+ * An acknowledged put, with the time when it was sent.
  *
- * @param sentNanos on the clock of {@link System#nanoTime}, as all times here
+ * @param sentNanos on the clock of {@link System#nanoTime}
  */
-public record TimedPut(long revision, long sentNanos, long answeredNanos) {
+public record TimedPut(long revision, long sentNanos) {
     public static final long SECONDS_MAX = 10;
 
     private static final ByteString VALUE = ByteString.copyFrom(new byte[100]);
@@ -35,7 +35,7 @@ public record TimedPut(long revision, long sentNanos, long answeredNanos) {
                 new StreamObserver<PutResponse>() {
                     @Override
                     public void onNext(PutResponse answer) {
-                        answered.complete(new TimedPut(answer.getHeader().getRevision(), sentNanos, System.nanoTime()));
+                        answered.complete(new TimedPut(answer.getHeader().getRevision(), sentNanos));
                     }
 
                     @Override

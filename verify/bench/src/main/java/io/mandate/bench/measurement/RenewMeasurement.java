@@ -16,48 +16,36 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Keep-alives with a fixed number in flight, on one stream or on many. */
+/** Keep-alives through the followers, with a fixed number in flight. */
 public final class RenewMeasurement implements Measurement {
     private static final int OUTSTANDING = 256;
     private static final int LEASES_PER_SLOT = 4;
 
-    private final Metrics.Loop metrics;
-    private final int streams;
-    private final boolean atLeader;
-
-    /**
-     * @param streams share the renewals in flight
-     * @param atLeader whether they go to the leader, instead of the followers, or of one follower with a single stream
-     */
-    public RenewMeasurement(Metrics.Loop metrics, int streams, boolean atLeader) {
-        this.metrics = metrics;
-        this.streams = streams;
-        this.atLeader = atLeader;
-    }
+    /** One stream for every four renewals in flight. */
+    private static final int STREAMS = 64;
 
     @Override
     public List<Metric> metrics() {
-        return metrics.all();
+        return Metrics.RENEW.all();
     }
 
     @Override
     public void measure(Target target) throws InterruptedException {
-        List<ClusterNode> nodes = atLeader ? List.of(target.leader()) : target.followers();
-        List<String> endpoints = nodes.stream().map(ClusterNode::endpoint).toList();
+        List<String> endpoints = target.followers().stream().map(ClusterNode::endpoint).toList();
         try (Connections connections = target.connect(endpoints)) {
             long[] leases = grant(connections, OUTSTANDING * LEASES_PER_SLOT);
             List<KeepAliveStream> open = new ArrayList<>();
-            for (int i = 0; i < streams; i++) {
+            for (int i = 0; i < STREAMS; i++) {
                 open.add(new KeepAliveStream(connections.of(i)));
             }
             List<LoadClient> clients = new ArrayList<>();
             for (int i = 0; i < OUTSTANDING; i++) {
                 long[] own = Arrays.copyOfRange(leases, i * LEASES_PER_SLOT, (i + 1) * LEASES_PER_SLOT);
-                clients.add(open.get(i % streams).client(own));
+                clients.add(open.get(i % STREAMS).client(own));
             }
             LoopResult measured = ClosedLoop.run(clients, target.settings(), target.cpu());
             open.forEach(KeepAliveStream::close);
-            measured.addTo(target.results(), target.product(), metrics);
+            measured.addTo(target.results(), target.product(), Metrics.RENEW);
         }
     }
 

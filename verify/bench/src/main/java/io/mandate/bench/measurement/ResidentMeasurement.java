@@ -59,7 +59,7 @@ public enum ResidentMeasurement implements Measurement {
         }
     };
 
-    static final double BYTES_PER_MEGABYTE = 1e6;
+    private static final double BYTES_PER_MEGABYTE = 1e6;
 
     private static final int OUTSTANDING = 256;
 

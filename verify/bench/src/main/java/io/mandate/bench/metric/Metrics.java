@@ -16,13 +16,8 @@ public final class Metrics {
     public static final Loop CAS_256 = loop(Row.CAS, "CAS, 256 outstanding");
     public static final Loop READ_64 = loop(Row.READS, "linearizable reads, 64 outstanding");
     public static final Loop GRANT_64 = loop(Row.GRANT, "lease grant, 64 outstanding");
-    public static final Loop RENEW_ONE_LEADER = loop(Row.RENEW, "renewals at the leader, one stream");
-    public static final Loop RENEW_MANY_LEADER = loop(Row.RENEW, "renewals at the leader, many streams");
-    public static final Loop RENEW_ONE_FOLLOWER = loop(Row.RENEW, "renewals through a follower, one stream");
-    public static final Loop RENEW_MANY_FOLLOWERS = loop(Row.RENEW, "renewals through followers, many streams");
+    public static final Loop RENEW = loop(Row.RENEW, "renewals through followers, many streams");
 
-    public static final Delay DELAY_IDLE = delay("event delay, idle");
-    public static final Delay DELAY_BUSY = delay("event delay, busy");
 
     public static final Metric FANOUT_LAST = metric(Row.FANOUT, "watch fan-out", "put sent to last told, p50", "ms");
     public static final Metric FANOUT_SPREAD = metric(Row.FANOUT, "watch fan-out", "first to last told, p50", "ms");
@@ -34,30 +29,10 @@ public final class Metrics {
     public static final Metric RSS_STARTED = metric(Row.RSS, "just started", "resident, mean node", "MB");
     public static final Metric RSS_WRITTEN = metric(Row.RSS, "after equal writes", "resident, mean node", "MB");
     public static final Metric RSS_COMPACTED = metric(Row.RSS, "after their compaction", "resident, mean node", "MB");
-    public static final Metric LEASE_HEAP = metric(Row.LEASES, "100,000 leases", "live heap, leader", "MB");
-    public static final Metric LEASE_RSS = metric(Row.LEASES, "100,000 leases", "resident growth, leader", "MB");
 
     private static final String HANDOVER = "hand-over, 128 candidates";
     public static final Metric HANDOVER_MEDIAN = metric(Row.HANDOVER, HANDOVER, "resigned to next leads, p50", "ms");
     public static final Metric HANDOVER_HIGH = metric(Row.HANDOVER, HANDOVER, "resigned to next leads, p99", "ms");
-    public static final Metric TAKEOVER = metric(Row.TAKEOVER, "holder dead", "lease's end to next leads", "ms");
-    public static final Metric TAKEOVER_WORST = metric(Row.TAKEOVER, "holder dead", "worst of a round", "ms");
-    private static final String THOUSAND = "1,000 elections in one JVM";
-    public static final Metric ELECTIONS_LED = metric(Row.ELECTIONS, THOUSAND, "until all are led", "s");
-    public static final Metric ELECTIONS_LEASES = metric(Row.ELECTIONS, THOUSAND, "leases", "");
-    public static final Metric ELECTIONS_THREADS = metric(Row.ELECTIONS, THOUSAND, "threads more", "");
-    public static final Metric ELECTIONS_LEFT = metric(Row.ELECTIONS, THOUSAND, "until all are released", "s");
-    private static final String PARTITIONED = "2,000 partitions, 10 processes";
-    public static final Metric PARTITIONS_OWNED =
-            metric(Row.PARTITIONS, PARTITIONED, "first spawn to all are owned", "s");
-    public static final Metric PARTITIONS_OWNED_REQUESTS =
-            metric(Row.PARTITIONS, PARTITIONED, "requests until all are owned", "");
-    public static final Metric PARTITIONS_AGAIN =
-            metric(Row.PARTITIONS, PARTITIONED, "one killed to all are owned again", "s");
-    public static final Metric PARTITIONS_AGAIN_REQUESTS =
-            metric(Row.PARTITIONS, PARTITIONED, "requests until all are owned again", "");
-    public static final Metric PARTITIONS_MOVED =
-            metric(Row.PARTITIONS, PARTITIONED, "moved, as a part of what the dead one owned", "");
 
     /** The numbers of groups that can be measured. */
     public static final List<Integer> GROUP_COUNTS = List.of(1, 4, 16, 64);
@@ -80,19 +55,6 @@ public final class Metrics {
     public record Loop(Metric throughput, Metric p50, Metric p99, Metric serverCpu, Metric clientCpu, Metric switches) {
         public List<Metric> all() {
             return List.of(throughput, p50, p99, serverCpu, clientCpu, switches);
-        }
-    }
-
-    /** The lines of one measurement of event delays. */
-    public record Delay(
-            Metric leaderFromSent,
-            Metric followerFromSent,
-            Metric leaderFromAnswer,
-            Metric followerFromAnswer,
-            Metric lagMedian,
-            Metric lagHigh) {
-        public List<Metric> all() {
-            return List.of(leaderFromSent, followerFromSent, leaderFromAnswer, followerFromAnswer, lagMedian, lagHigh);
         }
     }
 
@@ -132,16 +94,6 @@ public final class Metrics {
                 metric(row, work, "servers' CPU per 1000", "s"),
                 metric(row, work, "client's CPU per 1000", "s"),
                 metric(row, work, "servers' context switches each", ""));
-    }
-
-    private static Delay delay(String work) {
-        return new Delay(
-                metric(Row.WATCH, work, "put sent to leader's event, p50", "ms"),
-                metric(Row.WATCH, work, "put sent to follower's event, p50", "ms"),
-                metric(Row.WATCH, work, "put answered to leader's event, p50", "ms"),
-                metric(Row.WATCH, work, "put answered to follower's event, p50", "ms"),
-                metric(Row.WATCH, work, "follower after leader, p50", "ms"),
-                metric(Row.WATCH, work, "follower after leader, p99", "ms"));
     }
 
     private static Metric metric(Row row, String work, String quantity, String unit) {

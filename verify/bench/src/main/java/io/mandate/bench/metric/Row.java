@@ -22,11 +22,9 @@ public enum Row {
     CAS,
     /** Linearizable reads. */
     READS,
-    /** Delay of an event on the leader and on a follower. */
-    WATCH,
     /** One key, many watchers. */
     FANOUT,
-    /** Keep-alives at the leader and through followers. */
+    /** Keep-alives through followers. */
     RENEW,
     /** CPU time of nodes without clients. */
     IDLE,
@@ -34,14 +32,6 @@ public enum Row {
     GRANT,
     /** From the resignation of a leader to the term of the next of many candidates. */
     HANDOVER,
-    /** From the end of a dead leader's lease to the term of the next leader. */
-    TAKEOVER,
-    /** A thousand elections in one process. */
-    ELECTIONS,
-    /** Two thousand partitions on ten processes, one of which is killed. */
-    PARTITIONS,
-    /** Memory of many leases. Uses a cluster of its own. */
-    LEASES,
     /** From the kill of the leader to a successful write. Uses a cluster of its own. */
     FAILOVER,
     /** Mandate with 1, 4, 16 and 64 groups, each on a cluster of its own. */

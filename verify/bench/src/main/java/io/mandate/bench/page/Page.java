@@ -80,7 +80,7 @@ final class Page {
             new Line("CAS, 64 outstanding, in the first 10 s: p99", Metrics.COLD.p99()),
             new Line("linearizable reads, 64 outstanding", Metrics.READ_64.throughput()),
             new Line("lease grants, 64 outstanding", Metrics.GRANT_64.throughput()),
-            new Line("lease renewals through followers", Metrics.RENEW_MANY_FOLLOWERS.throughput()),
+            new Line("lease renewals through followers", Metrics.RENEW.throughput()),
             new Line("an event reaches 1,000 watchers", Metrics.FANOUT_LAST),
             new Line("CPU use of an idle node", Metrics.IDLE_CPU),
             new Line("hand-over with 128 candidates: p50", Metrics.HANDOVER_MEDIAN),
