@@ -92,13 +92,10 @@ final class GroupsRun {
         try (ProcessCluster cluster =
                 ProcessCluster.of(binary, NODES, directory, "--groups", Integer.toString(groups))) {
             start(cluster, groups, metrics);
-            if (settings.heatMillis() > 0) {
+            if (settings.clusterWarmupMillis() > 0) {
                 TimeUnit.MILLISECONDS.sleep(PLACING_MILLIS);
-                load(cluster, groups, 0, settings.heatMillis());
+                load(cluster, groups, 0, settings.clusterWarmupMillis());
             }
-            double idlePercent = idlePercent(cluster);
-            add(metrics.idleCpu(), idlePercent);
-            add(metrics.threads(), mean(cluster, node -> node.process().threads()));
             LoopResult measured = load(cluster, groups, settings.warmupMillis(), settings.windowMillis());
             results.addOthersCores(measured.othersCores());
             if (measured.failure().isPresent()) {
@@ -112,8 +109,14 @@ final class GroupsRun {
             }
             double resident = mean(cluster, ResidentMeasurement::megabytes);
             add(metrics.resident(), resident);
+            double idlePercent = idlePercent(cluster);
+            add(metrics.idleCpu(), idlePercent);
+            add(metrics.threads(), mean(cluster, node -> node.process().threads()));
             for (int kill = 0; kill < settings.kills(); kill++) {
-                add(metrics.recovery(), killOne(cluster, groups, kill % NODES));
+                if (kill > 0 && settings.clusterWarmupMillis() > 0) {
+                    TimeUnit.MILLISECONDS.sleep(PLACING_MILLIS); // so that the next victim leads its share
+                }
+                add(metrics.recovery(), killLeader(cluster, groups));
             }
             return new Figures(measured.perSecond(), idlePercent, resident);
         }
@@ -155,8 +158,9 @@ final class GroupsRun {
         return cluster.nodes().stream().mapToDouble(figure).average().orElseThrow();
     }
 
-    /** The time from the kill until every group has acknowledged a write sent after it. */
-    private double killOne(ProcessCluster cluster, int groups, int victim) throws InterruptedException {
+    /** Kills the first group's leader, and returns the time until every group has acknowledged a later write. */
+    private double killLeader(ProcessCluster cluster, int groups) throws InterruptedException {
+        int victim = cluster.awaitLeader();
         List<ClusterNode> survivors = new ArrayList<>(cluster.nodes());
         survivors.remove(victim);
         EveryGroup.awaitServed(survivors, groups, RECOVERY_DEADLINE);
@@ -164,9 +168,6 @@ final class GroupsRun {
         cluster.node(victim).kill9();
         long servedNanos = EveryGroup.awaitServed(survivors, groups, RECOVERY_DEADLINE);
         cluster.restart(victim);
-        if (settings.heatMillis() > 0) {
-            TimeUnit.MILLISECONDS.sleep(PLACING_MILLIS); // so that the next victim leads its share
-        }
         return (servedNanos - killedNanos) / NANOS_PER_MILLI;
     }
 }

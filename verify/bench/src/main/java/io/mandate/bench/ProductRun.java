@@ -11,7 +11,7 @@ import io.mandate.bench.measurement.ColdMeasurement;
 import io.mandate.bench.measurement.FailoverMeasurement;
 import io.mandate.bench.measurement.FanOutMeasurement;
 import io.mandate.bench.measurement.HandOverMeasurement;
-import io.mandate.bench.measurement.Heating;
+import io.mandate.bench.measurement.WarmUp;
 import io.mandate.bench.measurement.IdleMeasurement;
 import io.mandate.bench.measurement.LoopMeasurement;
 import io.mandate.bench.measurement.RenewMeasurement;
@@ -19,7 +19,7 @@ import io.mandate.bench.measurement.ResidentMeasurement;
 import io.mandate.bench.metric.Metrics;
 import io.mandate.bench.metric.Product;
 import io.mandate.bench.metric.Results;
-import io.mandate.bench.metric.Row;
+import io.mandate.bench.metric.Benchmark;
 import io.mandate.verify.process.ClusterNode;
 import io.mandate.verify.process.ProcessCluster;
 import io.mandate.verify.process.ServerBinary;
@@ -32,7 +32,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-/** Measures one product once, on new clusters: one for most rows, and one for each row that would disturb others. */
+/** Measures one product once, on new clusters: one for most benchmarks, and one for each benchmark that would disturb others. */
 final class ProductRun {
     /** A relative path: each node runs in its own directory, and Java 17 cannot put the process id into the name. */
     static final String RECORDING_FILE = "profile.jfr";
@@ -69,20 +69,20 @@ final class ProductRun {
     }
 
     void run() throws InterruptedException {
-        List<Measurement> mild = mildMeasurements();
+        List<Measurement> warm = warmMeasurements();
         List<Measurement> cold = coldMeasurements();
-        if (!mild.isEmpty() || !cold.isEmpty() || settings.wants(Row.START)) {
-            onFreshCluster(cold, mild);
+        if (!warm.isEmpty() || !cold.isEmpty() || settings.wants(Benchmark.START)) {
+            onFreshCluster(cold, warm);
         }
-        if (settings.wants(Row.FAILOVER)) {
+        if (settings.wants(Benchmark.FAILOVER)) {
             onFreshCluster(List.of(), List.of(new FailoverMeasurement()));
         }
-        if (settings.wants(Row.GROUPS) && product == Product.MANDATE) {
+        if (settings.wants(Benchmark.GROUPS) && product == Product.MANDATE) {
             new GroupsRun(binary, directory, settings, results, progress).run();
         }
     }
 
-    /** Starts a cluster, and heats it between the cold measurements and the others. */
+    /** Starts a cluster, and warms it up between the cold measurements and the others. */
     private void onFreshCluster(List<Measurement> cold, List<Measurement> measurements)
             throws InterruptedException {
         try (ProcessCluster cluster = ProcessCluster.of(binary, NODES, directory)) {
@@ -100,7 +100,7 @@ final class ProductRun {
             for (Measurement measurement : cold) {
                 measure(measurement, target);
             }
-            heat(target, measurements);
+            warmUp(target, measurements);
             for (Measurement measurement : measurements) {
                 measure(measurement, target);
             }
@@ -133,7 +133,7 @@ final class ProductRun {
                     connections.all(),
                     START_DEADLINE,
                     () -> cluster.nodes().stream().allMatch(ClusterNode::isRunning));
-            if (settings.wants(Row.START)) {
+            if (settings.wants(Benchmark.START)) {
                 if (writtenNanos.isPresent()) {
                     target.add(Metrics.START, (writtenNanos.getAsLong() - spawnedNanos) / NANOS_PER_SECOND);
                 } else {
@@ -144,13 +144,13 @@ final class ProductRun {
         cluster.nodes().forEach(node -> node.awaitReady(START_DEADLINE));
     }
 
-    private void heat(Target target, List<Measurement> measurements) throws InterruptedException {
-        if (settings.heatMillis() > 0 && !measurements.isEmpty()) {
-            progress.say(product.title() + ": heating");
+    private void warmUp(Target target, List<Measurement> measurements) throws InterruptedException {
+        if (settings.clusterWarmupMillis() > 0 && !measurements.isEmpty()) {
+            progress.say(product.title() + ": warm-up");
             if (measurements.stream().anyMatch(LoopMeasurement.class::isInstance)) {
-                Heating.fully(target);
+                WarmUp.fully(target);
             } else {
-                Heating.briefly(target);
+                WarmUp.briefly(target);
             }
         }
     }
@@ -176,28 +176,28 @@ final class ProductRun {
 
     private List<Measurement> coldMeasurements() {
         List<Measurement> measurements = new ArrayList<>();
-        if (settings.wants(Row.COLD)) {
+        if (settings.wants(Benchmark.COLD)) {
             measurements.add(new ColdMeasurement());
         }
-        if (settings.wants(Row.RSS)) {
+        if (settings.wants(Benchmark.RSS)) {
             measurements.add(0, ResidentMeasurement.OF_NEW_NODES);
             measurements.add(ResidentMeasurement.AFTER_EQUAL_WORK);
         }
         return measurements;
     }
 
-    private List<Measurement> mildMeasurements() {
+    private List<Measurement> warmMeasurements() {
         List<Measurement> measurements = new ArrayList<>();
-        for (Row row : Row.values()) {
-            if (settings.wants(row)) {
-                measurements.addAll(measurementsOf(row));
+        for (Benchmark benchmark : Benchmark.values()) {
+            if (settings.wants(benchmark)) {
+                measurements.addAll(measurementsOf(benchmark));
             }
         }
         return measurements;
     }
 
-    private static List<Measurement> measurementsOf(Row row) {
-        return switch (row) {
+    private static List<Measurement> measurementsOf(Benchmark benchmark) {
+        return switch (benchmark) {
             case START, COLD, RSS, FAILOVER, GROUPS -> List.of();
             case CAS ->
                 List.of(

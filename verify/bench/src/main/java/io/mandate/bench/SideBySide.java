@@ -4,7 +4,7 @@ import io.mandate.bench.harness.Settings;
 import io.mandate.bench.harness.WakeUp;
 import io.mandate.bench.metric.Product;
 import io.mandate.bench.metric.Results;
-import io.mandate.bench.metric.Row;
+import io.mandate.bench.metric.Benchmark;
 import io.mandate.bench.report.JsonReport;
 import io.mandate.bench.report.TextReport;
 import io.mandate.fixtures.ExternalTool;
@@ -46,11 +46,11 @@ public final class SideBySide implements Callable<Integer> {
     private static final int RESIDENT_WRITES = 300_000;
 
     @Option(
-            names = "--rows",
+            names = {"--benchmarks", "--rows"},
             defaultValue = "all",
             description = "Comma-separated: start, cold, cas, reads, rss, fanout, renew, idle, grant, handover, "
                     + "failover, groups. Default: all.")
-    private String rows = "all";
+    private String benchmarks = "all";
 
     @Option(names = "--only", description = "etcd or mandate: measure one product, without ratios.")
     private @Nullable String only;
@@ -81,11 +81,11 @@ public final class SideBySide implements Callable<Integer> {
     private double warmupSeconds;
 
     @Option(
-            names = "--heat",
+            names = {"--cluster-warmup", "--heat"},
             defaultValue = "20",
-            description = "Seconds of writes on each new cluster before its first row; up to three times as many on a "
-                    + "slow machine. Default: ${DEFAULT-VALUE}.")
-    private double heatSeconds;
+            description = "Seconds of warm-up with writes on each new cluster, and with reads before they are "
+ + "measured; up to three times as many on a slow machine. Default: ${DEFAULT-VALUE}.")
+    private double clusterWarmupSeconds;
 
     @Option(names = "--idle-seconds", defaultValue = "20", description = "Default: ${DEFAULT-VALUE}.")
     private double idleSeconds;
@@ -93,7 +93,7 @@ public final class SideBySide implements Callable<Integer> {
     @Option(
             names = "--watchers",
             defaultValue = "1000",
-            description = "Watchers in the row fanout. Default: ${DEFAULT-VALUE}.")
+            description = "Watchers in the benchmark fanout. Default: ${DEFAULT-VALUE}.")
     private int watchers;
 
     @Option(
@@ -122,7 +122,7 @@ public final class SideBySide implements Callable<Integer> {
 
     @Option(
             names = "--short",
-            description = "Smoke test: every row for a moment, about 80 s in all. The figures mean nothing.")
+            description = "Smoke test: every benchmark for a moment. The figures mean nothing.")
     private boolean smoke;
 
     @Option(
@@ -136,7 +136,7 @@ public final class SideBySide implements Callable<Integer> {
             description = "The file for all samples. Default: ${DEFAULT-VALUE}.")
     private Path json = Path.of("target/side-by-side.json");
 
-    @Option(names = "--tls", description = "Clients and members use mutual TLS. For the rows start, cold, cas, reads.")
+    @Option(names = "--tls", description = "Clients and members use mutual TLS. For the benchmarks start, cold, cas, reads.")
     private boolean tls;
 
     private final PrintStream out = System.out;
@@ -154,7 +154,7 @@ public final class SideBySide implements Callable<Integer> {
             if (!smoke) {
                 // Otherwise the load generator's own JVM would be cold in the first round of the first product.
                 out.println("warming up the load generator");
-                runTurns(settings.warming(), binaries(false), directory, new Results());
+                runRound(settings.forLoadGeneratorWarmUp(), binaries(false), directory, new Results());
             }
             String wakeUpMicros = String.format(Locale.ROOT, "%.1f", WakeUp.medianMicros());
             Results results = measure(settings, binaries, directory);
@@ -179,12 +179,12 @@ public final class SideBySide implements Callable<Integer> {
         Results results = new Results();
         for (int round = 1; round <= settings.rounds(); round++) {
             out.println("round " + round + " of " + settings.rounds());
-            runTurns(settings, binaries, directory, results);
+            runRound(settings, binaries, directory, results);
         }
         return results;
     }
 
-    private void runTurns(Settings settings, Map<Product, ServerBinary> binaries, Path directory, Results results)
+    private void runRound(Settings settings, Map<Product, ServerBinary> binaries, Path directory, Results results)
             throws InterruptedException {
         for (Map.Entry<Product, ServerBinary> side : binaries.entrySet()) {
             new ProductRun(
@@ -203,7 +203,7 @@ public final class SideBySide implements Callable<Integer> {
                 wanted(),
                 rounds,
                 COLD_MILLIS,
-                millis(heatSeconds),
+                millis(clusterWarmupSeconds),
                 millis(warmupSeconds),
                 millis(seconds),
                 millis(idleSeconds),
@@ -238,11 +238,11 @@ public final class SideBySide implements Callable<Integer> {
         return Math.round(seconds * 1000);
     }
 
-    private Set<Row> wanted() {
+    private Set<Benchmark> wanted() {
         try {
-            return Row.parse(rows);
+            return Benchmark.parse(benchmarks);
         } catch (IllegalArgumentException e) {
-            throw wrong("--rows", e.getMessage());
+            throw wrong("--benchmarks", e.getMessage());
         }
     }
 

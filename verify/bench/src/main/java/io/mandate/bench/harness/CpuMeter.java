@@ -69,7 +69,7 @@ public final class CpuMeter {
         return ticks / TICKS_PER_SECOND;
     }
 
-    /** Processor seconds since the start of the processes, and of the machine; context switches of the servers. */
+    /** CPU seconds since the start of the processes, and of the machine; context switches of the servers. */
     public record Reading(double servers, double client, double machine, long switches) {
         public Reading minus(Reading earlier) {
             return new Reading(

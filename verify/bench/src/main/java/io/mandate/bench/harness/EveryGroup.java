@@ -74,11 +74,11 @@ public final class EveryGroup {
         return nanos;
     }
 
-    private void attempt(int group, int turn) {
+    private void attempt(int group, int attempts) {
         if (stopped) {
             return;
         }
-        ClusterNode node = nodes.get(turn % nodes.size());
+        ClusterNode node = nodes.get(attempts % nodes.size());
         node.channel().resetConnectBackoff();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(ATTEMPT_MILLIS_MAX, TimeUnit.MILLISECONDS);
         ClientCalls.asyncUnaryCall(
@@ -92,7 +92,7 @@ public final class EveryGroup {
 
                     @Override
                     public void onError(Throwable failure) {
-                        LATER.execute(() -> attempt(group, turn + 1));
+                        LATER.execute(() -> attempt(group, attempts + 1));
                     }
 
                     @Override

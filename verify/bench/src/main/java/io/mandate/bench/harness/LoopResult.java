@@ -10,8 +10,8 @@ import org.HdrHistogram.Histogram;
  * The result of one window of a closed loop.
  *
  * @param perSecond operations per second
- * @param serverCpuPerThousand processor seconds of all nodes together for 1000 operations
- * @param clientCpuPerThousand processor seconds of the load generator for 1000 operations
+ * @param serverCpuPerThousand CPU seconds of all nodes together for 1000 operations
+ * @param clientCpuPerThousand CPU seconds of the load generator for 1000 operations
  * @param switchesEach context switches of all nodes together for one operation
  * @param othersCores cores used by all other processes
  * @param failure why the measurement is void, if it is

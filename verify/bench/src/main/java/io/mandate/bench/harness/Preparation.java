@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** Prepares a measurement by a fixed number of operations, all of which must succeed. */
 public final class Preparation {
-    private static final long SECONDS_MAX = 120;
+    private static final long SECONDS_MAX = 300;
 
     private Preparation() {}
 

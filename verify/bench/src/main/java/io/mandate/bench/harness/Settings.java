@@ -1,7 +1,7 @@
 package io.mandate.bench.harness;
 
 import io.mandate.bench.metric.Metrics;
-import io.mandate.bench.metric.Row;
+import io.mandate.bench.metric.Benchmark;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -10,11 +10,10 @@ import java.util.TreeMap;
 /**
  * How long and how often to measure; the same for both products.
  *
- * @param rows what to measure
+ * @param benchmarks what to measure
  * @param rounds how often each product is measured; medians need at least three
- * @param coldMillis the time measured right after the start of a cluster, in the row {@code cold}
- * @param heatMillis writes on a new cluster, after these rows and before the others, because a JVM compiles while it
- *     serves; may be 0
+ * @param coldMillis the time measured right after the start of a cluster, in the benchmark {@code cold}
+ * @param clusterWarmupMillis the warm-up of a new cluster, after the benchmarks that need a cold one; may be 0
  * @param warmupMillis for every loop, before its window
  * @param windowMillis the measured time of every loop
  * @param idleMillis the time measured without load
@@ -28,10 +27,10 @@ import java.util.TreeMap;
  * @param profile whether to record Mandate's JVMs
  */
 public record Settings(
-        Set<Row> rows,
+        Set<Benchmark> benchmarks,
         int rounds,
         long coldMillis,
-        long heatMillis,
+        long clusterWarmupMillis,
         long warmupMillis,
         long windowMillis,
         long idleMillis,
@@ -44,15 +43,15 @@ public record Settings(
         boolean profile) {
 
     public Settings {
-        rows = Set.copyOf(rows);
+        benchmarks = Set.copyOf(benchmarks);
         groupCounts = List.copyOf(groupCounts);
         if (!Metrics.GROUP_COUNTS.containsAll(groupCounts)) {
             throw new IllegalArgumentException("groupCounts: " + groupCounts + ", of " + Metrics.GROUP_COUNTS);
         }
         requirePositive("rounds", rounds);
         requirePositive("coldMillis", coldMillis);
-        if (heatMillis < 0) {
-            throw new IllegalArgumentException("heatMillis: " + heatMillis);
+        if (clusterWarmupMillis < 0) {
+            throw new IllegalArgumentException("clusterWarmupMillis: " + clusterWarmupMillis);
         }
         requirePositive("warmupMillis", warmupMillis);
         requirePositive("windowMillis", windowMillis);
@@ -62,10 +61,10 @@ public record Settings(
         requirePositive("clientThreads", clientThreads);
     }
 
-    /** The same rows for a moment, to warm the load generator up. */
-    public Settings warming() {
+    /** One round of writes and reads, in which the JVM of the load generator compiles its code. */
+    public Settings forLoadGeneratorWarmUp() {
         return new Settings(
-                Set.of(Row.START, Row.CAS),
+                Set.of(Benchmark.START, Benchmark.CAS, Benchmark.READS),
                 1,
                 coldMillis,
                 0,
@@ -81,8 +80,8 @@ public record Settings(
                 false);
     }
 
-    public boolean wants(Row row) {
-        return rows.contains(row);
+    public boolean wants(Benchmark benchmark) {
+        return benchmarks.contains(benchmark);
     }
 
     /** The settings as printed in the report. */
@@ -90,7 +89,7 @@ public record Settings(
         Map<String, String> facts = new TreeMap<>();
         facts.put("rounds", Integer.toString(rounds));
         facts.put("coldMillis", Long.toString(coldMillis));
-        facts.put("heatMillis", Long.toString(heatMillis));
+        facts.put("clusterWarmupMillis", Long.toString(clusterWarmupMillis));
         facts.put("warmupMillis", Long.toString(warmupMillis));
         facts.put("windowMillis", Long.toString(windowMillis));
         facts.put("idleMillis", Long.toString(idleMillis));

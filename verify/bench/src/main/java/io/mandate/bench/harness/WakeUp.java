@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 public final class WakeUp {
     private static final int SAMPLES = 2_000;
 
-    /** Lets the other thread park, and its processor fall idle. */
+    /** Lets the other thread park, and its core fall idle. */
     private static final long REST_NANOS = 200_000;
 
     private static final double NANOS_PER_MICRO = 1e3;

@@ -68,8 +68,8 @@ public final class HandOverMeasurement implements Measurement {
     private long[] handOver(List<Election> candidates, Settings settings) throws Exception {
         candidates.forEach(this::campaign);
         Term term = next();
-        long heatedNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(settings.heatMillis());
-        while (System.nanoTime() < heatedNanos) {
+        long warmNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(settings.clusterWarmupMillis());
+        while (System.nanoTime() < warmNanos) {
             term = handOver(term);
         }
         long[] delays = new long[(int) Math.min(MEASURED_MAX, 1 + settings.windowMillis() / PAUSE_MILLIS)];

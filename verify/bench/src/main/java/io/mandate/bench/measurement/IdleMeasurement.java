@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 
 /** CPU time of nodes without clients. */
 public final class IdleMeasurement implements Measurement {
-    /** Measurement that the previous load left behind (flushes, collections, closed streams) is not idling. */
-    public static final long REST_MILLIS = 3_000;
+    /** Work that the previous load left behind (flushes, collections, closed streams) is not idling. */
+    public static final long REST_MILLIS = 10_000;
 
     private static final double PERCENT_MILLIS_PER_SECOND = 100 * 1000.0;
 

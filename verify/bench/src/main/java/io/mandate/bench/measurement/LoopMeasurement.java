@@ -7,6 +7,7 @@ import io.mandate.bench.harness.LoadClient;
 import io.mandate.bench.harness.Measurement;
 import io.mandate.bench.harness.Preparation;
 import io.mandate.bench.harness.Target;
+import io.mandate.bench.metric.Benchmark;
 import io.mandate.bench.metric.Metric;
 import io.mandate.bench.metric.Metrics;
 import java.util.ArrayList;
@@ -36,14 +37,14 @@ public final class LoopMeasurement implements Measurement {
     }
 
     public static Measurement reads(Metrics.Loop metrics, int outstanding) {
-        return new LoopMeasurement(metrics, outstanding, LoopMeasurement::readSlots);
+        return new LoopMeasurement(metrics, outstanding, LoopMeasurement::readClients);
     }
 
     public static Measurement grants(Metrics.Loop metrics, int outstanding) {
-        return new LoopMeasurement(metrics, outstanding, LoopMeasurement::grantSlots);
+        return new LoopMeasurement(metrics, outstanding, LoopMeasurement::grantClients);
     }
 
-    /** Slots with a new key each. */
+    /** Clients with a new key each. */
     public static List<LoadClient> casClients(Connections connections, int count) {
         return casClients(connections::of, count);
     }
@@ -65,13 +66,17 @@ public final class LoopMeasurement implements Measurement {
 
     @Override
     public void measure(Target target) throws InterruptedException {
+        if (metrics.throughput().benchmark() == Benchmark.READS) {
+            WarmUp.withReads(target, outstanding);
+        }
         try (Connections connections = target.connectLoops()) {
             List<LoadClient> all = clients.apply(connections, outstanding);
             ClosedLoop.run(all, target.settings(), target.cpu()).addTo(target.results(), target.product(), metrics);
         }
     }
 
-    private static List<LoadClient> readSlots(Connections connections, int count) {
+    /** Clients that each read a key of their own, which is written first. */
+    static List<LoadClient> readClients(Connections connections, int count) {
         String prefix = "bench/" + KEY_PREFIXES.incrementAndGet() + "/";
         List<LoadClient> writers = new ArrayList<>();
         List<LoadClient> readers = new ArrayList<>();
@@ -83,7 +88,7 @@ public final class LoopMeasurement implements Measurement {
         return readers;
     }
 
-    private static List<LoadClient> grantSlots(Connections connections, int count) {
+    private static List<LoadClient> grantClients(Connections connections, int count) {
         List<LoadClient> clients = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             clients.add(new GrantClient(connections.of(i), id -> {}));

@@ -42,7 +42,7 @@ public enum ResidentMeasurement implements Measurement {
                 KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(connections.of(0));
                 long writes = target.settings().residentWrites() - revision(kv);
                 if (writes < 0) {
-                    metrics().forEach(metric -> target.addVoid(metric, "the row cold has written too much"));
+                    metrics().forEach(metric -> target.addVoid(metric, "the benchmark cold has written too much"));
                     return;
                 }
                 Preparation.inAll(LoopMeasurement.casClients(connections, OUTSTANDING), writes);

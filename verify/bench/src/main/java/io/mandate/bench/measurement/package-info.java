@@ -1,4 +1,4 @@
-/** The measurements, one class for each row or group of rows. */
+/** The measurements, one class for each benchmark or group of benchmarks. */
 @NullMarked
 package io.mandate.bench.measurement;
 

@@ -5,12 +5,12 @@ import java.util.Locale;
 /**
  * One line of the table.
  *
- * @param row the row of measurements that produces it
+ * @param benchmark the benchmark that produces it
  * @param work the load, such as {@code CAS, 64 outstanding}
  * @param quantity the measured quantity, such as {@code p99}
  * @param unit of every sample
  */
-public record Metric(Row row, String work, String quantity, String unit) {
+public record Metric(Benchmark benchmark, String work, String quantity, String unit) {
 
     /** A stable name for programs, made from the texts. */
     public String id() {

@@ -42,7 +42,7 @@ public final class JsonReport {
     private static Map<String, Object> metricOf(Results results, Metric metric) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("id", metric.id());
-        fields.put("row", metric.row().id());
+        fields.put("row", metric.benchmark().id());
         fields.put("work", metric.work());
         fields.put("quantity", metric.quantity());
         fields.put("unit", metric.unit());

@@ -6,7 +6,7 @@ import io.mandate.bench.metric.Metric;
 import io.mandate.bench.metric.Metrics;
 import io.mandate.bench.metric.Product;
 import io.mandate.bench.metric.Results;
-import io.mandate.bench.metric.Row;
+import io.mandate.bench.metric.Benchmark;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -129,8 +129,8 @@ class ReportTest {
     }
 
     @Test
-    void everyRowHasAMetric() {
-        assertThat(Metrics.ALL.stream().map(Metric::row)).contains(Row.values());
+    void everyBenchmarkHasAMetric() {
+        assertThat(Metrics.ALL.stream().map(Metric::benchmark)).contains(Benchmark.values());
     }
 
     private void addRounds(Product product, double... values) {

@@ -49,7 +49,7 @@ public final class Table {
         return String.join("", rows);
     }
 
-    /** Returns the table for a terminal, with columns that are padded with blanks. */
+    /** Returns the table for a terminal, with columns that are padded with spaces. */
     public String text() {
         int[] widths = new int[lines.get(0).size()];
         for (List<String> cells : lines) {

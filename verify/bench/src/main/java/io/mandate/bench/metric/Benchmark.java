@@ -8,10 +8,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The measurements that {@code --rows} selects, in the order in which they run: a row that leaves data behind or kills
+ * The measurements that {@code --benchmarks} selects, in the order in which they run: a benchmark that leaves data behind or kills
  * nodes runs after those that it would affect.
  */
-public enum Row {
+public enum Benchmark {
     /** Three new nodes: from the first spawn to the first acknowledged put. */
     START,
     /** Compare-and-swap in the first seconds of new nodes. */
@@ -28,10 +28,10 @@ public enum Row {
     RENEW,
     /** CPU time of nodes without clients. */
     IDLE,
-    /** Lease grants. */
-    GRANT,
     /** From the resignation of a leader to the term of the next of many candidates. */
     HANDOVER,
+    /** Lease grants. */
+    GRANT,
     /** From the kill of the leader to a successful write. Uses a cluster of its own. */
     FAILOVER,
     /** Mandate with 1, 4, 16 and 64 groups, each on a cluster of its own. */
@@ -42,26 +42,26 @@ public enum Row {
     }
 
     /**
-     * The rows in a comma-separated list; all rows for {@code all}.
+     * The benchmarks in a comma-separated list; all benchmarks for {@code all}.
      *
-     * @throws IllegalArgumentException naming the valid rows
+     * @throws IllegalArgumentException naming the valid benchmarks
      */
-    public static Set<Row> parse(String list) {
+    public static Set<Benchmark> parse(String list) {
         if (list.equals("all")) {
-            return EnumSet.allOf(Row.class);
+            return EnumSet.allOf(Benchmark.class);
         }
-        Set<Row> rows = EnumSet.noneOf(Row.class);
+        Set<Benchmark> benchmarks = EnumSet.noneOf(Benchmark.class);
         for (String id : list.split(",", -1)) {
-            rows.add(Arrays.stream(values())
-                    .filter(row -> row.id().equals(id.strip()))
+            benchmarks.add(Arrays.stream(values())
+                    .filter(benchmark -> benchmark.id().equals(id.strip()))
                     .findFirst()
                     .orElseThrow(
-                            () -> new IllegalArgumentException("no row '" + id.strip() + "'; there are " + ids())));
+                            () -> new IllegalArgumentException("no benchmark '" + id.strip() + "'; there are " + ids())));
         }
-        return rows;
+        return benchmarks;
     }
 
     private static List<String> ids() {
-        return Arrays.stream(values()).map(Row::id).collect(Collectors.toList());
+        return Arrays.stream(values()).map(Benchmark::id).collect(Collectors.toList());
     }
 }

@@ -8,24 +8,24 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-class RowTest {
+class BenchmarkTest {
     @Test
-    void rowsAreNamedInAList() {
-        assertThat(Row.parse("cas, reads")).containsExactlyInAnyOrder(Row.CAS, Row.READS);
-        assertThat(Row.parse("all")).containsExactlyInAnyOrder(Row.values());
+    void benchmarksAreNamedInAList() {
+        assertThat(Benchmark.parse("cas, reads")).containsExactlyInAnyOrder(Benchmark.CAS, Benchmark.READS);
+        assertThat(Benchmark.parse("all")).containsExactlyInAnyOrder(Benchmark.values());
     }
 
     @Test
-    void anUnknownRowIsRefusedWithTheKnownOnes() {
+    void anUnknownBenchmarkIsRefusedWithTheKnownOnes() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Row.parse("cas,wriets"))
+                .isThrownBy(() -> Benchmark.parse("cas,wriets"))
                 .withMessageContaining("'wriets'")
                 .withMessageContaining("failover");
     }
 
     @Test
-    void theHelpNamesEveryRow() {
+    void theHelpNamesEveryBenchmark() {
         String help = new CommandLine(new SideBySide()).getUsageMessage();
-        assertThat(help).contains(Arrays.stream(Row.values()).map(Row::id).toList());
+        assertThat(help).contains(Arrays.stream(Benchmark.values()).map(Benchmark::id).toList());
     }
 }
