@@ -11,15 +11,15 @@ import io.mandate.bench.measurement.ColdMeasurement;
 import io.mandate.bench.measurement.FailoverMeasurement;
 import io.mandate.bench.measurement.FanOutMeasurement;
 import io.mandate.bench.measurement.HandOverMeasurement;
-import io.mandate.bench.measurement.WarmUp;
 import io.mandate.bench.measurement.IdleMeasurement;
 import io.mandate.bench.measurement.LoopMeasurement;
 import io.mandate.bench.measurement.RenewMeasurement;
 import io.mandate.bench.measurement.ResidentMeasurement;
+import io.mandate.bench.measurement.WarmUp;
+import io.mandate.bench.metric.Benchmark;
 import io.mandate.bench.metric.Metrics;
 import io.mandate.bench.metric.Product;
 import io.mandate.bench.metric.Results;
-import io.mandate.bench.metric.Benchmark;
 import io.mandate.verify.process.ClusterNode;
 import io.mandate.verify.process.ProcessCluster;
 import io.mandate.verify.process.ServerBinary;
@@ -32,7 +32,10 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-/** Measures one product once, on new clusters: one for most benchmarks, and one for each benchmark that would disturb others. */
+/**
+ * Measures one product once, on new clusters: one for most benchmarks, and one for each benchmark that would disturb
+ * others.
+ */
 final class ProductRun {
     /** A relative path: each node runs in its own directory, and Java 17 cannot put the process id into the name. */
     static final String RECORDING_FILE = "profile.jfr";
@@ -83,8 +86,7 @@ final class ProductRun {
     }
 
     /** Starts a cluster, and warms it up between the cold measurements and the others. */
-    private void onFreshCluster(List<Measurement> cold, List<Measurement> measurements)
-            throws InterruptedException {
+    private void onFreshCluster(List<Measurement> cold, List<Measurement> measurements) throws InterruptedException {
         try (ProcessCluster cluster = ProcessCluster.of(binary, NODES, directory)) {
             Target target = new Target(product, cluster, settings, results);
             try {

@@ -2,9 +2,10 @@ package io.mandate.bench;
 
 import io.mandate.bench.harness.Settings;
 import io.mandate.bench.harness.WakeUp;
+import io.mandate.bench.metric.Benchmark;
+import io.mandate.bench.metric.Metrics;
 import io.mandate.bench.metric.Product;
 import io.mandate.bench.metric.Results;
-import io.mandate.bench.metric.Benchmark;
 import io.mandate.bench.report.JsonReport;
 import io.mandate.bench.report.TextReport;
 import io.mandate.fixtures.ExternalTool;
@@ -15,6 +16,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -84,7 +86,7 @@ public final class SideBySide implements Callable<Integer> {
             names = {"--cluster-warmup", "--heat"},
             defaultValue = "20",
             description = "Seconds of warm-up with writes on each new cluster, and with reads before they are "
- + "measured; up to three times as many on a slow machine. Default: ${DEFAULT-VALUE}.")
+                    + "measured; up to three times as many on a slow machine. Default: ${DEFAULT-VALUE}.")
     private double clusterWarmupSeconds;
 
     @Option(names = "--idle-seconds", defaultValue = "20", description = "Default: ${DEFAULT-VALUE}.")
@@ -105,9 +107,8 @@ public final class SideBySide implements Callable<Integer> {
     @Option(
             names = "--group-counts",
             split = ",",
-            defaultValue = "1,4,16,64",
-            description = "Numbers of groups to measure. Default: ${DEFAULT-VALUE}.")
-    private List<Integer> groupCounts = List.of();
+            description = "Numbers of groups to measure. Default: 1,4,16,64; with --short, 4.")
+    private List<Integer> groupCounts = new ArrayList<>();
 
     @Option(
             names = "--leader-only",
@@ -120,9 +121,7 @@ public final class SideBySide implements Callable<Integer> {
             description = "Event loops of the load generator. Default: ${DEFAULT-VALUE}.")
     private int clientThreads;
 
-    @Option(
-            names = "--short",
-            description = "Smoke test: every benchmark for a moment. The figures mean nothing.")
+    @Option(names = "--short", description = "Smoke test: every benchmark for a moment. The figures mean nothing.")
     private boolean smoke;
 
     @Option(
@@ -136,7 +135,9 @@ public final class SideBySide implements Callable<Integer> {
             description = "The file for all samples. Default: ${DEFAULT-VALUE}.")
     private Path json = Path.of("target/side-by-side.json");
 
-    @Option(names = "--tls", description = "Clients and members use mutual TLS. For the benchmarks start, cold, cas, reads.")
+    @Option(
+            names = "--tls",
+            description = "Clients and members use mutual TLS. For the benchmarks start, cold, cas, reads.")
     private boolean tls;
 
     private final PrintStream out = System.out;
@@ -212,7 +213,7 @@ public final class SideBySide implements Callable<Integer> {
                 RESIDENT_WRITES,
                 leaderOnly,
                 clientThreads,
-                groupCounts,
+                groupCounts.isEmpty() ? Metrics.GROUP_COUNTS : groupCounts,
                 profile);
     }
 
@@ -230,7 +231,7 @@ public final class SideBySide implements Callable<Integer> {
                 10_000,
                 leaderOnly,
                 clientThreads,
-                List.of(4),
+                groupCounts.isEmpty() ? List.of(4) : groupCounts,
                 profile);
     }
 

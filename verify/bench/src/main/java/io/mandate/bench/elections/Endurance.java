@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 /** Living leaders write to one store, which fails again and again. */
 final class Endurance {
     private static final int LEADERS = 10;
-    private static final Duration FAULT_PERIOD = Duration.ofSeconds(100);
+    private static final Duration FAULT_PERIOD = Duration.ofSeconds(30);
     private static final long WRITE_PERIOD_MILLIS = 1_000;
 
     /** Ends a server, and returns when it serves again. */

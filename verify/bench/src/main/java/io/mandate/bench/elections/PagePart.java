@@ -104,7 +104,7 @@ final class PagePart {
             case "etcd" -> leaderless(StoreKind.ETCD, Library.JETCD);
             case "first-write" -> FirstGuardedWrite.measure(findings, smoke ? 1 : 10, ShedLockWriter.class, directory);
             case "short-ttl" -> ShortTtlCost.measure(findings, Duration.ofSeconds(smoke ? 4 : 60), directory);
-            case "write-cost" -> WriteCost.measure(findings, smoke ? 2 : 40, directory);
+            case "write-cost" -> WriteCost.measure(findings, smoke ? 2 : 24, directory);
             case "enforcement" -> EnforcementCost.measure(findings, smoke ? 10 : 500, directory);
             case "footprint" -> Footprint.measure(findings, Duration.ofSeconds(smoke ? 6 : 60), directory);
             case "run" -> {
@@ -117,16 +117,13 @@ final class PagePart {
                     Resets.measure(findings, store, smoke ? 12 : 200, directory);
                 }
             }
-            case "store" -> {
-                sideBySide("--rows start,cold,rss,cas,reads,handover --rounds 3 --heat 5 --warmup 4 --seconds 3");
-                sideBySide("--rows grant,renew,fanout,idle --rounds 1 --heat 10 --warmup 4 --seconds 3");
-                sideBySide("--rows failover --rounds 1 --kills 5 --heat 3 --warmup 0.1 --seconds 0.1");
-            }
-            case "tls" -> sideBySide("--tls --rows cas --rounds 1 --heat 15 --warmup 2 --seconds 3");
+            case "store" ->
+                sideBySide("--benchmarks start,cold,rss,cas,reads,fanout,renew,idle,handover,grant,failover"
+                        + " --cluster-warmup 10 --seconds 3 --idle-seconds 10 --kills 2");
+            case "tls" -> sideBySide("--tls --benchmarks cas --cluster-warmup 15 --seconds 3");
             case "groups" ->
-                sideBySide("--only mandate --rows groups --group-counts 1,16 --rounds 1 --heat 30 --warmup 2"
-                        + " --seconds 4 --idle-seconds 10 --kills 3");
-            case "four-cores" -> sideBySide("--only mandate --rows cas --rounds 1 --heat 15 --warmup 1 --seconds 3");
+                sideBySide("--only mandate --benchmarks groups --group-counts 1,16 --cluster-warmup 40 --seconds 4"
+                        + " --idle-seconds 10 --kills 1");
             case "growth" -> Growth.measure(findings, smoke ? 10 : 500, smoke ? 1 : 3, directory);
             default -> throw new IllegalArgumentException("no part " + part);
         }

@@ -3,9 +3,9 @@ package io.mandate.bench.elections;
 import static io.mandate.testkit.Eventually.eventually;
 
 import io.mandate.bench.page.Findings;
+import io.mandate.fixtures.ServedStore;
 import io.mandate.verify.process.ServerBinary;
 import io.mandate.verify.process.ServerProcess;
-import io.mandate.fixtures.ServedStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

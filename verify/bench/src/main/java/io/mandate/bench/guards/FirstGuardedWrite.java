@@ -7,8 +7,6 @@ import io.mandate.demo.CandidateProcess;
 import io.mandate.fixtures.DurablePostgres;
 import io.mandate.fixtures.MySqlProcess;
 import io.mandate.verify.process.Pause;
-import io.mandate.verify.process.ReleasedBuild;
-import java.io.File;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -33,8 +31,6 @@ public final class FirstGuardedWrite {
     private final String postgres;
     private final String mySql;
     private final Class<?> onShedLock;
-    private final ReleasedBuild release =
-            ReleasedBuild.all().get(ReleasedBuild.all().size() - 1);
     private final Findings findings;
 
     private FirstGuardedWrite(String postgres, String mySql, Class<?> onShedLock, Findings findings) {
@@ -57,7 +53,6 @@ public final class FirstGuardedWrite {
     }
 
     private void measure(int rounds) throws Exception {
-        findings.fact("release", release.name());
         for (TakeOver setting : TakeOver.values()) {
             boolean isShort = setting == TakeOver.SHORT || setting == TakeOver.SHORT_ON_MYSQL;
             measure(setting, isShort ? rounds : Math.max(1, rounds / 3));
@@ -137,7 +132,7 @@ public final class FirstGuardedWrite {
         }
 
         private String address() {
-            return setting == TakeOver.SHORT_ON_MYSQL || setting == TakeOver.RELEASED_ON_MYSQL ? mySql : postgres;
+            return setting == TakeOver.SHORT_ON_MYSQL ? mySql : postgres;
         }
 
         void createRow() throws SQLException {
@@ -149,11 +144,8 @@ public final class FirstGuardedWrite {
         }
 
         CandidateProcess start() {
-            boolean isReleased = setting == TakeOver.RELEASED || setting == TakeOver.RELEASED_ON_MYSQL;
-            String first =
-                    isReleased ? release.home().resolve("library") + File.separator + "*" + File.pathSeparator : "";
             return Jvm.start(
-                    first + Jvm.CLASS_PATH,
+                    Jvm.CLASS_PATH,
                     setting == TakeOver.SHEDLOCK ? onShedLock : StuckWriter.class,
                     address(),
                     name,
@@ -174,7 +166,7 @@ public final class FirstGuardedWrite {
                 pause(100, 200);
             }
             candidates.remove(0).close();
-            String subject = setting.title(findings) + ", " + ending.title;
+            String subject = setting.title + ", " + ending.title;
             double termMillis = (await(successor, "began") - faultNanos) / 1e6;
             double commitMillis = (await(successor, "committed") - faultNanos) / 1e6;
             if (termMillis < 0) {

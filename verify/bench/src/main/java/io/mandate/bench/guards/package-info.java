@@ -1,4 +1,4 @@
-/** Measures guarded writes in databases, for {@code verify/bench/page} and {@code verify/bench/guard}. */
+/** Measures guarded writes in databases, for {@code verify/bench/page}. */
 @NullMarked
 package io.mandate.bench.guards;
 

@@ -1,7 +1,7 @@
 package io.mandate.bench.harness;
 
-import io.mandate.bench.metric.Metrics;
 import io.mandate.bench.metric.Benchmark;
+import io.mandate.bench.metric.Metrics;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

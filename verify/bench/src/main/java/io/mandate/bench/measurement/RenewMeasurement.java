@@ -31,7 +31,8 @@ public final class RenewMeasurement implements Measurement {
 
     @Override
     public void measure(Target target) throws InterruptedException {
-        List<String> endpoints = target.followers().stream().map(ClusterNode::endpoint).toList();
+        List<String> endpoints =
+                target.followers().stream().map(ClusterNode::endpoint).toList();
         try (Connections connections = target.connect(endpoints)) {
             long[] leases = grant(connections, OUTSTANDING * LEASES_PER_SLOT);
             List<KeepAliveStream> open = new ArrayList<>();

@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The measurements that {@code --benchmarks} selects, in the order in which they run: a benchmark that leaves data behind or kills
- * nodes runs after those that it would affect.
+ * The measurements that {@code --benchmarks} selects, in the order in which they run: a benchmark that leaves data
+ * behind or kills nodes runs after those that it would affect.
  */
 public enum Benchmark {
     /** Three new nodes: from the first spawn to the first acknowledged put. */
@@ -55,8 +55,8 @@ public enum Benchmark {
             benchmarks.add(Arrays.stream(values())
                     .filter(benchmark -> benchmark.id().equals(id.strip()))
                     .findFirst()
-                    .orElseThrow(
-                            () -> new IllegalArgumentException("no benchmark '" + id.strip() + "'; there are " + ids())));
+                    .orElseThrow(() ->
+                            new IllegalArgumentException("no benchmark '" + id.strip() + "'; there are " + ids())));
         }
         return benchmarks;
     }

@@ -18,9 +18,10 @@ public final class Metrics {
     public static final Loop GRANT_64 = loop(Benchmark.GRANT, "lease grant, 64 outstanding");
     public static final Loop RENEW = loop(Benchmark.RENEW, "renewals through followers, many streams");
 
-
-    public static final Metric FANOUT_LAST = metric(Benchmark.FANOUT, "watch fan-out", "put sent to last told, p50", "ms");
-    public static final Metric FANOUT_SPREAD = metric(Benchmark.FANOUT, "watch fan-out", "first to last told, p50", "ms");
+    public static final Metric FANOUT_LAST =
+            metric(Benchmark.FANOUT, "watch fan-out", "put sent to last told, p50", "ms");
+    public static final Metric FANOUT_SPREAD =
+            metric(Benchmark.FANOUT, "watch fan-out", "first to last told, p50", "ms");
 
     public static final Metric START = metric(Benchmark.START, "start", "spawn to first put", "s");
     public static final Metric FAILOVER = metric(Benchmark.FAILOVER, "leader killed", "until a write succeeds", "ms");
@@ -28,11 +29,14 @@ public final class Metrics {
     public static final Metric IDLE_CPU = metric(Benchmark.IDLE, "idle", "CPU per node, of one core", "%");
     public static final Metric RSS_STARTED = metric(Benchmark.RSS, "just started", "resident, mean node", "MB");
     public static final Metric RSS_WRITTEN = metric(Benchmark.RSS, "after equal writes", "resident, mean node", "MB");
-    public static final Metric RSS_COMPACTED = metric(Benchmark.RSS, "after their compaction", "resident, mean node", "MB");
+    public static final Metric RSS_COMPACTED =
+            metric(Benchmark.RSS, "after their compaction", "resident, mean node", "MB");
 
     private static final String HANDOVER = "hand-over, 128 candidates";
-    public static final Metric HANDOVER_MEDIAN = metric(Benchmark.HANDOVER, HANDOVER, "resigned to next leads, p50", "ms");
-    public static final Metric HANDOVER_HIGH = metric(Benchmark.HANDOVER, HANDOVER, "resigned to next leads, p99", "ms");
+    public static final Metric HANDOVER_MEDIAN =
+            metric(Benchmark.HANDOVER, HANDOVER, "resigned to next leads, p50", "ms");
+    public static final Metric HANDOVER_HIGH =
+            metric(Benchmark.HANDOVER, HANDOVER, "resigned to next leads, p99", "ms");
 
     /** The numbers of groups that can be measured. */
     public static final List<Integer> GROUP_COUNTS = List.of(1, 4, 16, 64);
@@ -43,7 +47,8 @@ public final class Metrics {
     public static final Map<Integer, Groups> GROUPS = GROUP_COUNTS.stream()
             .collect(Collectors.toMap(count -> count, Metrics::groups, (one, other) -> one, TreeMap::new));
     private static final String COMPARED = COMPARED_GROUPS + " groups against 1";
-    public static final Metric GROUPS_THROUGHPUT = metric(Benchmark.GROUPS, COMPARED, "throughput of 1 over that of 16", "x");
+    public static final Metric GROUPS_THROUGHPUT =
+            metric(Benchmark.GROUPS, COMPARED, "throughput of 1 over that of 16", "x");
     public static final Metric GROUPS_RESIDENT = metric(Benchmark.GROUPS, COMPARED, "resident", "x");
     public static final Metric GROUPS_IDLE = metric(Benchmark.GROUPS, COMPARED, "idle CPU", "x");
 

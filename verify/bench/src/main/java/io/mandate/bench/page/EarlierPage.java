@@ -35,23 +35,4 @@ record EarlierPage(String text) {
                 .toList();
         return filling.isEmpty() ? Optional.empty() : Optional.of(String.join("\n", filling));
     }
-
-    /** The other cells of the row that has this first cell; none if there is no such row. */
-    List<String> row(String first) {
-        return text.lines()
-                .filter(line -> line.startsWith("| " + first + " | "))
-                .flatMap(line -> List.of(line.split("\\|", -1)).stream().skip(2))
-                .map(String::strip)
-                .filter(cell -> !cell.isEmpty())
-                .toList();
-    }
-
-    /** The items of lists that begin with a label and a colon, without the label and the full stop. */
-    List<String> items(String labelPattern) {
-        return text.replace("\n  ", " ")
-                .lines()
-                .filter(line -> line.matches("- " + labelPattern + ": .*\\."))
-                .map(line -> line.substring(line.indexOf(": ") + 2, line.length() - 1))
-                .toList();
-    }
 }

@@ -5,6 +5,7 @@ import io.mandate.verify.report.Series;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -23,8 +24,10 @@ public final class Findings {
         return Files.exists(file) ? new Gson().fromJson(Files.readString(file), Findings.class) : new Findings();
     }
 
+    /** The file is whole or absent, so an interrupted part is measured again. */
     public synchronized void write(Path file) throws IOException {
-        Files.writeString(file, new Gson().toJson(this) + "\n");
+        Path unfinished = Files.writeString(Path.of(file + ".unfinished"), new Gson().toJson(this) + "\n");
+        Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
     public synchronized void add(String subject, String quantity, double value) {
@@ -50,6 +53,13 @@ public final class Findings {
         notes.add(sentence);
     }
 
+    /** Adds the result of a finished part. Its facts and series replace those of the same name. */
+    synchronized void addAll(Findings other) {
+        facts.putAll(other.facts);
+        samples.putAll(other.samples);
+        notes.addAll(other.notes);
+    }
+
     synchronized boolean isEmpty() {
         return samples.isEmpty();
     }
@@ -59,6 +69,11 @@ public final class Findings {
     }
 
     public synchronized Series series(String subject, String quantity) {
-        return new Series(samples.getOrDefault(subject + ": " + quantity, List.of()));
+        return new Series(inOrder(subject, quantity));
+    }
+
+    /** The samples in the order in which they were measured. */
+    synchronized List<Double> inOrder(String subject, String quantity) {
+        return List.copyOf(samples.getOrDefault(subject + ": " + quantity, List.of()));
     }
 }

@@ -26,6 +26,7 @@ class BenchmarkTest {
     @Test
     void theHelpNamesEveryBenchmark() {
         String help = new CommandLine(new SideBySide()).getUsageMessage();
-        assertThat(help).contains(Arrays.stream(Benchmark.values()).map(Benchmark::id).toList());
+        assertThat(help)
+                .contains(Arrays.stream(Benchmark.values()).map(Benchmark::id).toList());
     }
 }

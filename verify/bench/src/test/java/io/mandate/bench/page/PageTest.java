@@ -2,6 +2,7 @@ package io.mandate.bench.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.bench.metric.Metrics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PageTest {
     @Test
     void aPageShowsWhatWasMeasuredAndNamesWhatWasNot(@TempDir Path directory) throws IOException {
-        Findings findings = new Findings();
+        Findings findings = measured("aaaaaaaa", "small");
         for (double millis : List.of(400.0, 100.0, 300.0, 200.0)) {
             findings.add("jetcd on etcd", Ending.KILL.title, millis);
         }
@@ -22,7 +23,7 @@ class PageTest {
         Page.main(directory.toString(), directory.toString());
 
         assertThat(Files.readString(directory.resolve("performance.md")))
-                .contains("| jetcd on etcd | not measured | 250 ms | ≥ 20,000 ms |")
+                .contains("| jetcd on etcd | not measured | 250 ms (100–400) | ≥ 20,000 ms |")
                 .contains("performance-leaderless.svg")
                 .doesNotContain("performance-store.svg", "NaN", "{{");
         assertThat(directory.resolve("images/performance-leaderless.svg")).exists();
@@ -40,6 +41,9 @@ class PageTest {
         cost.write(directory.resolve("write-cost.json"));
         Page.main(directory.toString(), directory.toString());
         String fromAll = Files.readString(page);
+        Path runs = directory.resolve("performance-runs.tsv");
+        String allRuns = Files.readString(runs);
+        Files.delete(runs);
         Files.delete(page);
         Files.delete(directory.resolve("write-cost.json"));
         Page.main(directory.toString(), directory.toString());
@@ -50,16 +54,37 @@ class PageTest {
 
         assertThat(Files.readString(page))
                 .isEqualTo(fromAll)
-                .contains("| 400 ms |", "| MariaDB | `once` | 1 ms | 1.05 ms | 1.05 |", "Machine 2: large.");
+                .contains(
+                        "| 400 ms |",
+                        "| MariaDB | `once` | 1 ms | 1.05 ms | 1.05 |",
+                        "`write-cost` ran at commit bbbbbbbb on this machine: large.");
         assertThat(directory.resolve("images/performance-leaderless.svg")).exists();
+        assertThat(runs).hasContent(allRuns);
     }
 
-    private static Findings measured(String commit, String machine) {
+    @Test
+    void groupsAreComparedWithinEachRound(@TempDir Path directory) throws IOException {
+        Findings groups = measured("aaaaaaaa", "small");
+        String one = Metrics.GROUPS.get(1).throughput().id();
+        String many = Metrics.GROUPS.get(16).throughput().id();
+        List.of(1_000, 4_000, 2_000).forEach(rate -> groups.add("mandate", one, rate));
+        List.of(1_500, 1_000, 1_800).forEach(rate -> groups.add("mandate", many, rate));
+        groups.write(directory.resolve("groups.json"));
+        groups.write(directory.resolve("tls.json"));
+
+        Page.main(directory.toString(), directory.toString());
+
+        assertThat(Files.readString(directory.resolve("performance.md")))
+                .contains(": throughput | 0.90 (0.25–1.50) |", "All 2 parts ran at commit aaaaaaaa")
+                .doesNotContain("2,000/s");
+    }
+
+    static Findings measured(String commit, String machine) {
         Findings findings = new Findings();
         findings.fact("commit", commit);
         findings.fact("day", "2026-01-01");
         findings.fact("machine", machine);
-        findings.fact("versions", "library 1.0, ".repeat(12) + "other 2.0");
+        findings.fact("versions", "library 1.0");
         return findings;
     }
 }

@@ -2,11 +2,11 @@ package io.mandate.bench.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.bench.metric.Benchmark;
 import io.mandate.bench.metric.Metric;
 import io.mandate.bench.metric.Metrics;
 import io.mandate.bench.metric.Product;
 import io.mandate.bench.metric.Results;
-import io.mandate.bench.metric.Benchmark;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
