@@ -2,6 +2,8 @@ package io.mandate.verify.nemesis.report;
 
 import io.mandate.verify.report.Table;
 import io.mandate.verify.result.Result;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,9 +12,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Everything that failed, was void, was excused or did not finish. Seeds with the same cause share a row. */
+/** Everything that failed, was void, was excused or did not finish. The page has a summary of the list. */
 final class Incidents {
     private static final int CAUSE_CHARS_MAX = 200;
+    private static final int SEEDS_SHOWN_MAX = 5;
     private static final String SEED_DIRECTORY = "seed-";
     private static final String NO_SEED = "no seed";
     private static final Pattern OF_A_SEED = Pattern.compile("seed (-?\\d+): (?:at \\d+ ms: )?(.*)");
@@ -20,7 +23,11 @@ final class Incidents {
     /** The evidence for one kind of finding can have thousands of lines, which stay in the scenario's directory. */
     private static final Pattern KIND = Pattern.compile("(?:group \\d+: )?((?!TEST_FAILED)[A-Z_]{4,})\\b.*");
 
-    private record Row(String run, String verdict, String cause) {}
+    private record Row(String run, String verdict, String cause) {
+        boolean isExcusedSimulation() {
+            return run.startsWith("simulations/") && verdict.equals("excused");
+        }
+    }
 
     private final Map<Row, Set<String>> seeds = new LinkedHashMap<>();
 
@@ -43,11 +50,13 @@ final class Incidents {
 
     private static List<String> firstOfEachKind(List<String> findings) {
         Map<String, String> first = new LinkedHashMap<>();
-        for (String finding : findings) {
-            Matcher kind = KIND.matcher(finding);
-            first.putIfAbsent(kind.matches() ? kind.group(1) : finding, finding);
-        }
+        findings.forEach(finding -> first.putIfAbsent(kind(finding), finding));
         return List.copyOf(first.values());
+    }
+
+    private static String kind(String cause) {
+        Matcher kind = KIND.matcher(cause);
+        return kind.matches() ? kind.group(1) : cause;
     }
 
     private void add(String run, String seed, String verdict, String cause) {
@@ -62,13 +71,43 @@ final class Incidents {
     private static String cell(String cause) {
         String text = cause.replaceAll("(?<![\\w.])/(?:[\\w.+-]+/)+", "")
                 .replaceAll("\\b(?:[a-z]+\\.){2,}(?=[A-Z])", "")
-                .replaceAll("[`|]", "'");
-        return "`" + (text.length() > CAUSE_CHARS_MAX ? text.substring(0, CAUSE_CHARS_MAX) + "…" : text) + "`";
+                .replaceAll("[`|]", "'")
+                .replace('\t', ' ');
+        return text.length() > CAUSE_CHARS_MAX ? text.substring(0, CAUSE_CHARS_MAX) + "…" : text;
     }
 
+    long excusedSimulationSeeds() {
+        return seeds.entrySet().stream()
+                .filter(entry -> entry.getKey().isExcusedSimulation())
+                .flatMap(entry -> entry.getValue().stream().map(seed -> entry.getKey().run + " " + seed))
+                .distinct()
+                .count();
+    }
+
+    /** Causes of the same kind share a row, which shows the first. Excused seeds of simulations are left out. */
     Table table() {
-        Table table = new Table("run", "verdict", "cause", "seeds");
-        seeds.forEach((row, all) -> table.row(row.run, row.verdict, row.cause, String.join(", ", all)));
+        Map<Row, Row> firstOfKind = new HashMap<>();
+        Map<Row, Set<String>> merged = new LinkedHashMap<>();
+        seeds.forEach((row, all) -> {
+            if (!row.isExcusedSimulation()) {
+                Row first = firstOfKind.computeIfAbsent(new Row(row.run, row.verdict, kind(row.cause)), kind -> row);
+                merged.computeIfAbsent(first, unused -> new LinkedHashSet<>()).addAll(all);
+            }
+        });
+        Table table = new Table("run", "verdict", "first cause of its kind", "seeds");
+        merged.forEach((row, all) -> table.row(
+                row.run,
+                row.verdict,
+                "`" + row.cause + "`",
+                all.size() > SEEDS_SHOWN_MAX ? all.size() + " seeds" : String.join(", ", all)));
         return table;
+    }
+
+    /** The lines of a tab-separated file, with one for each seed and cause. */
+    List<String> list() {
+        List<String> lines = new ArrayList<>(List.of("run\tseed\tverdict\tcause"));
+        seeds.forEach(
+                (row, all) -> all.forEach(seed -> lines.add(String.join("\t", row.run, seed, row.verdict, row.cause))));
+        return lines;
     }
 }

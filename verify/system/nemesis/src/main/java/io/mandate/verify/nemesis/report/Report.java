@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Fills the tables of {@code report.txt}, a resource beside this class, and draws its two plots. */
+/** Fills the tables of {@code report.txt}, a resource beside this class, and writes its plots and seeds. */
 public final class Report {
     static final List<String> SERVERS = List.of("mandate", "etcd");
     static final List<String> GUARDED = List.of("mandate", "etcd", "postgresql", "zookeeper");
@@ -71,6 +71,8 @@ public final class Report {
         tables.put("mistakes", Tables.mistakes(report.ours("mistakes")));
         tables.put("fuzz", Tables.fuzz(report.ours("fuzz")));
         tables.put("soak", Tables.soak(report.ours("soak")));
+        tables.put("bank", report.bank());
+        tables.put("spring", report.spring());
         report.ours("conformance");
         report.ours("guards");
         for (String control : CONTROLS) {
@@ -80,15 +82,29 @@ public final class Report {
         tables.forEach((name, table) -> texts.put(name, markdown(table, NOT_RUN)));
         texts.put("state", Result.state());
         texts.put("machine", report.machines());
-        texts.put("incidents", markdown(report.incidents(), "There was none."));
+        Incidents incidents = report.incidents();
+        texts.put("incidents", markdown(incidents.table(), "There was none."));
+        texts.put("excused", Long.toString(incidents.excusedSimulationSeeds()));
         texts.put("unfired", unfired(clusters.getOrDefault("mandate", List.of())));
         texts.put("ttl", Long.toString(Worker.TTL.toSeconds()));
         Files.writeString(
                 docs.resolve("verification.md"),
                 Template.of(Report.class, "report.txt").fill(texts));
+        Files.write(docs.resolve("verification-seeds.tsv"), incidents.list());
         Files.writeString(docs.resolve("images/recovery-of-clusters.svg"), recoveries(clusters));
         Files.writeString(docs.resolve("images/recovery-of-applications.svg"), recoveries(applications));
         return report.ofTheProduct;
+    }
+
+    private Table bank() throws IOException {
+        return Tables.bank(
+                ours("bank/present"), List.copyOf(read("bank/released").values()));
+    }
+
+    private Table spring() throws IOException {
+        ours("spring");
+        ours("deployments");
+        return Tables.spring(read("spring"), read("deployments"));
     }
 
     private static String markdown(Table table, String ifEmpty) {
@@ -184,7 +200,7 @@ public final class Report {
                 .orElseThrow(() -> new IOException(results + " has no results: ./dev verification makes them"));
     }
 
-    private Table incidents() throws IOException {
+    private Incidents incidents() throws IOException {
         Incidents incidents = new Incidents();
         all.forEach((run, slices) -> slices.forEach((slice, result) -> incidents.add(run, slice, result)));
         if (Files.isDirectory(results.resolve("pending"))) {
@@ -194,6 +210,6 @@ public final class Report {
                 }
             }
         }
-        return incidents.table();
+        return incidents;
     }
 }

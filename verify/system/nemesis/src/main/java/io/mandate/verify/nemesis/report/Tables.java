@@ -4,13 +4,19 @@ import io.mandate.verify.nemesis.rig.Seeds;
 import io.mandate.verify.report.Table;
 import io.mandate.verify.result.Result;
 import io.mandate.verify.result.Result.Verdict;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /** The tables of the report. A map has the results of each run under its name. */
 final class Tables {
+    private static final Map<String, String> SPRING_WORKLOADS = Map.of(
+            "jobs", "jobs and locked requests on JPA that are paused, crash or are overtaken",
+            "BankMoveTest", "transfers during a move from MySQL to Mandate's store and back");
+
     private Tables() {}
 
     static Table clusters(Map<String, List<Result>> small, Map<String, List<Result>> large) {
@@ -60,12 +66,9 @@ final class Tables {
     }
 
     static Table simulations(Map<String, List<Result>> runs) {
-        Table table = new Table("simulation", "seeds", "excused", "failed");
+        Table table = new Table("simulation", "seeds", "failed");
         runs.forEach((kind, all) -> table.row(
-                kind,
-                distinctSeeds(all),
-                values(all, "excuse").distinct().count(),
-                values(all, "finding").distinct().count()));
+                kind, distinctSeeds(all), values(all, "finding").distinct().count()));
         return table;
     }
 
@@ -82,6 +85,41 @@ final class Tables {
         Table table = new Table("test", "planted", "detected");
         values(runs, "tests").sorted().forEach(line -> table.row(Stream.of(line.split(" "))));
         return table;
+    }
+
+    /** A row for each database or proxy, and one for the control on the released jars. */
+    static Table bank(List<Result> present, List<Result> released) {
+        Map<String, List<Result>> rows = new LinkedHashMap<>();
+        present.forEach(seed -> rows.computeIfAbsent(seed.text("server"), first -> new ArrayList<>())
+                .add(seed));
+        if (!released.isEmpty()) {
+            rows.put("released", released);
+        }
+        Table table = new Table("setup", "seeds", "failed", "transfers", "stale holders stopped");
+        rows.forEach((name, all) -> table.row(
+                name,
+                all.size(),
+                Result.count(all, Verdict.FAILED),
+                sum(all, "committed"),
+                sum(all, "stale-refused") + sum(all, "stale-ended")));
+        return table;
+    }
+
+    /** A row for each step, by the name of its directory. That of the deployments is their number. */
+    static Table spring(Map<String, Result> jobs, Map<String, Result> deployments) {
+        Table table = new Table("workload", "tests", "passed");
+        jobs.forEach((name, result) -> table.row(SPRING_WORKLOADS.getOrDefault(name, name), testCounts(result)));
+        deployments.forEach((count, result) ->
+                table.row(count + " rolling deployments, each of which changes a job's setting", testCounts(result)));
+        return table;
+    }
+
+    /** The cells for all tests and for those that passed. */
+    private static Stream<Long> testCounts(Result result) {
+        return Stream.of(1, 2)
+                .map(word -> result.all("tests").stream()
+                        .mapToLong(line -> Long.parseLong(line.split(" ", -1)[word]))
+                        .sum());
     }
 
     static Table fuzz(List<Result> runs) {

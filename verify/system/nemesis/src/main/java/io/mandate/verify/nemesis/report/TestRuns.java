@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Keeps what Maven's tests have found as results: planted mistakes, conformance suites and the log's simulation. */
+/** Turns Failsafe's reports into results, for the steps of a plan that Maven runs. */
 public final class TestRuns {
     private static final Pattern SEEDS_OF_LOG = Pattern.compile("simulations/log/(\\d+)\\+(\\d+)");
     private static final Pattern FAILED_SEED = Pattern.compile("\\./dev seed log (\\d+)");

@@ -81,7 +81,6 @@ class ReportTest {
         scenario("clusters/mandate/seed-7", result -> result.found("group 2: NO_PROGRESS: a | b, see /tmp/run/n1.log"));
         scenario("clusters/etcd/seed-8", result -> result.gap("Lincheck left 1 windows undecided"));
         scenario("clusters/etcd/seed-10", result -> result.gap("Lincheck left 1 windows undecided"));
-        scenario("simulations/store/1+500", result -> result.excuse("seed 23: an election that waited"));
         Result.once(
                 results.resolve("applications/changes/seed-4"), (result, directory) -> result.found("NOT_FINISHED"));
         Files.writeString(Files.createDirectory(results.resolve("pending")).resolve("step"), "fuzz log 60\n");
@@ -90,9 +89,46 @@ class ReportTest {
                 .contains(
                         "| clusters/mandate | failed | `group 2: NO_PROGRESS: a ' b, see n1.log` | 7 |",
                         "| clusters/etcd | void | `Lincheck left 1 windows undecided` | 8, 10 |",
-                        "| simulations/store | excused | `an election that waited` | 23 |",
                         "| applications/changes | not judged | `no history could be read` | 4 |",
                         "| fuzz log 60 | not finished |");
+    }
+
+    @Test
+    void thePageCountsManySeedsAndTheFileListsThem() throws IOException {
+        scenario("simulations/store/1+500", result -> {
+            result.excuse("seed 23: an old image");
+            result.excuse("seed 73: an old image");
+        });
+        for (int seed = 1; seed <= 6; seed++) {
+            String finding = "NO_PROGRESS: of n" + seed;
+            scenario("clusters/etcd/seed-" + seed, result -> result.found(finding));
+        }
+
+        assertThat(page())
+                .contains("Of these seeds, 2 are", "| `NO_PROGRESS: of n1` | 6 seeds |")
+                .doesNotContain("an old image");
+        assertThat(Files.readAllLines(docs.resolve("verification-seeds.tsv")))
+                .contains(
+                        "simulations/store\t73\texcused\tan old image", "clusters/etcd\t6\tfailed\tNO_PROGRESS: of n6");
+    }
+
+    @Test
+    void theBankAndSpringCountForTheVerdictButTheBanksControlDoesNot() throws IOException {
+        scenario(
+                "bank/present/seed-2",
+                result -> result.add("server", "mysql").add("committed", 60).add("stale-ended", 3));
+        scenario("bank/released/seed-2", result -> result.found("LOST_UPDATE: account 1"));
+        failsafe("spring/jobs", """
+                <testcase name="one" classname="a.JobTest"/>
+                <testcase name="other" classname="a.RequestTest"><failure message="twice"/></testcase>""");
+        failsafe("deployments/7", "<testcase name='all' classname='a.RollingTest'/>");
+
+        assertThat(page())
+                .contains("| mysql | 1 | 0 | 60 | 3 |", "| released | 1 | 1 |", "overtaken | 2 | 1 |", "| 7 rolling");
+        assertThat(Report.write(results, docs))
+                .hasSize(3)
+                .flatMap(Result::findings)
+                .containsExactly("TEST_FAILED: RequestTest#other: twice");
     }
 
     @Test
@@ -131,7 +167,7 @@ class ReportTest {
                 .contains(
                         "| RaftTest | 2 | 1 |",
                         "`TEST_FAILED: RaftTest#each[2]: not detected`",
-                        "| log | 17 | 0 | 1 |",
+                        "| log | 17 | 1 |",
                         "| guards/none | void | `no test has run` |");
     }
 
