@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The processes of the bank. They end with this JVM at the latest. */
 final class Branches implements AutoCloseable {
-    /** A round takes a few seconds. */
+    /** It counts from the last committed transfer, so a round that is only slow does not fail. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(2);
 
     private final List<Process> processes = new ArrayList<>();
@@ -79,6 +79,9 @@ final class Branches implements AutoCloseable {
             } else if (line != null) {
                 Event event = Event.parse(line);
                 events.add(event);
+                if (event.kind() == Kind.COMMITTED) {
+                    deadlineNanos = System.nanoTime() + ANSWER_TIMEOUT.toNanos();
+                }
                 if (event.kind() == Kind.UNFINISHED) {
                     return false;
                 }
