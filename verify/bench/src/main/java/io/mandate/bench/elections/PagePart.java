@@ -21,9 +21,11 @@ import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -147,16 +149,20 @@ final class PagePart {
         // What has failed is void in the report, or there is no report.
         new CommandLine(new SideBySide()).execute(arguments.toArray(String[]::new));
         JsonObject report = JsonParser.parseString(Files.readString(json)).getAsJsonObject();
+        // All metrics of a measurement are void for the same reason.
+        Set<String> voids = new LinkedHashSet<>();
         for (JsonElement metric : report.getAsJsonArray("metrics")) {
             String id = metric.getAsJsonObject().get("id").getAsString();
+            String work = metric.getAsJsonObject().get("work").getAsString();
             for (String product : List.of("etcd", "mandate")) {
                 JsonObject side = metric.getAsJsonObject().getAsJsonObject(product);
                 side.getAsJsonArray("samples").forEach(sample -> findings.add(product, id, sample.getAsDouble()));
                 side.getAsJsonArray("voids")
-                        .forEach(why -> findings.note(
-                                "A sample of " + product + " for " + id + " is void: `" + why.getAsString() + "`"));
+                        .forEach(why ->
+                                voids.add(product + ", " + work + ": a sample is void: `" + why.getAsString() + "`"));
             }
         }
+        voids.forEach(findings::note);
         if (report.getAsJsonObject("facts").has("etcd")) {
             Process etcd = new ProcessBuilder(ExternalTool.ETCD.path().toString(), "--version").start();
             findings.fact(
