@@ -47,7 +47,7 @@ class KubernetesOptionsTest {
     @Test
     void textsThatAreNoCertificatesOrKeysAreRefused() {
         String server = TestFiles.AUTHORITY;
-        assertRefused(() -> OPTIONS.withAuthority("ca.crt"), "authority");
+        assertRefused(() -> OPTIONS.withAuthority("ca.crt"), "CA certificate");
         assertRefused(() -> OPTIONS.withAuthority(""), "BEGIN CERTIFICATE");
         assertRefused(() -> OPTIONS.withAuthority(server, server, "client.key"), "BEGIN PRIVATE KEY");
         assertRefused(() -> OPTIONS.withAuthority(server, "client.crt", TestFiles.CLIENT_KEY), "client's");

@@ -188,6 +188,7 @@ class PeerTransportTest {
             transports.create(member, new OneCluster(CLUSTER), port).connect();
             Eventually.eventually(
                     "the next frame", () -> original.meters().of(port).receivedBytes() > welcomeBytes);
+            transports.awaitLoops();
             assertThat(logged.all()).noneMatch(line -> line.startsWith("WARN"));
         } finally {
             verdict.complete(Optional.empty());

@@ -53,6 +53,11 @@ public final class TestTransports implements AutoCloseable {
         return transport;
     }
 
+    /** Waits until each loop has finished what it is doing now, such as the handling of a frame. */
+    void awaitLoops() {
+        loops.forEach(loop -> loop.submit(() -> {}).syncUninterruptibly());
+    }
+
     void close(PeerTransport transport) {
         open.remove(transport);
         transport.close();
