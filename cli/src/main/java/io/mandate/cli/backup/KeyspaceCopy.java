@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * those alone. The pages are of different revisions, but each later change follows, so the stores are equal once the
  * watch has passed the last page's. The copy is in sync when it has reached a revision that the source had after the
  * last time. Whenever the watch ends, all begins again, and only differences are written. Confined to one thread.
+ *
+ * <p>The copy pins no revision, so a compaction of the source cannot stop it.
  */
 final class KeyspaceCopy {
     private static final long ROUND_MILLIS = 500;

@@ -262,7 +262,7 @@ public final class Keyspace {
         return Optional.ofNullable(state.restorePlan());
     }
 
-    /** Says which revisions a restore of this keyspace takes for unused. */
+    /** The mapping from time to the revision at which a restore of this keyspace would continue. */
     public RevisionClock revisionClock() {
         return state.revisionClock();
     }

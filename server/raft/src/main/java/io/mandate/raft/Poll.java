@@ -10,7 +10,7 @@ import java.util.Set;
 /**
  * Counts the responses in one election or pre-vote, and decides whether the candidate has won. Normally a majority of
  * votes wins. A voter whose log is possibly truncated may abstain instead, and abstentions count only if every voter
- * has voted for the candidate or abstained.
+ * that the operator has not given up has voted for the candidate or abstained, and these are a majority.
  *
  * <p>In that case the candidate also asks each learner that is due for promotion, because the promotion may be among
  * the lost entries. With an even number of voters, the new voter and a damaged minority form a majority, so the new

@@ -186,7 +186,7 @@ final class Progress {
         answeredNanos = nowNanos;
     }
 
-    /** An answer that counts also shows in which round the member still followed. */
+    /** Records a response that counts towards a majority, and the read round that it confirms. */
     void heard(long answeredRound, long nowNanos) {
         answered(nowNanos);
         heardNanos = nowNanos;

@@ -9,7 +9,7 @@ import java.util.function.ObjLongConsumer;
 /**
  * The linearizable reads that wait for a leader's proof that it still leads (Raft thesis §6.4, ReadIndex). All reads
  * that arrive during a round share the next one. A round's number travels in every {@link Message.AppendRequest}, so a
- * round that meets entries on their way costs no message.
+ * round needs no extra message if entries are sent anyway.
  */
 final class ReadRounds {
     /** The number before a term's first round. An answer with it confirms no read. */
@@ -63,8 +63,8 @@ final class ReadRounds {
     }
 
     /**
-     * The round that a rejection confirms. A member of an earlier release repeats the round of an earlier term's
-     * request, and one that has not begun yet would confirm reads in advance.
+     * The round that a rejection confirms, or none if this leader has not begun it. Older releases echo the round of an
+     * earlier term's request, which must not confirm future reads.
      */
     long confirmedBy(Message.AppendRejection rejection) {
         return rejection.round() <= round ? rejection.round() : NONE;

@@ -36,7 +36,8 @@ final class Sweeps {
      * Returns whether the release will be tried.
      *
      * @param end when the lock ends anyway
-     * @param mayAppear whether to go on after a success, ever more seldom
+     * @param mayAppear whether a delayed request may still create the lock; the release is then repeated after a
+     *     success, at growing intervals
      * @param release does not block, and answers whether the store is rid of the lock
      */
     boolean begin(Instant end, boolean mayAppear, Supplier<CompletionStage<Boolean>> release) {

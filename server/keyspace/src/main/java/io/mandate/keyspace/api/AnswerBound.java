@@ -1,8 +1,9 @@
 package io.mandate.keyspace.api;
 
 /**
- * The size limit that the proposing node puts on the response to one write, because it has memory only for that much. A
- * write whose response would be larger is refused and has no effect. {@link AnswerSize} defines the size.
+ * The size limit that the proposing node puts on the response to one write, because it has memory only for that much.
+ * If the {@link AnswerRules} are replicated, a write whose response would be larger is refused and has no effect;
+ * otherwise this limit is ignored. {@link AnswerSize} defines the size.
  *
  * @param bytes 1 or more
  * @param isLast false if, after a refusal, the proposer reserves more memory and proposes the request again. Such a

@@ -22,7 +22,7 @@ public final class ReadSize implements TxnOperation.Handler<Boolean> {
         this.state = state;
     }
 
-    /** A read at a past revision never counts as small: it may have to skip any number of newer versions. */
+    /** Returns false for a range that names a revision: it may have to skip any number of newer versions. */
     @Override
     public Boolean range(TxnOperation.Range range) {
         return range.revision() <= 0 && staysSmall(range.keys());

@@ -29,8 +29,9 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A backup file whose checksum has been verified, with its metadata. It is in one of three formats: Mandate's
- * {@link Backup}, the {@link BareSnapshot} of release 0.0.1, or etcd's {@link EtcdSnapshot}.
+ * A backup file with its metadata. Its checksum has been verified, unless it comes from {@link #openUnchecked}. It is
+ * in one of three formats: Mandate's {@link Backup}, the {@link BareSnapshot} of release 0.0.1, or etcd's
+ * {@link EtcdSnapshot}.
  *
  * @param clusterId 0 if the file does not say
  * @param taken {@link Instant#EPOCH} if the file does not say

@@ -83,7 +83,9 @@ public final class BackupSurvey {
         return groupBytes.get(group);
     }
 
-    /** The values that clients could read, but not write again. */
+    /**
+     * The keys whose values exceed the write limit: after a restore, clients could read them but not put them again.
+     */
     public List<LargeValue> largeValues() {
         return List.copyOf(large);
     }

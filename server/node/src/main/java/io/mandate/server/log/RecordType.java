@@ -2,7 +2,10 @@ package io.mandate.server.log;
 
 import org.jspecify.annotations.Nullable;
 
-/** The types of records. The codes are on disk and never change. */
+/**
+ * The types of the records in a segment file of the write-ahead log. Each says what the fields of its {@link LogRecord}
+ * mean. The codes are on disk and never change.
+ */
 enum RecordType {
     /**
      * The first record of a segment. Index: the segment's sequence number; group: the version of the format; payload:

@@ -47,7 +47,8 @@ final class OperationPurge {
     }
 
     /**
-     * After an operation was recorded: deletes some with the retention of the oldest one, or else with this guard's.
+     * Deletes a batch of expired operations after one was recorded: those with the oldest row's retention if that row
+     * has expired, otherwise those with this guard's.
      */
     void run(OperationTable table, @Nullable MySqlOperations mySql, Found before) throws SQLException {
         if (before.first() == 0) {

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * of each completed {@code once} operation, numbered consecutively for each resource. The transaction has locked the
  * resource's fence row, so no two transactions assign the same number.
  *
+ * <p>If the guard's tables were vacuumed while empty, the plans that PostgreSQL makes then scan them until their next
+ * ANALYZE.
+ *
  * @param name of the table, as it stands in a statement
  */
 record OperationTable(FenceTable fence, String name) {

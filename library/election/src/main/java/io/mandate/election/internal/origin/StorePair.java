@@ -96,7 +96,7 @@ public final class StorePair {
         side(store).known = found;
     }
 
-    /** Whether this store is the target, and by these origins of it the name has yet to come from the source. */
+    /** Whether {@code store} is the target, and its origins show that the move has yet to bring the name there. */
     boolean awaits(LeaseStore store, Origins there, String name) {
         return target.is(store)
                 && covers(name)

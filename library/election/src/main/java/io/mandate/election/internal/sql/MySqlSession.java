@@ -68,7 +68,10 @@ public record MySqlSession(boolean isWritable, @Nullable Boolean isInTransaction
         return known;
     }
 
-    /** Returns the URL. It is kept for each of the driver's connections, because MariaDB's builds it by reflection. */
+    /**
+     * Returns the JDBC URL. It is cached for each physical connection, because MariaDB's driver builds it by
+     * reflection.
+     */
     public static String url(Connection connection) throws SQLException {
         Connection own = DriverInternals.innermost(connection);
         String known = URLS.get(own);

@@ -15,8 +15,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Limits the heap that a node's responses take together, like a semaphore of bytes. A call reserves memory before it
- * builds its response, and releases it when the client has read the response. If there is not enough, the call waits
- * for a limited time, and holds only its request meanwhile. Thread-safe.
+ * builds a large response, and releases it when the client has read the response. A write's small response is charged
+ * afterwards, and responses up to 1 KiB are not counted. If there is not enough, the call waits for a limited time, and
+ * holds only its request meanwhile. Thread-safe.
  */
 public final class AnswerRoom {
     private static final int WAITING_MAX = 10_000;

@@ -9,8 +9,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The listener of a call that is started later, on another thread. Events wait until then, and reach the service in
- * their order and one at a time, as gRPC promises. Few can wait: no message is requested before the start. Thread-safe.
+ * Buffers the events of a gRPC call that {@link ElectionWait} delays during a Raft election, and starts later on
+ * another thread. Events wait until then, and reach the service in their order and one at a time, as gRPC promises. Few
+ * can wait: no message is requested before the start. Thread-safe.
  */
 final class HeldCall<ReqT> extends ServerCall.Listener<ReqT> {
     private final Context context = Context.current();

@@ -71,7 +71,10 @@ final class CountedCall extends SimpleForwardingServerCall<Object, Object> {
         }
     }
 
-    /** The service of a stream sees that its answer was aborted, and tells its client. */
+    /**
+     * Sends a long response as ordinary messages. If it is aborted, a unary call fails here; a streaming service tells
+     * its client itself.
+     */
     private void sendWhole(LongAnswer answer) {
         boolean isOnly = getMethodDescriptor().getType().serverSendsOneMessage();
         List<LongMessage> messages = answer.messages();

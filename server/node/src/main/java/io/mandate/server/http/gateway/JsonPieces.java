@@ -10,7 +10,8 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a piece of a long answer, as the text that {@link GatewayJson} would print for the whole message.
+ * Encodes a {@link LongAnswer}, a response too large to build in memory, for the JSON gateway, one buffer at a time.
+ * Together the buffers hold the JSON that {@link GatewayJson} would print.
  *
  * @param isStream whether each message is a line of a stream
  */

@@ -127,8 +127,8 @@ public final class EntryCodec {
     }
 
     /**
-     * A group's note in the log. A position is an index (8) and a term (8). Format 2 of the log has neither of the two,
-     * and format 3 has no committed index.
+     * Encodes the state that the log keeps for a group beside its entries. A position is an index (8) and a term (8).
+     * Format 2 of the log lacks both positions, and formats 2 and 3 lack the committed index.
      *
      * <pre>
      *   Raft term (8) | vote (8) | last possibly lost position | position that all members have acknowledged |

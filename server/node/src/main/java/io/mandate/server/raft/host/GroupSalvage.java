@@ -25,7 +25,8 @@ import java.util.Optional;
  * the latest readable snapshot, and applies the log up to the first gap.
  *
  * <p>Entries after a gap are not applied, because their transactions would see another state than they did originally.
- * They are only scanned for raised revisions and changes to authentication, which the new cluster must not forget.
+ * They are only scanned for raised revisions, which the new cluster must exceed, and for the version of the users,
+ * which shows whether changes to authentication were lost.
  */
 final class GroupSalvage {
     private final SalvagedLog log;

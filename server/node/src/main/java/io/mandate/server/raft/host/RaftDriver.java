@@ -189,7 +189,10 @@ public final class RaftDriver {
         return groups.get(number);
     }
 
-    /** Makes the node give way if this thread stalls. The writer of the log is always watched. */
+    /**
+     * Has the {@link StallDetector} watch a thread, so that the node leaves leadership to others if it hangs. The log's
+     * writer is always watched.
+     */
     void watch(String thread, StallDetector.Duty duty, Watched watched) {
         tasks.execute(() -> detector.watch(thread, duty, watched));
     }

@@ -38,8 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives a restore or {@code --force-new-cluster} access to the data directory of a node that is not running. The
- * directory is locked until this object is closed. Used by one thread.
+ * Gives a restore, a migration or {@code --force-new-cluster} access to the data directory of a node that is not
+ * running. The directory is locked until this object is closed. Used by one thread.
  */
 public final class StoppedNode implements AutoCloseable {
     /** The file by which {@link #finishRestore} knows that the node's flags still name the lost cluster. */

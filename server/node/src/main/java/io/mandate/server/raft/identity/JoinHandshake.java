@@ -14,9 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Collects the other members' responses to this node's first connections, and fails the start if they reject its data
- * directory. They do so if it is empty although the member had data, so that it could vote twice in a term, if the
- * member has been replaced, or if it belongs to another cluster. Unreachable members are skipped.
+ * Collects the other members' responses to this node's first connections. The start fails if they reject a new data
+ * directory, as when the member had data before and could vote twice, or if a renamed node meets another cluster. If
+ * the member has been replaced, the directory is reported as damaged, so that it is repaired. Unreachable members are
+ * skipped.
  */
 public final class JoinHandshake {
     /** The timeout for members that neither respond nor refuse the connection. */

@@ -11,8 +11,9 @@ import java.util.function.LongUnaryOperator;
  * a second restore yields the same ids. Their low 24 bits are therefore a fixed pattern, which tells every node that
  * equal ids do not prove the same cluster. An ordinary id that has the pattern by chance only causes needless checks.
  *
- * <p>If there is only one member, its ids also depend on the time. With several, the cluster id that clients see also
- * depends on when the restore finished. The ids of leases and of added members are random, so no restore repeats them.
+ * <p>If there is only one member, its ids also depend on the time, and lack the pattern. With several, the cluster id
+ * that clients see also depends on when the restore finished. The ids of leases and of added members are random, so no
+ * restore repeats them.
  */
 public final class RestoredIds {
     private static final long MARK = 0x5e5704;

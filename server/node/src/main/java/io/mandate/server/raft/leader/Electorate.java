@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
  * has no leader.
  *
  * @param connected the number of voters that are connected, including this member
- * @param awaited the peer URLs of the disconnected members, by hexadecimal id. An election must wait for them if it
- *     depends on a voter whose log is possibly truncated
+ * @param awaited the peer URLs of the disconnected voters and learners due for promotion, except those given up, by
+ *     hexadecimal id. An election must wait for them if it depends on a voter whose log is possibly truncated
  * @param possiblyTruncated whether this member may have lost what it acknowledged
  */
 public record Electorate(int voters, int connected, Map<String, String> awaited, boolean possiblyTruncated) {
