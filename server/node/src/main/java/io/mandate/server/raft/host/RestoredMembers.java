@@ -88,11 +88,8 @@ final class RestoredMembers implements PeerListener {
                     .map(otherDisk -> "member " + Long.toHexString(id) + " is of another restore of the same file:"
                             + " stop the node that is left from the earlier one. If only one member was restored"
                             + " again, start it with an empty --data-dir and --initial-cluster-state existing");
-        } else if (mayMeetUnknownInitialMember()) {
-            reason = Optional.empty();
         } else {
-            reason = Optional.of("member " + Long.toHexString(id) + " may be of a later restore of the same file,"
-                    + " and is accepted only while the other members have a majority: start them, or restore all");
+            reason = rejectionOfUnknown(id);
         }
         if (reason.isPresent()) {
             refused.add(id);
@@ -110,21 +107,26 @@ final class RestoredMembers implements PeerListener {
         return refused.contains(member);
     }
 
-    /**
-     * Whether an unknown initial member may be accepted: only before the first election, or while the cluster has a
-     * majority.
-     */
-    private boolean mayMeetUnknownInitialMember() {
+    /** An unknown initial member is accepted only before the first election, or while the cluster has a majority. */
+    private Optional<String> rejectionOfUnknown(long id) {
         Started node = started.copy()
                 .completeOnTimeout(null, identity.isFresh() ? 0 : LOAD_MILLIS_MAX, TimeUnit.MILLISECONDS)
                 .join();
         if (node == null) {
-            return identity.isFresh();
+            return identity.isFresh()
+                    ? Optional.empty()
+                    : Optional.of(
+                            "member " + Long.toHexString(identity.options().memberId())
+                                    + " is still loading its restored data; the connection is retried by itself");
         }
         RaftReplica groupZero = node.replicas().get(0);
-        return node.replicas().stream().allMatch(replica -> replica.term() <= StoppedNode.RESTORED.term())
+        if (node.replicas().stream().allMatch(replica -> replica.term() <= StoppedNode.RESTORED.term())
                 || groupZero.status().hasLeader()
-                || reachesMajority(groupZero.members(), node.network());
+                || reachesMajority(groupZero.members(), node.network())) {
+            return Optional.empty();
+        }
+        return Optional.of("member " + Long.toHexString(id) + " may be of a later restore of the same file,"
+                + " and is accepted only while the other members have a majority: start them, or restore all");
     }
 
     private boolean reachesMajority(Members members, PeerNetwork network) {

@@ -25,7 +25,7 @@ public record Electorate(int voters, int connected, Map<String, String> awaited,
         }
         if (awaited.isEmpty()) {
             return "a majority is connected but elects no leader: check the logs of all members for errors, and for"
-                    + " 'stalled'";
+                    + " 'stalled' and 'disk-is-copy'";
         }
         String cause = possiblyTruncated
                 ? "this member may have lost a write, by a power failure or an older image of its disk, so"
