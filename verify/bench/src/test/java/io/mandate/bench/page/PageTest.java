@@ -1,5 +1,6 @@
 package io.mandate.bench.page;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.bench.metric.Metrics;
@@ -65,8 +66,8 @@ class PageTest {
     @Test
     void groupsAreComparedWithinEachRound(@TempDir Path directory) throws IOException {
         Findings groups = measured("aaaaaaaa", "small");
-        String one = Metrics.GROUPS.get(1).throughput().id();
-        String many = Metrics.GROUPS.get(16).throughput().id();
+        String one = requireNonNull(Metrics.GROUPS.get(1)).throughput().id();
+        String many = requireNonNull(Metrics.GROUPS.get(16)).throughput().id();
         List.of(1_000, 4_000, 2_000).forEach(rate -> groups.add("mandate", one, rate));
         List.of(1_500, 1_000, 1_800).forEach(rate -> groups.add("mandate", many, rate));
         groups.write(directory.resolve("groups.json"));
