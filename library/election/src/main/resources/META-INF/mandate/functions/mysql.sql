@@ -143,7 +143,7 @@ BEGIN
 END
 //
 
--- As MySqlLook: gives the transaction of an earlier term 50 ms, then ends its session. Only between transactions.
+-- As MySqlHolderCheck: gives an earlier term's transaction 50 ms, then ends its session. Only between transactions.
 DROP PROCEDURE IF EXISTS mandate_internal_evict
 //
 CREATE PROCEDURE mandate_internal_evict(name LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin,
