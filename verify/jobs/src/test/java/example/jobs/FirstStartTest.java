@@ -31,6 +31,7 @@ class FirstStartTest {
     private static final String SEQUENCE = "CREATE SEQUENCE invoice_ids";
 
     @Test
+    @Tag("long")
     void h2HasNoWarning() throws Exception {
         Server server = Server.createTcpServer("-tcpPort", "0").start();
         try {
@@ -55,6 +56,7 @@ class FirstStartTest {
 
     /** Only the user knows whether a failover of MySQL can lose commits. */
     @Test
+    @Tag("long")
     void mySqlAsksEachInstanceForOnePropertyUntilItIsSet() throws Exception {
         String url = Database.MYSQL.create();
         createSchema(url, "CREATE TABLE invoice_ids AS SELECT 1 AS next_val");
