@@ -34,7 +34,10 @@ public final class Holders {
         return RunState.of(term.token(), token, isConfirmed(store, leader.get()));
     }
 
-    /** Whether the leader's lease is live. With emulated leases, a dead leader's key stays until a rival removes it. */
+    /**
+     * Whether the leader's lease appears live, which for an emulated lease is judged by wall clocks. With emulated
+     * leases, a dead leader's key stays until a rival removes it.
+     */
     private static boolean isConfirmed(LeaseStore store, Entry leader) {
         return !(store instanceof EmulatedLeases emulated)
                 || Survey.await(emulated.reader().leases(List.of(leader.leaseId()))).stream()

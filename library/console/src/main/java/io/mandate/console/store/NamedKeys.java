@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * Reads the keys of the elections and partitioned workloads with given names into a {@link Snapshot}. It lists only
- * their prefixes, so it also works where the store cannot list all keys or the user may not read them all. An instance
- * serves one poll.
+ * their prefixes and the records of moves, so it also works where the store cannot list all keys or the user may not
+ * read them all. An instance serves one poll.
  */
 final class NamedKeys {
     /** Returns the keys with any of some prefixes, by one request. */
@@ -113,7 +113,10 @@ final class NamedKeys {
         return refused.stream().noneMatch(prefix::startsWith);
     }
 
-    /** Reads the records of moves. Elections work without that permission, so it warns only if one was moved. */
+    /**
+     * Reads the records of moves. Elections work without that permission, so a denial is reported only if one was
+     * moved.
+     */
     private void readMoves() {
         try {
             lists.of(List.of(KeyLayout.movePrefix())).forEach(into::add);

@@ -5,7 +5,8 @@ import io.mandate.election.store.LeaseStore;
 import java.util.List;
 
 /**
- * The {@link Survey} for a store with native leases. It reads only the elections and workloads whose names are given.
+ * The default {@link Survey} for a store with native leases. It reads only the elections and workloads whose names are
+ * given.
  */
 public record NamedSurvey(LeaseStore store) implements Survey {
     /** The maximum number of keys that are read under one prefix. */

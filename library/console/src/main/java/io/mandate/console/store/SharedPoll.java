@@ -21,7 +21,10 @@ final class SharedPoll implements AutoCloseable {
     private static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
     private static final long PAUSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-    /** The pause after a poll as a multiple of its duration, so that polling takes at most a fifth of the time. */
+    /**
+     * The pause after a poll as a multiple of its duration, so that polling takes at most a fifth of the time, unless
+     * the pause reaches {@link #PAUSE_NANOS_MAX}.
+     */
     private static final int PAUSE_PER_WORK = 4;
 
     private static final long IDLE_SECONDS = 5;

@@ -18,8 +18,8 @@ import java.util.function.ToLongFunction;
 /**
  * Groups the raw keys of a store into elections, partitioned workloads and jobs, for the console's views. A key counts
  * as a candidate of the election {@code NAME} if it is named {@code NAME/LEASE} or {@code NAME/LEASE-…}, where
- * {@code LEASE} is the id of its lease. All other keys are recognised through the library's {@link KeyLayout}.
- * Thread-safe if its {@link KeySource} is.
+ * {@code LEASE} is the hexadecimal id of its lease. All other keys are recognised through the library's
+ * {@link KeyLayout}. Thread-safe if its {@link KeySource} is.
  */
 public final class ElectionIndex {
     /** The maximum number of leased keys that are examined, and also of the keys of histories and jobs. */

@@ -23,9 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ordinary file at the guarded path, which holds a copy of the newest version for other programs to read. Each
- * write replaces it by renaming a new file, so this class carries its permissions, owner and other attributes over to
- * that new file. Thread-safe.
+ * The ordinary file at the guarded path, which holds a copy of the newest version for other programs to read. It is
+ * updated after a write has taken effect, so it can lag behind. A write replaces it by renaming a new file, so this
+ * class carries its permissions, owner and other attributes over to that new file, as far as the process is permitted
+ * to. Thread-safe.
  */
 final class PlainFile {
     private static final Logger LOG = LoggerFactory.getLogger(PlainFile.class);

@@ -17,15 +17,15 @@ import java.util.regex.Pattern;
  * was lost whether its write took effect, even if others have written since. If the list has its id, it did. If the
  * list has the version that it meant to replace but not its id, it did not and never will.
  *
- * <p>An id ends with the {@linkplain Fence#writer writer}, which saves a separate header. Older releases write shorter
- * ids, and the writer is then unknown.
+ * <p>The id of a guarded write ends with the {@linkplain Fence#writer writer}, which saves a separate header. Older
+ * releases write shorter ids, and the writer is then unknown.
  *
  * @param ids 1 to {@value #LENGTH_MAX}
  */
 record Lineage(List<String> ids) {
     /**
-     * 32 ids of 20 characters leave most of the 2 KB that S3 allows for metadata. Fewer writes than that happen while a
-     * writer checks an unknown outcome.
+     * 32 ids of 20 characters leave most of the 2 KB that S3 allows for metadata. Usually fewer writes than that happen
+     * while a writer checks an unknown outcome; otherwise the outcome stays unknown.
      */
     static final int LENGTH_MAX = 32;
 

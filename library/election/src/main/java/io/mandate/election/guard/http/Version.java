@@ -6,7 +6,7 @@ import io.mandate.election.guard.Fence;
  * One version of a guarded object as it was read: the public {@link StoredObject}, plus the metadata that the guard
  * needs to check and prepare the next write.
  *
- * @param codings the content encodings that remain after the guard has removed its own gzip
+ * @param codings the content encodings of the content as the work sees it, without the gzip that the guard has unpacked
  */
 record Version(
         StoredObject object,

@@ -6,10 +6,10 @@ import io.mandate.election.internal.sql.Recent;
 import java.util.Objects;
 
 /**
- * An in-memory substitute for the writer column of a {@link JdbcRow} whose table has none. Two stores can issue the
- * same fencing token, and such a row cannot tell their terms apart. So when a row refuses a write, this class remembers
- * the larger token that it found there. A term that later gets the same token cannot have written it, and is refused
- * too. Thread-safe.
+ * A partial substitute, known only to this process and limited in size, for the writer column of a {@link JdbcRow}
+ * whose table has none. Two stores can issue the same fencing token, and such a row cannot tell their terms apart. So
+ * when a row refuses a write, this class remembers the larger token that it found there. A term that later gets the
+ * same token cannot have written it, and is refused too. Thread-safe.
  */
 final class SeenWriters {
     private static final int ENTRIES_MAX = 16_384;

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether this candidate should give way to another one in the queue. Confined to its {@link Candidacy}.
  *
- * <p>A candidate that wants a single term gives way only to a higher priority. A candidate that campaigns again after
- * each term, as one with scheduled jobs does, is <em>endless</em>. It gives way first to a hand-over request, which a
- * follower makes for an overdue job that the leader does not run, and then according to the {@link Ranking}.
+ * <p>Most candidates give way only to a higher priority. A candidate that runs scheduled jobs, or holds an election for
+ * a move, is <em>endless</em>. It gives way first to a hand-over request, which a follower makes for an overdue job
+ * that the leader does not run, and then according to the {@link Ranking}.
  *
  * <p>Candidates never all give way. The first one that requests a hand-over leads; otherwise the endless candidate with
  * the best rank does, or if there is none, the candidate with the highest priority.

@@ -20,7 +20,10 @@ public abstract class Campaign {
     /** A term has begun. Must call {@link Candidate#workReturned} when nothing is done under it any more. */
     protected abstract void began(HeldTerm term);
 
-    /** Whether it campaigns again after each term, and so honours weights and hand-over requests. From any thread. */
+    /**
+     * Whether it campaigns again after every term, not just until some work is done, and so honours weights and
+     * hand-over requests. From any thread.
+     */
     protected boolean isEndless() {
         return false;
     }

@@ -37,8 +37,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The implementation behind a public {@code Election}. It assembles one {@link Candidate} with its term history and
- * leader observers, starts its campaigns, and closes them all. Candidates with the same store and lease settings share
- * one {@link StoreLoop}. Thread-safe.
+ * leader observers, starts its campaigns, and closes them all. Candidates of one runtime with the same store object and
+ * lease settings share one {@link StoreLoop}. Thread-safe.
  */
 public final class ElectionDriver {
     private static final AtomicLong CANDIDACIES = new AtomicLong();
@@ -173,7 +173,10 @@ public final class ElectionDriver {
         closeWork = work;
     }
 
-    /** Keeps the JVM alive until the future completes, unless the application has turned off the shutdown hook. */
+    /**
+     * Keeps the JVM alive until the future completes, unless the application has turned off the shutdown hook or asked
+     * for the behaviour of release 0.0.2.
+     */
     public void keepJvmAliveUntil(CompletableFuture<?> end) {
         if (options.leavesAtShutdown() && !Compatibility.isEarlier()) {
             runtime.keepJvmAliveUntil(end);

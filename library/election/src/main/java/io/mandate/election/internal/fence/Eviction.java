@@ -20,9 +20,9 @@ import org.slf4j.Logger;
  * The constants, rules and logging that {@link PostgresEviction} and {@link MySqlEviction} share.
  *
  * <p>Eviction means that a new leader terminates the database session of a frozen former leader, whose open transaction
- * would otherwise keep the fence row locked. Each guarded transaction carries a tag that shows its term to other
- * sessions, and only sessions with the tag of an earlier term are terminated. This only speeds up a failover; safety
- * comes from the token in the row. Thread-safe.
+ * would otherwise keep the fence row locked. Where eviction is enabled, a guarded transaction carries a tag that shows
+ * its term to other sessions, and only sessions with the tag of a term that {@linkplain #precedes precedes} the new one
+ * are terminated. This only speeds up a failover; safety comes from the token in the row. Thread-safe.
  */
 public final class Eviction {
     /** How long a former leader's transaction gets to commit before its session is terminated. */

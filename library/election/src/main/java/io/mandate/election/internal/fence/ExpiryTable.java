@@ -16,8 +16,8 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Reads and writes the bookkeeping rows of {@link FenceExpiry} within one transaction. A "due" row says when an unused
- * fence may be deleted. The "horizon" row holds a time; terms that date from before it are refused, because the fence
- * that would refuse them may be gone.
+ * fence may be deleted. The "horizon" row holds a time; a per-key lock's term that dates from before it may neither
+ * create a fence nor take one over from another counter, because the fence that would refuse it may be gone.
  *
  * <p>The rows are kept in the fence table, because an application may lack the right to add a table or an index. Their
  * names begin with a space, which no resource name does, so older releases never read them.
