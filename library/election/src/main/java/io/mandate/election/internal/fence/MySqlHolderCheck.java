@@ -54,7 +54,8 @@ final class MySqlHolderCheck implements AutoCloseable {
 
     /**
      * Returns the predecessor that holds the row, if the committed fence admits the term. A holder's row is uncommitted
-     * if it is seen before and after a committed one that differs; {@link #end} takes the second check.
+     * if it is seen before and after a committed one that differs; {@link #end} makes the second of those uncommitted
+     * reads.
      */
     @Nullable
     HolderRow predecessor() throws SQLException {

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Detects on MySQL and MariaDB that another database of the server has a fence table for the same data;
+ * Detects on MySQL and MariaDB that another database of the server may have a fence table for the same data;
  * {@link SecondFence} explains the problem. The check exists twice. Calls run it from Java, because the user may lack
  * the right to create procedures. Generated migration scripts run it as a temporary procedure, because MySQL has no
  * anonymous blocks. Confined to its connection.

@@ -24,7 +24,10 @@ final class OperationPurge {
      */
     private static final int ROWS_MAX = 100;
 
-    /** A purge waits until the retained count is exceeded by a thousandth, so that few calls pay for one. */
+    /**
+     * A purge by count waits until the count is exceeded by a thousandth, or by one batch if that is less, so that few
+     * calls pay for one.
+     */
     private static final int SLACK = 1_000;
 
     /** Scatters consecutive numbers: 2^64 divided by the golden ratio (Knuth, TAOCP 6.4). */

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Locks a fence row with standard SQL, for databases that have no {@link FenceLock} of their own. It terminates no
- * sessions, so a new leader waits until a former leader's open transaction ends.
+ * sessions, so a new leader waits until a former leader's open transaction ends, or the lock timeout passes.
  */
 final class PlainLock implements FenceLock {
     @Override

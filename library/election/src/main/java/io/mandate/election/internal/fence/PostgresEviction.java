@@ -29,8 +29,8 @@ final class PostgresEviction {
     private record Sighting(long transaction, boolean hasOthers) {}
 
     /**
-     * The interval of searches for stale transactions. It equals the shortest lock timeout, so the write after a
-     * timeout always searches.
+     * The interval of searches for stale transactions once the row is the term's own. It equals the shortest lock
+     * timeout, so the write after a timeout always searches.
      */
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Locks a resource's fence row on PostgreSQL. It first tries with {@code SKIP LOCKED}, which never waits. Only a write
- * that finds the row locked pays for the slow path, which searches {@code pg_locks} for a frozen former leader, sets
+ * that finds the row locked pays for the slow path, which may search {@code pg_locks} for a frozen former leader, sets
  * {@code lock_timeout}, and waits.
  */
 final class PostgresLock implements FenceLock {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Detects a dangerous misconfiguration: writers of the same data use {@code mandate_fence} tables in two different
- * schemas, so neither table refuses the stale leaders of the other.
+ * Looks for signs of a dangerous misconfiguration: writers of the same data use {@code mandate_fence} tables in two
+ * different schemas, so neither table refuses the stale leaders of the other.
  *
  * <p>The guard's tables are in the named schema, or else where the connection finds them. So one writer that names a
  * schema and one that does not can miss each other. But a schema for each tenant looks much the same, so the evidence

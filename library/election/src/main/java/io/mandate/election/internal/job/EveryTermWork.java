@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Implements {@code Election.runInEveryTerm}: starts the work on a worker thread when a term begins, and interrupts it
- * when the term ends. If the work fails, the candidate resigns so that another one can try. Runs on the loop.
+ * when the term ends or the drain timeout passes. If the work fails, the candidate resigns so that another one can try.
+ * Runs on the loop.
  */
 final class EveryTermWork {
     private static final Logger LOG = LoggerFactory.getLogger(EveryTermWork.class);

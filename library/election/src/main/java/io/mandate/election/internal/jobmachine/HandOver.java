@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * The state machine by which a leader with scheduled jobs hands over gracefully. It decides which runs may still begin,
  * and when the term can be given up.
  *
- * <p>The leader is <em>outranked</em> if another candidate requests a hand-over or has a better rank. That interrupts
- * no run. The jobs finish what was due when the hand-over began. For as long as that takes, the other jobs go on; then
+ * <p>The leader is <em>outranked</em> if another candidate waits for it to become idle, such as one that requests a
+ * hand-over or has a larger weight. That interrupts no run, unlike the urgent claim of a higher priority at the same
+ * weight. The jobs finish what was due when the hand-over began. For as long as that takes, the other jobs go on; then
  * the candidate resigns.
  *
  * <p>Once the candidate resigns, no run begins. But a run that ignores its interruption keeps the term, and must not

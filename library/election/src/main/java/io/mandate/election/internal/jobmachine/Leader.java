@@ -49,7 +49,10 @@ import java.util.function.Predicate;
  * @param mayBegin whether the hand-over allows a run that became due at a time
  */
 record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step step, Predicate<Instant> mayBegin) {
-    /** The longest wait between two reads, because the wall clock may be set, or a notification may be lost. */
+    /**
+     * The longest timer, after which the job's record is read again: the wall clock may have been set, or a
+     * notification lost.
+     */
     private static final Duration POLL_MAX = Duration.ofSeconds(30);
 
     /** How often to check whether the term of another election still has the job. */

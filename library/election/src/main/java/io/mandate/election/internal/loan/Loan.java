@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * returned, the connection and all objects obtained from it stop working, so no later write bypasses the guard.
  *
  * <p>SQL that is {@linkplain SqlText recognized} as ending the transaction is refused. For SQL whose effect is unknown,
- * {@link Continuity} checks afterwards. Thread-safe.
+ * {@link Continuity} checks afterwards, where the database can tell. Thread-safe.
  */
 public final class Loan {
     private final Connection real;

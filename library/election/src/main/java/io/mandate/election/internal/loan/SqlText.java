@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 
 /**
  * Classifies an SQL statement by its keywords: whether it ends the transaction, is DDL, or only reads. This is a
- * heuristic and not a parser. It catches an explicit COMMIT in guarded work, but cannot see what a procedure does.
+ * heuristic and not a parser. It catches a COMMIT at the start of a text, but cannot see what a procedure does.
+ * {@link #of}, which checks guarded work, does not classify further statements in the same text.
  *
  * @param name the statement's first word
  */

@@ -116,6 +116,7 @@ public final class LockDriver<H> {
     /**
      * Keeps observing the holder's lease after a caller has given up. An emulated lease expires only while a client
      * observes it for a whole TTL, so callers with short timeouts would otherwise never get a dead holder's lock.
+     * Closing waits for the observation.
      */
     private synchronized void finishObservation(LeaseStore store) {
         if (isClosed() || !observation.isDone() || store.guarantees().expiry() != Expiry.OBSERVER) {

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The holder's side of the option {@code earlyTakeOver}: binds each lease of a {@link StoreLoop} to a connection to the
  * store. If the process dies and the connection closes, the lease ends after a short grace period instead of the full
- * TTL. Does nothing if the option is off. Thread-safe.
+ * TTL. Does nothing if the option is off, and only warns if the store does not support it. Thread-safe.
  */
 final class EarlyTakeOver implements LeaseBinding.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(EarlyTakeOver.class);

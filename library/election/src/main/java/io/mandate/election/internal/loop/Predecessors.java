@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Speeds up a restart after a crash. If an election's queue has a key of an earlier process on this host that
- * {@link ProcessMarks} proves dead, this class revokes that key's lease. Each lease is tried once; if that fails, it
- * expires after its TTL. Confined to the loop, except {@link #ownMark}.
+ * {@link ProcessMarks} found dead before the first election of this process, this class revokes that key's lease. Each
+ * lease is tried once; if that fails, it expires after its TTL. Confined to the loop, except {@link #ownMark}.
  */
 public final class Predecessors {
     private static final Logger LOG = LoggerFactory.getLogger(Predecessors.class);

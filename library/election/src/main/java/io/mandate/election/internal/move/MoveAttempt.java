@@ -30,8 +30,9 @@ import java.util.stream.Stream;
  *   <li>Open the target, by recording the arrival there.
  * </ol>
  *
- * <p>The move never acquires the application's locks, so their callers do not wait. {@link Clearance} keeps their
- * holders in the two stores apart, until a {@link Drain} has seen the last one in the source finish.
+ * <p>The move does not keep the application's locks, so their callers do not wait: where {@link SourceHolders} queues
+ * for one, it releases the lock as soon as it gets it. {@link Clearance} keeps their holders in the two stores apart,
+ * until a {@link Drain} has seen the last one in the source finish.
  */
 final class MoveAttempt {
     /** A name in both stores; the sides are equal for a move in place. */

@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 
 /**
  * One end of a move: an election or lock name in the source or the target store, with the operations that a
- * {@link MoveAttempt} performs there. An update first checks that the attempt still leads the elections that it has
- * taken. Thread-safe.
+ * {@link MoveAttempt} performs there. Each write of a value first checks that the attempt still leads the elections
+ * that it has taken. Thread-safe.
  */
 record Side(LeaseStore store, String name, ElectionHolds holds) {
     /** Marks the jobs that have left. A leader of 0.0.3 knows no moves, and runs no job of a larger token. */
