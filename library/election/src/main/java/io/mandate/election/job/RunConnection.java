@@ -13,9 +13,11 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces the rules of a guarded job on one JDBC connection. The job may always read, but may write only in a
- * transaction whose fencing token has been checked, and the check is confirmed before the commit. In a job that commits
- * in {@link Pieces}, the first statement of a transaction triggers the check.
+ * Enforces the rules of a guarded job on one JDBC connection. The job may read anywhere, but may write only in a
+ * transaction whose fencing token has been checked, and the check is confirmed before the commit. Writes that are
+ * declared {@link Unguarded} and those of id generators need no such transaction. In a job that commits in
+ * {@link Pieces}, the first statement of a transaction triggers the check, unless it is a read on a read-only
+ * connection.
  *
  * <p>This works at the JDBC level, below any framework, so it also covers auto-commit and what JPA flushes at the
  * commit.

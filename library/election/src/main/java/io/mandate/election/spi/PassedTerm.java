@@ -63,7 +63,8 @@ final class PassedTerm implements TermState {
     }
 
     /**
-     * For a lock, the deadline minus {@link #remaining} is the time of acquisition, which the expiry of fences needs.
+     * For a keyed lock, the deadline minus {@link #remaining} is the time of acquisition, which the expiry of fences
+     * needs.
      */
     @Override
     public Instant deadline() {

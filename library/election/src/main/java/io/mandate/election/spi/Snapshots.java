@@ -5,8 +5,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * Finds out whether a JDBC transaction may be reading from a snapshot that it took earlier, and so may miss later
- * commits.
+ * Finds out whether a JDBC transaction at REPEATABLE READ may be reading from a snapshot that it took earlier, and so
+ * may miss later commits. It does not report transactions at other levels, including SERIALIZABLE.
  *
  * @since 0.1
  */

@@ -18,10 +18,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads and caches a store's {@link Origins}, which a candidate needs before each term to compute its fencing token and
- * to learn of moves. Concurrent callers share one request, and no returned stage fails. Thread-safe.
+ * to learn of moves. Only one read is in flight at a time, and callers that need a fresh answer meanwhile share the
+ * next one. No returned stage fails. Thread-safe.
  *
- * <p>If the store keeps denying the read, terms begin without this information, because the store's user may lack the
- * permission. Guards still distinguish such terms, and refuse them if the election was moved.
+ * <p>If the store keeps denying the read, terms begin with what was last read, if anything, because the store's user
+ * may lack the permission. Guards still distinguish such terms, and refuse them if the election was moved.
  */
 public final class OriginReader {
     private static final Logger LOG = LoggerFactory.getLogger(OriginReader.class);

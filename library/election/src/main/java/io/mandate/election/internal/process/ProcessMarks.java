@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Lets a restarted process recognise the election keys of dead processes on the same host, so that it can revoke their
  * leases instead of waiting for the TTL. Each process puts a random id, its mark, into its keys, and creates an empty
- * temporary file whose name links the mark to its process id. If the file exists and the process does not, the keys are
- * dead. If the file is lost, the lease simply expires.
+ * temporary file whose name links the mark to its process id. If the file is from the same boot and namespaces, and its
+ * process has certainly ended, the keys are dead. If the file is lost, the lease simply expires.
  *
  * <p>The key itself cannot name the process: machines that were cloned from one snapshot have the same boot id, and
  * each would miss the processes of the others. Nor can the file name the lease: a restored store gives its id to

@@ -18,7 +18,8 @@ import java.util.Optional;
 /**
  * Reconciles the schedule that this candidate is configured with and the one in the job's stored record. They differ
  * after a deployment has changed the schedule. The new schedule then applies from the moment of the take-over, and
- * slots that were already due under the old one stay due. Pure and immutable.
+ * slots that were already due under the old one stay due, as far as its {@link ScheduleText} determines them. Pure and
+ * immutable.
  */
 final class OwnSchedule {
     private final JobPolicy policy;

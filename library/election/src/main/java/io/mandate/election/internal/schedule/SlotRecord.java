@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The stored claim of a job's latest slot (due time). A leader writes it by compare-and-set before the work runs, so
- * that only one leader begins each slot. Times are by the wall clock of that leader.
+ * that two leaders cannot both take the slot as new. A run that fails or is cut off may still be repeated, also by a
+ * later leader. Times are by the wall clock of the leader that wrote them.
  *
  * @param slot when it was due
  * @param token the token of the term in which it ran

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 
 /**
  * One transaction on a connection borrowed from a data source. Closing it rolls back unless it was committed, and
- * restores auto-commit and isolation. If that fails, the connection is aborted, so the pool never reuses it with
- * changed settings. Confined to its thread.
+ * restores auto-commit and isolation. If that fails, the connection is aborted where the driver supports that, so that
+ * the pool does not reuse it with changed settings. Confined to its thread.
  */
 public final class Transaction implements AutoCloseable {
     private static final Logger LOG = GuardLog.of("Transaction");

@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The three prioritised request queues from an event loop to its store: for campaigns, for leaders' routine polls, and
- * for term histories. They throttle bursts, as when all elections campaign again after an outage, so that the load
- * cannot delay renewals until the lease expires (invariant E11). Lease requests bypass the queues. Confined to the
- * loop.
+ * The three prioritised request queues from an event loop to its store: for campaigns and other urgent requests, for
+ * routine polls, and for term histories. They throttle bursts, as when all elections campaign again after an outage, so
+ * that the load cannot delay renewals until the lease expires (invariant E11). Lease requests bypass the queues.
+ * Confined to the loop.
  *
  * <p>A lane waits while one of higher priority has requests queued, but sends at least once a second. The campaign lane
  * aims at twice the store's lowest recent latency plus an allowance for queueing. The other lanes get an eighth of that
@@ -79,7 +79,7 @@ public final class Lanes {
         return campaigns;
     }
 
-    /** For leaders' polls of their own keys, which nearly never find anything new. Yields to campaigns. */
+    /** For polls of leaders' own keys and of job records, which nearly never find anything new. Yields to campaigns. */
     public LeaseStore polls() {
         return polls;
     }

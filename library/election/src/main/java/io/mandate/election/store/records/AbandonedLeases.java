@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Decides whether the holder of an emulated lease is dead, and ends the lease if so. Such a lease expires only while
- * another client observes it for its whole duration, which a one-off caller, such as an attempt to lock without
- * waiting, would never do. Confined to the loop.
+ * Decides whether the holder of an emulated lease has stopped renewing it, and ends the lease if so. Such a lease
+ * expires only while another client observes it for its whole duration, which a one-off caller, such as an attempt to
+ * lock without waiting, would never do. Confined to the loop.
  *
  * <p>The holder dates each renewal by its wall clock. If the date is recent by this machine's wall clock, the lease is
  * taken to live. Otherwise it is observed until it is renewed, or until {@link Leases} may end it by this machine's

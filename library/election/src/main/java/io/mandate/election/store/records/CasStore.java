@@ -127,7 +127,8 @@ public interface CasStore extends AutoCloseable {
     }
 
     /**
-     * A precondition of a write: a second record that must still have a given version.
+     * A precondition of a write: a second record that must have a given version at some moment between the call and the
+     * write. The check need not be atomic with the write.
      *
      * @param name the name of the record
      * @param version the version that was last read or written
