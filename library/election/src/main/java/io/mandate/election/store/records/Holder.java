@@ -1,8 +1,9 @@
 package io.mandate.election.store.records;
 
 /**
- * The role of an emulated lease's holder in its elections, which determines how long a renewal lasts. A leader's death
- * must be noticed within one TTL. Waiting candidates get longer leases, and so write to the store less often.
+ * The role of an emulated lease's holder in its elections, which determines how long a renewal lasts. A leader's lease
+ * lasts one TTL, so that its death is noticed soon. Waiting candidates get longer leases, and so write to the store
+ * less often.
  */
 enum Holder {
     /** Writes three times in a TTL. */

@@ -319,7 +319,7 @@ final class KeyWatches implements Keys.Listener {
         return Math.max(floor, Math.min(longest, soon));
     }
 
-    /** Returns the pause before the next poll, which is no later than the lease's possible expiry. */
+    /** Returns the pause before the next poll, cut short to end just after the lease's possible expiry. */
     private long pauseNanos(Entry observed) {
         long pauseNanos =
                 leases.lastKnown(observed.leaseId()).map(this::pauseNanos).orElse(POLL_NANOS_WITHOUT_LEASE);

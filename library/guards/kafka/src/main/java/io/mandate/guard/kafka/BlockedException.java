@@ -1,8 +1,8 @@
 package io.mandate.guard.kafka;
 
 /**
- * Thrown when the Kafka guard cannot write for a reason that retrying will not fix, such as a missing fence topic or a
- * hanging transaction. It carries the remedy for the operator.
+ * Thrown when the Kafka guard cannot write for a known reason that an immediate retry will not fix, such as a missing
+ * fence topic or a hanging transaction. It carries the remedy for the operator.
  */
 final class BlockedException extends RuntimeException {
     private static final long serialVersionUID = 1L;

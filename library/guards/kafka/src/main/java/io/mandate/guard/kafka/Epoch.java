@@ -4,7 +4,8 @@ import java.util.Optional;
 
 /**
  * The producer id and producer epoch, which together identify one Kafka transaction. A transactional id keeps its
- * producer id, and the epoch grows by one with each transaction and each call of {@code initTransactions}.
+ * producer id until the epochs are used up, and the epoch grows by one with each transaction and each call of
+ * {@code initTransactions}.
  */
 record Epoch(long producerId, int number) {
     /** The commit of a later epoch gives the producer another id. */

@@ -109,7 +109,11 @@ final class FenceLog implements AutoCloseable {
         return Objects.requireNonNull(latest.get());
     }
 
-    /** Searches backwards from a stable offset in growing windows, until the visitor returns true for a record. */
+    /**
+     * Searches backwards from a stable offset in growing windows, through {@link #SEARCHED_MAX} offsets at most. Each
+     * window is visited in full, oldest record first. The search ends after a window in which the visitor returned
+     * true.
+     */
     void search(long least, long stableEnd, Deadline deadline, Predicate<ConsumerRecord<byte[], byte[]>> visitor) {
         long floor = Math.max(least, stableEnd - SEARCHED_MAX);
         long to = stableEnd;
@@ -180,7 +184,10 @@ final class FenceLog implements AutoCloseable {
         checkOpenTransaction(deadline, transactionalId);
     }
 
-    /** Returns the first open transaction, or empty if the brokers report none. Throws if it hangs. */
+    /**
+     * Returns the first open transaction, or empty if the brokers report none or do not answer. Throws if it is found
+     * to hang.
+     */
     private Optional<OpenTransaction> checkOpenTransaction(Deadline deadline, @Nullable String onlyOfId) {
         Deadline checkDeadline = deadline.atMost(CHECK_TIMEOUT);
         Optional<OpenTransaction> open = Optional.empty();

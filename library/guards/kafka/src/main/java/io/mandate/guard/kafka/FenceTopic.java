@@ -21,8 +21,9 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * The compacted Kafka topic in which guards store each resource's fence and completed operations. This class verifies
- * that the settings of the topic and the cluster cannot lose a committed record.
+ * The compacted Kafka topic in which guards store each resource's fence and completed operations. This class rejects
+ * topic settings that could lose a committed record, and a cluster's transaction version that could tear a transaction.
+ * It accepts hidden replication settings, and a single replica in a cluster of one broker.
  */
 final class FenceTopic {
     private static final Pattern LEGAL = Pattern.compile("(?!\\.{1,2}$)[a-zA-Z0-9._-]{1,249}");

@@ -41,7 +41,10 @@ final class KafkaFailure extends Exception {
         this.aborted = aborted;
     }
 
-    /** Runs Kafka requests and wraps their failures. The guard's own exceptions pass through unchanged. */
+    /**
+     * Runs Kafka requests and wraps their failures. A {@link GuardException} or {@link TermEndedException} passes
+     * through unchanged, but a {@link BlockedException} is wrapped too.
+     */
     static <T> T from(Supplier<T> requests) throws KafkaFailure {
         try {
             return requests.get();

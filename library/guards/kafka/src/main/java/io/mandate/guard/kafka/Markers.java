@@ -27,10 +27,10 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
- * Makes a {@link Session} wait, before it writes to a partition, until the commit or abort marker of its transactional
- * id's previous transaction has arrived there. A marker applies to all open records of the producer, whichever
- * transaction wrote them. So if Kafka lost a marker (KAFKA-20734), the next commit would expose aborted records, and
- * the next abort would discard committed ones.
+ * Makes a {@link Session} wait, before it writes to a partition, until no earlier transaction of its transactional id
+ * is open there. A commit or abort marker applies to all open records of the producer, whichever transaction wrote
+ * them. So if Kafka lost a marker (KAFKA-20734), the next commit would expose aborted records, and the next abort would
+ * discard committed ones.
  *
  * <p>A partition is unverified before the session's first write to it, and again after each write. Any of three proofs
  * verifies it, and the cheapest is tried first:

@@ -40,7 +40,10 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 final class TopicCreation {
     private static final int REPLICAS = 3;
 
-    /** The segment sizes to try. They are small because the active segment is never compacted. */
+    /**
+     * The segment sizes to try. They are small because the active segment is never compacted. The second is for
+     * services that refuse the first as too small.
+     */
     private static final List<String> SEGMENT_BYTES = List.of(String.valueOf(4 << 20), String.valueOf(64 << 20));
 
     private final FenceTopic topic;

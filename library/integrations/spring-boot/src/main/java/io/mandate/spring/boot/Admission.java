@@ -9,7 +9,8 @@ import org.springframework.util.function.SingletonSupplier;
 
 /**
  * The permit for one call of a {@link LeaderOnly} or {@link WithLock} method to run in a term. Until the permit is
- * released with {@link #leave}, a hand-over waits for the call, or the lock stays held. Thread-safe.
+ * released with {@link #leave}, a hand-over waits for the call, or the lock stays held. The term can still end earlier,
+ * as when its lease expires or the lock's hold limit passes. Thread-safe.
  */
 final class Admission {
     private final Term term;

@@ -14,8 +14,8 @@ import org.springframework.format.annotation.DurationFormat;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
 /**
- * Resolves placeholders and SpEL in the string attributes of Mandate's annotations, and parses durations, as Spring
- * does for {@code @Scheduled}. Thread-safe.
+ * Resolves placeholders and SpEL in the string attributes of Mandate's annotations, as Spring does for
+ * {@code @Scheduled}. It also parses durations. Thread-safe.
  */
 final class AnnotationTexts {
     private final ConfigurableBeanFactory beans;

@@ -9,12 +9,12 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The Spring transactions that are open when a {@link LeaderOnly} or {@link WithLock} method is called. They keep the
- * call's lock or leadership until they complete, and later calls within them reuse it.
+ * The Spring transactions that are open when a {@link LeaderOnly} or {@link WithLock} method is called. The active ones
+ * keep the call's lock or leadership until they complete, and later calls within them reuse it.
  *
  * @param open all uncompleted transactions, the outermost first. Even a suspended one waits for the call, so waiting
  *     for a lock that it keeps would deadlock
- * @param active the open transactions that are not suspended
+ * @param active the open transactions that the call works in
  */
 record CallerTransactions(List<KeptAdmissions> open, List<KeptAdmissions> active) {
     static final CallerTransactions NONE = new CallerTransactions(List.of(), List.of());

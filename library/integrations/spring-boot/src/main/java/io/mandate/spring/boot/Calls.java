@@ -21,7 +21,8 @@ import org.springframework.util.ClassUtils;
 /**
  * Runs an intercepted {@link LeaderOnly} or {@link WithLock} call. It obtains an {@link Admission} from a {@link Gate},
  * sets the {@link CurrentTerm}, and invokes the method. The admission is held until the method has returned, any future
- * or reactive result has completed, and the caller's transactions have ended.
+ * or reactive result has completed, and the transactions that the call has worked in have ended. With
+ * {@link BehaveLike#releasesAtReturn}, transactions do not prolong it.
  */
 final class Calls {
     static final boolean TRANSACTIONS = isPresent("org.springframework.transaction.TransactionManager");

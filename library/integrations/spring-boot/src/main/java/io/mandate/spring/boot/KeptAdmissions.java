@@ -9,9 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The locks and leaderships ({@link Admission}s) that calls have obtained within one Spring transaction. They stay held
- * until the transaction completes, so that the next holder cannot start before the calls' writes are committed.
- * Thread-safe.
+ * The locks and leaderships ({@link Admission}s) that calls have obtained within one Spring transaction. The
+ * transaction keeps them until it completes, so that an orderly release follows the commit of the calls' writes. A term
+ * can still be lost earlier, which {@link #requireHeld} checks before the commit. Thread-safe.
  */
 final class KeptAdmissions {
     /** Maps each shared admission to the transaction's own share of it. */

@@ -16,8 +16,9 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * The Spring AOP advisor for {@link LeaderOnly}. It runs a method only while this instance leads, and otherwise skips
- * the call or throws {@link NotLeaderException}.
+ * The Spring AOP advisor for {@link LeaderOnly}. It starts a method only if this instance leads, and otherwise skips
+ * the call or throws {@link NotLeaderException}. Listeners for {@link LeadershipLostEvent} are the exception: they may
+ * start after the term has ended.
  */
 final class LeaderOnlyAdvisor extends AdmissionAdvisor {
     private static final long serialVersionUID = 1L;

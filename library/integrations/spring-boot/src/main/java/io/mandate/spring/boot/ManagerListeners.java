@@ -15,9 +15,9 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 
 /**
- * A bean post-processor that adds a listener to each transaction manager, which reports the start and end of
- * transactions to {@link ThreadTransactions}. It is a separate class because such listeners exist only since Spring
- * Boot 3.2.
+ * A bean post-processor that adds a listener to each {@link AbstractPlatformTransactionManager}. The listener reports
+ * the start and end of transactions to {@link ThreadTransactions}. It is a separate class because such listeners exist
+ * only since Spring Boot 3.2.
  */
 final class ManagerListeners implements BeanPostProcessor {
     static final String LISTENER = "org.springframework.transaction.TransactionExecutionListener";

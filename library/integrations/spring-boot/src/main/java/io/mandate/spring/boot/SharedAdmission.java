@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A reference count on a held lock or leadership ({@link Admission}). The call that obtained it, the enclosing
- * transactions and later calls in those transactions each hold a share, and it is released when the last share is.
+ * A reference count on a held lock or leadership ({@link Admission}). The call that obtained it, the transactions that
+ * it works in, and later calls in those transactions each hold a share, and it is released when the last share is.
  * Thread-safe.
  */
 final class SharedAdmission {

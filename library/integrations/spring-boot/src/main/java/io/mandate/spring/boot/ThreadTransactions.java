@@ -45,7 +45,9 @@ final class ThreadTransactions {
         return new CallerTransactions(open.stream().map(each -> each.admissions).toList(), active);
     }
 
-    /** Returns this thread's open transactions, and drops those that JTA may have completed on another thread. */
+    /**
+     * Returns this thread's open transactions, and drops completed ones, which JTA may have ended on another thread.
+     */
     static List<Open> open() {
         List<Open> open = OPEN.get();
         if (open != null) {
@@ -98,7 +100,10 @@ final class ThreadTransactions {
             }
         }
 
-        /** Releases the transaction's locks, and waits for that so that the caller's next attempt finds them free. */
+        /**
+         * Releases the transaction's admissions, and waits for that so that they do not block the caller's next
+         * attempt.
+         */
         @Override
         public void afterCompletion(int status) {
             admissions.complete().join();

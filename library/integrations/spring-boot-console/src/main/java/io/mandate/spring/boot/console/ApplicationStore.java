@@ -13,7 +13,7 @@ import java.util.Set;
 /**
  * Gives the console the application's store bean, and the names of the elections and locks that this application uses.
  * Other applications may share the store, but a user who is logged in to this one has no rights to their jobs, so the
- * console neither shows nor controls those.
+ * console neither shows nor controls those, unless {@link #NAMES} names their elections.
  *
  * @param further the names that {@link #NAMES} adds
  */

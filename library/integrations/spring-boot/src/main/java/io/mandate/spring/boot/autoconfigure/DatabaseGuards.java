@@ -11,9 +11,10 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * The auto-configured {@link TransactionalGuards} for the application's data source. It creates the guards' tables at
- * startup, so that creating a guard later normally needs no connection. Guards may be created inside transactions, and
- * transactions that each wait for a second connection can exhaust the pool. Thread-safe.
+ * The auto-configured {@link TransactionalGuards} for the application's data source. Unless table creation is switched
+ * off, it tries to create the guards' tables at startup, so that creating a guard later normally needs no connection.
+ * Guards may be created inside transactions, and transactions that each wait for a second connection can exhaust the
+ * pool. Thread-safe.
  */
 final class DatabaseGuards implements TransactionalGuards {
     private final DataSource dataSource;

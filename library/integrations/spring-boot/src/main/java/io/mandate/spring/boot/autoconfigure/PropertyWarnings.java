@@ -22,8 +22,9 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.util.StringUtils;
 
 /**
- * Warns at startup of {@code mandate.*} properties that are ignored, are misspelt, or give a duration without a unit.
- * These are not errors, because profiles and hosts share settings, and because earlier releases accept them.
+ * Warns at startup of {@code mandate.*} properties that are ignored or give a duration without a unit, and of misspelt
+ * environment variables and system properties. These are not errors, because profiles and hosts share settings, and
+ * because earlier releases accept them.
  */
 final class PropertyWarnings implements BindHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PropertyWarnings.class);
