@@ -160,7 +160,10 @@ public final class RenewedCredentials implements AwsCredentialsProvider, AutoClo
         }
     }
 
-    /** Notes that AWS has rejected the credentials, so that the next refresh replaces the provider and its cache. */
+    /**
+     * Notes that AWS has rejected the credentials, so that the next refresh replaces the provider and its cache. At
+     * most one rejection per second counts.
+     */
     synchronized void refused() {
         long nowNanos = nanoTime.getAsLong();
         if (nowNanos - refusedNanos >= PAUSE_NANOS) {

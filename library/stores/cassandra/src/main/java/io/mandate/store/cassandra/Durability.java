@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks Cassandra's keyspace, table and node settings when a store opens. It rejects or warns of settings that could
- * lose a record or allow a stale read, such as {@code durable_writes=false} or a default TTL.
+ * Checks Cassandra's keyspace, table and node settings before a store's first request. It rejects or warns of settings
+ * that could lose a record or allow a stale read, such as {@code durable_writes=false} or a default TTL.
  */
 final class Durability {
     private static final Logger LOG = LoggerFactory.getLogger(Durability.class);

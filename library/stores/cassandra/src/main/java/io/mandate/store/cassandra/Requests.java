@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * open and the table's settings are checked. The driver enforces each statement's timeout. Thread-safe.
  */
 final class Requests implements AutoCloseable {
-    /** How long a request waits at least for the session, enough for a busy machine to try several nodes. */
+    /**
+     * The longest wait for the session, unless the request timeout is longer. It is enough for a busy machine to try
+     * several nodes.
+     */
     private static final long OPEN_MILLIS = 8_000;
 
     /** The limit of lease requests in flight, and of other requests. The driver refuses more than 1,024. */

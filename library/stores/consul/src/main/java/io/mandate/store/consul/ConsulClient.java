@@ -84,7 +84,9 @@ final class ConsulClient implements AutoCloseable {
                 .build();
     }
 
-    /** Consults the file for each request, because with an outdated token Consul may hide keys instead of failing. */
+    /**
+     * Consults the file for each request, because Consul may silently hide keys from a token that has lost its rights.
+     */
     private String token() {
         return tokenFile == null ? options.token() : tokenFile.lines().get(0).strip();
     }

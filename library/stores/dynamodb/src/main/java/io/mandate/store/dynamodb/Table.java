@@ -92,7 +92,7 @@ final class Table {
         last = verdict;
     }
 
-    /** Empty if there is no table, and it may be created. */
+    /** Describes the table. If it is missing, the result is empty if it may be created, and a failure otherwise. */
     private CompletableFuture<Optional<TableDescription>> describe() {
         DescribeTableRequest request = DescribeTableRequest.builder()
                 .tableName(options.table())

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the first request to a cluster, to find out whether the server is Mandate or etcd, and how many Raft groups it
- * has. It tries the endpoints in order until one responds or the connect timeout expires.
+ * has. It tries the endpoints in order until one responds. It gives up after the request timeout if all refuse the
+ * connection, and otherwise waits at least for the connect timeout.
  */
 final class Greeting {
     /** How long to wait for the first response, because the machine may still be starting its services. */

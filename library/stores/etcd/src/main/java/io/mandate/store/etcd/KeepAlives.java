@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends lease renewals over one etcd {@code LeaseKeepAlive} stream; the caller decides when to renew. If a lease's
  * previous renewal is still unanswered, the endpoint counts as failed, and the new renewal goes to the next endpoint or
- * over a new connection. The old stream stays open for its pending responses, because the server may only be slow.
- * Thread-safe.
+ * over a new connection. A single endpoint keeps its stream until that earlier renewal times out or the {@link Link}
+ * reconnects. The old stream stays open for its pending responses, because the server may only be slow. Thread-safe.
  */
 final class KeepAlives implements AutoCloseable {
     private record Renewal(long sentNanos, CompletableFuture<Long> answer) {}
@@ -31,7 +31,7 @@ final class KeepAlives implements AutoCloseable {
     interface Streams {
         Streams PLAIN = new Streams() {};
 
-        /** What the next stream is opened with. */
+        /** Returns the interceptors with which the next stream is opened. */
         default ClientInterceptor[] next() {
             return new ClientInterceptor[0];
         }

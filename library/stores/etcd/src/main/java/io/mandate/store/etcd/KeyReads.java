@@ -15,7 +15,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Implements the reads and prefix lists of {@link EtcdStore} with etcd range requests. A batch is sent as one
- * transaction. Thread-safe.
+ * transaction, but {@link Batches} splits one that is too large, so its reads need not see the same revision.
+ * Thread-safe.
  */
 final class KeyReads {
     private final Unary unary;

@@ -64,7 +64,7 @@ final class Link {
         return toGroup;
     }
 
-    /** Counts the connections that were given up. */
+    /** Returns the number of the current connection, which grows each time this class forces a reconnect. */
     synchronized int connection() {
         return connection;
     }

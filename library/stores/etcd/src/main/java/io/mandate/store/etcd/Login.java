@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Logs in to etcd with a user and password, and attaches the resulting auth token to the calls to all members. A call
- * waits for a login only if there is no token. Once about half of the token's lifetime has passed, the next outgoing
- * message, even a lease renewal, triggers a refresh in the background. Thread-safe.
+ * waits for a login only if there is no token. After half of a JWT's lifetime, or two minutes for other tokens, the
+ * next outgoing message, even a lease renewal, triggers a refresh in the background. Thread-safe.
  */
 final class Login {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);

@@ -25,8 +25,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the etcd transactions of a {@link StoreGuard} so that each takes effect at most once, and determines the
- * outcome after a lost response. Thread-safe.
+ * Sends the etcd transactions of a {@link StoreGuard} so that each takes effect at most once, and tries to determine
+ * the outcome after a lost response. The outcome stays unknown if the store does not respond, or if the lease has
+ * ended. Thread-safe.
  *
  * <p>Each transaction creates a unique key, its <em>mark</em>, on the leader's lease, and requires that the mark does
  * not exist yet. If a retry is refused, the mark shows whether an earlier attempt succeeded. The mark of a retried

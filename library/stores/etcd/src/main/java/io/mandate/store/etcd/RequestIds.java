@@ -7,7 +7,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Assigns ids to write requests, so that a Mandate server applies a retried request only once and returns the first
- * response again. etcd ignores the ids. Thread-safe.
+ * response again. Only the first three attempts carry the id, and etcd ignores it, so callers must still handle an
+ * unknown outcome. Thread-safe.
  *
  * <p>An id consists of a lease id and a sequence number, because the server keeps the responses with the lease. Ids are
  * used only for leases that this client has granted, because two clients that numbered requests on one lease would

@@ -20,10 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and writes the {@link RecordTable}, and makes sure that the database server is safe for elections while it
- * does. It caches the result of {@link Discovery}, and repeats that check after a failure and every few seconds,
- * because the server behind an address and its settings can change. On PostgreSQL, each read also returns the settings,
- * which replaces the periodic check while they are unchanged. Thread-safe.
+ * Reads and writes the {@link RecordTable}, under the {@link Safeguards} of its database. It caches the result of
+ * {@link Discovery}, and repeats that check after a failure and every few seconds, because the server behind an address
+ * and its settings can change. On PostgreSQL, each read also returns the settings, which replaces the periodic check
+ * while they are unchanged. Thread-safe.
  *
  * <p>With synchronous replication, a row can be visible before any replica has it: while the commit still waits
  * (MySQL's AFTER_COMMIT), or after that wait was cancelled. A candidate could then lead with a token, or run a job on a

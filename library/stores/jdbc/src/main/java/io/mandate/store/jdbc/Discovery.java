@@ -47,7 +47,10 @@ final class Discovery {
         return options.replication() == Replication.SYNCHRONOUS;
     }
 
-    /** Examines the connection's database, and fails if it is unsafe for elections. */
+    /**
+     * Examines the connection's database, and fails if it finds it unsafe for elections. Each request must still pass
+     * the returned safeguards, which make further checks.
+     */
     Found of(Connection connection) throws SQLException {
         String product = connection.getMetaData().getDatabaseProductName();
         Dialect dialect = Dialect.of(connection);
@@ -144,7 +147,10 @@ final class Discovery {
         return timeline == null ? "" : timeline;
     }
 
-    /** Rejects asynchronous replication, and warns of undeclared replication, on a database without timelines. */
+    /**
+     * Rejects declared asynchronous replication on a database without timelines. It also warns once of undeclared
+     * replication, if the dialect needs a declaration.
+     */
     void requireNoLoss(Dialect dialect, String product) {
         if (options.replication() == Replication.ASYNCHRONOUS) {
             throw new StoreException("a failover that loses commits is not noticed on " + product + ": a later leader"

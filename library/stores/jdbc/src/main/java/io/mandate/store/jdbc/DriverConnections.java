@@ -26,7 +26,7 @@ final class DriverConnections implements Connections {
     /** A connection is not validated if it was idle for less than this, or if its last use took at least this long. */
     private static final long TRUSTED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** How long a spare connection may be idle. The most recently used connection always stays open. */
+    /** How long a spare connection may be idle. This limit does not apply to the most recently used one. */
     static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     /** An address can move to another server while the former one goes on answering. */

@@ -22,10 +22,11 @@ import java.util.stream.Collectors;
  * the lock knows that the connection is gone. Thread-safe.
  *
  * <p>A restart or failover also frees all locks. So the connection's published name contains the key and the server's
- * <em>incarnation</em>, which is derived from its start time, and a free lock counts only in the same incarnation.
+ * <em>incarnation</em>, which is derived from its start time and the time of its last statistics reset. A free lock
+ * counts only in the same incarnation.
  *
- * <p>Advisory locks are local to one database. So the name is published only after the store's ordinary connections
- * have seen the lock. Otherwise other clients could take a live holder for dead.
+ * <p>Advisory locks are local to one database of one server. So the name is published only after the store's ordinary
+ * connections have seen the lock. Otherwise other clients could take a live holder for dead.
  */
 final class KeptConnection implements LeaseBinding {
     /** Identifies one run of the server. A backend's crash clears locks and statistics, but keeps the start time. */

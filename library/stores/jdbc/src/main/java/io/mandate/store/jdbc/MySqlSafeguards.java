@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link Safeguards} for MySQL and MariaDB. Before each request, it checks that the server is a writable primary
- * with durable settings, and disables stale reads on Galera and Group Replication. It checks again after a write,
- * because privileged users can write to a read-only server, and because semi-synchronous replication acknowledges a
- * commit after a timeout even if no replica has it. Thread-safe.
+ * with durable settings, and disables stale reads on Galera and Group Replication. After a write, it checks that the
+ * server is still writable and, if it is semi-synchronous, still has a replica. That is needed because privileged users
+ * can write to a read-only server, and because semi-synchronous replication acknowledges a commit after a timeout even
+ * if no replica has it. Thread-safe.
  */
 final class MySqlSafeguards implements Safeguards {
     private static final Set<String> VOLATILE_ENGINES =

@@ -5,8 +5,9 @@ import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 
 /**
- * Runs a request with a temporary JDBC network timeout, so that it cannot wait forever for a silent server.
- * {@link Connection#abort} is not enough, because some drivers abort by opening another connection to the same server.
+ * Runs a request with a temporary JDBC network timeout, so that it cannot wait forever for a silent server, provided
+ * that the driver supports such timeouts. {@link Connection#abort} is not enough, because some drivers abort by opening
+ * another connection to the same server.
  */
 final class NetworkTimeout {
     private NetworkTimeout() {}

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The driver's blocking wait for a notification cannot be interrupted, and would delay requests. So this class polls
  * the socket, which sends nothing to the server and also detects a closed connection. A poll takes any free connection,
- * and first runs {@code LISTEN} on it if needed. Every listening connection receives all notifications, so none is
- * missed.
+ * and first runs {@code LISTEN} on it if needed. A connection receives only the notifications after its {@code LISTEN},
+ * so all watches are triggered at that point and no change is missed.
  *
  * <p>Acquiring a worker and a connection costs more CPU time than the poll itself. So an idle store keeps both between
  * polls, in a pause that any request ends ({@link Requests#restUntil}). Only this interruptible pause is lengthened

@@ -79,7 +79,10 @@ final class PostgresSafeguards {
         return value.isPresent();
     }
 
-    /** Returns the safeguards for a server with no readable timeline, where only synchronous standbys are safe. */
+    /**
+     * Returns the safeguards for a server with no readable timeline, where only synchronous standbys keep a failover
+     * from repeating fencing tokens.
+     */
     private static Safeguards withoutTimeline(Connection connection, Discovery discovery) throws SQLException {
         Optional<String> names = ask(connection, STANDBYS);
         if (names.isEmpty()) {

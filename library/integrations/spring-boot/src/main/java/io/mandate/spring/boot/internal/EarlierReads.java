@@ -12,8 +12,8 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Warns when a {@code @WithLock} method may see stale data, because its thread had a database snapshot or loaded JPA
- * entities before it took the lock. There is no warning if the method calls a guard's fence, which handles that case.
- * An instance monitors one call.
+ * entities before it took the lock. There is no warning if the method calls any guard's fence, even one that does not
+ * refresh entities. An instance monitors one call.
  */
 public final class EarlierReads {
     private static final CallerWarning WARNING = new CallerWarning(

@@ -19,7 +19,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * Detects work that suspends a transaction which a {@code TransactionalGuard} protects, as {@code REQUIRES_NEW} does,
  * and so writes outside the guard. That may be intended, so it normally causes only a warning. But the inner work
  * fails, at its start or before its commit, if the term has ended or a new leader has terminated the outer
- * transaction's session. Confined to the transaction's thread.
+ * transaction's session. Work inside {@code Unguarded.run} is exempt, and so is the commit of a read-only transaction.
+ * Confined to the transaction's thread.
  */
 public final class SuspendedFence implements TransactionSynchronization {
     private static final ThreadLocal<@Nullable SuspendedFence> INNERMOST = new ThreadLocal<>();
