@@ -3,8 +3,8 @@ package io.mandate.testkit;
 import io.mandate.election.store.Watch;
 
 /**
- * A watch on a key prefix of a {@link SimulatedStore}. Its notifications are subject to the simulated latency, losses
- * and outages, and several changes may be merged into one notification.
+ * A watch on a key prefix of a {@link SimulatedStore}. Its notifications are subject to the simulated latency, losses,
+ * stalls and partitions, and several changes may be merged into one notification.
  */
 final class SimulatedWatch implements Watch {
     private final SimulatedStore store;

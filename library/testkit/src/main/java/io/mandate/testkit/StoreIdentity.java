@@ -8,7 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Assigns an in-memory store the id by which guards detect tokens from a different store. Tests often create a new
  * store each but share a guarded database, whose guards would refuse a new id. So a new store inherits the id of an
- * earlier store that is no longer in use. Stores that are in use at the same time get different ids. Thread-safe.
+ * earlier store that is closed or has no candidates, and has seen no campaign since the new one was created. Stores
+ * that are in use at the same time get different ids, until all ids are taken. Thread-safe.
  */
 final class StoreIdentity {
     private static final int IDS = TermOrigin.TEST_COUNTER_MAX - TermOrigin.COUNTER_MAX;

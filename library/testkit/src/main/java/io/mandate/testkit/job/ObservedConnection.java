@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps a JDBC connection during a {@link JobCheck}, and reports each statement and commit to the simulated
- * {@link Instance} that opened it, which may pause or crash at that point. It also records writes that commit without a
- * guard.
+ * {@link Instance} that opened it, which may pause or crash at that point. It also records the writes of each committed
+ * transaction in which no guard has recorded an operation, because a successor may repeat those.
  */
 final class ObservedConnection {
     final Connection proxy;

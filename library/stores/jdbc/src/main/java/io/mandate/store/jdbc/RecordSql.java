@@ -7,8 +7,8 @@ import java.time.Duration;
  * the update are the new version, the content, the summary and the record's name.
  *
  * @param table the table's name, as in {@link JdbcOptions#table}
- * @param timeline a SQL expression for the server's timeline (see {@link RecordVersion}), or an empty string. A write
- *     requires the timeline of the preceding read, and so has no effect after a failover
+ * @param timeline a SQL expression for the server's timeline (see {@link RecordVersion}), or an empty string. Except on
+ *     MySQL, a write requires the timeline of the preceding read, and so has no effect after a failover
  * @param settings a SQL expression for server settings that each read also returns, with the table's name as its
  *     parameter; or an empty string
  */
@@ -23,8 +23,8 @@ record RecordSql(Dialect dialect, String table, String timeline, String settings
     }
 
     /**
-     * Never on MySQL: with statement-based replication a replica would evaluate the expression again, find itself
-     * read-only, and drop the write.
+     * Whether writes check the timeline. They never do on MySQL: with statement-based replication a replica would
+     * evaluate the expression again, find itself read-only, and drop the write.
      */
     boolean writesNameTimeline() {
         return !timeline.isEmpty() && dialect != Dialect.MYSQL;

@@ -4,8 +4,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * The database-specific checks and session settings that surround each request of the JDBC store. They ensure that
- * reads are not stale and that acknowledged writes are not lost, for example by rejecting a standby. Thread-safe.
+ * The database-specific checks and session settings that surround each request of the JDBC store. They protect against
+ * stale reads and lost writes, for example by rejecting a standby. Some settings that can lose commits only cause a
+ * warning. Thread-safe.
  */
 interface Safeguards {
     /**

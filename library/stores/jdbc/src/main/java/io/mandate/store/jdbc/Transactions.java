@@ -9,8 +9,8 @@ import java.sql.SQLException;
  */
 final class Transactions {
     /**
-     * Whether the last inspected connection needed no change. Later ones are then not inspected, because that costs a
-     * round trip with some drivers.
+     * Whether the last inspected connection needed no change. The isolation level and read-only flag of later ones are
+     * then not inspected until a request fails, because that costs a round trip with some drivers.
      */
     private volatile boolean ordinary;
 

@@ -4,8 +4,9 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when a connection leads to a server on which reads could be stale or writes could be lost, such as a standby.
- * The connection is discarded, because a new one may reach the primary.
+ * Thrown when a connection leads to a server on which reads could be stale or writes could be lost, such as a standby,
+ * or when its session settings cannot be restored. The connection is discarded, because a new one may reach the
+ * primary.
  */
 final class UnsuitableServerException extends SQLException {
     private static final long serialVersionUID = 1L;

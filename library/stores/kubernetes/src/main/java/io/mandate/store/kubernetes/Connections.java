@@ -10,8 +10,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the current {@link HttpClient} for the API server, and replaces it when a request times out or the certificates
- * change. Thread-safe.
+ * Holds the current {@link HttpClient} for the API server, and replaces it when the certificates or the proxy change,
+ * or when a request times out on a client that has received a response before. Thread-safe.
  *
  * <p>A connection to a powered-off machine, or one that a firewall has dropped, appears healthy for a quarter of an
  * hour. Java's client would waste one request on each such pooled connection, and replacing the client discards them

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Interprets one context of a kubeconfig as kubectl does, and produces the credentials for its requests. A setting that
- * affects server verification or the client's identity is either honoured or rejected, never ignored. Confined to one
- * thread at a time.
+ * affects server verification or the client's identity is either honoured or rejected. With a plain HTTP server,
+ * credentials and TLS settings are ignored, as kubectl ignores them. Confined to one thread at a time.
  */
 final class Kubeconfig {
     /** The workaround that error messages suggest for any unsupported setting. */
@@ -161,7 +161,7 @@ final class Kubeconfig {
         return new UserSecrets(token(), certificate, certificate.isEmpty() ? "" : user.pem("client-key"), Instant.MAX);
     }
 
-    /** Returns the token from {@code tokenFile}, or the inline token if that file is not set or not readable. */
+    /** Returns the token from {@code tokenFile}, or the inline token if that file is unset, unreadable or empty. */
     private String token() {
         String written = user.settings().text("token");
         if (!user.has("tokenFile")) {

@@ -25,8 +25,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>A record's version is the object's {@code uid} and {@code resourceVersion}. Without the {@code uid}, an update of
  * a deleted Lease would create it again, and so bring back an old record.
  *
- * <p>A record's epoch, which is part of its fencing tokens, comes from the object's creation time on the server. So
- * tokens keep increasing after the objects were deleted, or the application has moved to another cluster.
+ * <p>A record's epoch, which is part of its fencing tokens, comes from the object's creation time by the server's
+ * clock, in steps of 256 s. So tokens keep increasing after the objects were deleted, or the application has moved to
+ * another cluster, provided that the new object is created in a later step than the old one.
  */
 final class LeaseObjects implements CasStore, RequestTimeout.Owner {
     private static final String API_VERSION = "coordination.k8s.io/v1";

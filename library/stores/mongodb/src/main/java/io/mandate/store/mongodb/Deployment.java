@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks a MongoDB deployment before the store's first request. It rejects one that could lose a fencing token or
  * return a stale one, such as a standalone server. It warns of one that may stop after a single failure, such as a
- * replica set with an arbiter.
+ * replica set with an arbiter. The replica set's configuration is checked only if the user may read it, and not behind
+ * a router.
  */
 final class Deployment {
     private static final Logger LOG = LoggerFactory.getLogger(Deployment.class);

@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class GuardedTransaction {
-    /** The maximum number of runs of the work. Conflicts with other writers are retried until the timeout. */
+    /**
+     * The work is given up after this many transient errors, not counting conflicts with other writers. It is also
+     * given up once it has run this many times and the timeout has passed.
+     */
     static final int RUNS_MAX = 10;
 
     /** MongoDB answers a repeated commit with the outcome of the first one, also after a failover. */

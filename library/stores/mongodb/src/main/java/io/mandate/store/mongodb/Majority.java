@@ -41,7 +41,10 @@ final class Majority {
         return database(client, name).withTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Returns the database without a timeout, because the driver rejects one for requests inside a transaction. */
+    /**
+     * Returns the database without setting a timeout. Requests inside a transaction have the transaction's timeout, and
+     * the driver rejects another one.
+     */
     static MongoDatabase database(MongoClient client, String name) {
         return client.getDatabase(name)
                 .withCodecRegistry(MongoClientSettings.getDefaultCodecRegistry())

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Aborts the open guarded transactions of earlier leaders by killing their sessions, so that a paused leader does not
- * block its successor. MongoDB itself would abort them only after a minute. Thread-safe.
+ * block its successor. The transaction of a killed session can never commit. MongoDB itself would abort it only after a
+ * minute, by default. Thread-safe.
  *
  * <p>A session that belongs to the application may have moved on to other work. So it is killed only if the server
  * shows that the guarded transaction is still open.

@@ -59,7 +59,7 @@ final class StoredDocument {
         return found.isEmpty() ? null : found.get(0);
     }
 
-    /** Reads with the local read concern, which is safe because the following conditional write needs a majority. */
+    /** Reads with the local read concern. Rely on the result only once a write that expects it reaches a majority. */
     @Nullable
     BsonDocument find(Term term) {
         try {

@@ -65,7 +65,7 @@ final class WriterCollection {
                 new UpdateOptions().upsert(true));
     }
 
-    /** Deletes this session's entry and those of crashed leaders, inside the transaction. */
+    /** Deletes, inside the transaction, this session's entry and those that earlier terms' guard sessions left. */
     void withdrawOnCommit(ClientSession session, Term term) {
         writers.deleteMany(session, Filters.or(own(session), earlier("", term.token())));
     }

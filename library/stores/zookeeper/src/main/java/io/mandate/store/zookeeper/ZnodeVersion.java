@@ -5,7 +5,7 @@ import org.apache.zookeeper.data.Stat;
 /**
  * The version of a record in ZooKeeper, for compare-and-set. ZooKeeper compares only a znode's write count, which
  * repeats if the znode is deleted and created again. So the version also has the id of the last write's transaction,
- * which never repeats.
+ * which never repeats. It does not prevent a write to a recreated znode, but reveals one afterwards.
  *
  * @param transaction the number of the write in the whole ensemble: {@code mzxid}
  * @param writes the writes since the creation: {@code dataVersion}

@@ -194,7 +194,7 @@ final class ZooKeeperRecords implements CasStore, RequestTimeout.Owner {
         return replaced;
     }
 
-    /** Writes twice in one transaction, to skip the version -1, which ZooKeeper cannot compare. */
+    /** Writes twice in one transaction, so that nobody sees the version -1, which ZooKeeper cannot compare. */
     private static CompletableFuture<Written> setTwice(
             ZooKeeper client, String path, ZnodeVersion expected, byte[] content) {
         CompletableFuture<Written> replaced = new CompletableFuture<>();
