@@ -91,6 +91,9 @@ public enum PlantedLibraryMistake {
     /** Without a departure the source never counts as drained, so no term begins in the target. */
     MOVE_LEAVES_THE_SOURCE_OPEN(
             ChangeSimulation.class, "internal.move.NameMove", "closeSource", Done.class, "Progress"),
+    /** The jobs in the source are not marked as departed, so they can still run there. */
+    MOVE_LEAVES_THE_JOBS_UNMARKED(
+            ChangeSimulation.class, "internal.move.NameMove", "clearSource", Done.class, "Slot twice"),
     /** An instance of an earlier deployment undoes a later move. */
     MOVE_IS_MADE_AT_EVERY_START(
             ChangeSimulation.class, "internal.origin.Origins", "wasMade", Mistakes.AlwaysFalse.class, "Flapping");
