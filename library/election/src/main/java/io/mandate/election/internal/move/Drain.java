@@ -90,11 +90,19 @@ final class Drain {
             allKnown = true;
             return Steps.none();
         }
-        return holders.find(unlisted).thenAccept(found -> {
-            found.timedLocks().forEach(lock -> timedLocks.put(lock, Instant.MAX));
-            searched = true;
-            allKnown = found.complete();
-        });
+        return holders.find(unlisted)
+                .thenCompose(found -> stopWorkloadsBelow(unlisted).thenApply(stopped -> found))
+                .thenAccept(found -> {
+                    found.timedLocks().forEach(lock -> timedLocks.put(lock, Instant.MAX));
+                    searched = true;
+                    allKnown = found.complete();
+                });
+    }
+
+    /** Closing the source has stopped only the workloads that the move names. Those below it show in the search. */
+    private CompletionStage<Void> stopWorkloadsBelow(List<String> names) {
+        Workloads workloads = new Workloads(source);
+        return workloads.owning(holders.remaining(), names).thenCompose(workloads::dismissMembers);
     }
 
     private CompletionStage<Void> update(TransitRecord transit) {

@@ -5,7 +5,6 @@ import io.mandate.election.internal.history.TermHistory;
 import io.mandate.election.internal.job.JobAdmin;
 import io.mandate.election.internal.job.JobKeys;
 import io.mandate.election.internal.origin.Origins;
-import io.mandate.election.internal.plan.PlanKeys;
 import io.mandate.election.internal.queue.CandidateKeys;
 import io.mandate.election.internal.queue.ElectionQueue;
 import io.mandate.election.internal.schedule.JobRecord;
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -109,27 +107,10 @@ record Side(LeaseStore store, String name, ElectionHolds holds) {
         });
     }
 
-    CompletionStage<Boolean> isWorkload() {
-        return store.read(PlanKeys.plan(name)).thenApply(Optional::isPresent);
-    }
-
-    /**
-     * Makes the members of a workload give up their partitions, which are too many to hold. A member whose key is
-     * deleted drains, and then campaigns for its name again, where it learns of the move.
-     */
+    /** Does nothing unless the name is that of a workload. */
     CompletionStage<Void> dismissMembers() {
-        return isWorkload()
-                .thenCompose(workload -> workload
-                        ? store.list(PlanKeys.members(name), LeaseStore.LIST_MAX)
-                        : CompletableFuture.completedFuture(List.<Entry>of()))
-                .thenCompose(members -> Steps.forEach(
-                        members.stream().filter(Side::isMember).toList(),
-                        member -> store.delete(member.key(), member.creation())));
-    }
-
-    private static boolean isMember(Entry entry) {
-        String key = entry.key();
-        return CandidateKeys.isCandidate(key.substring(0, key.lastIndexOf(CandidateKeys.MEMBER_END) + 1), entry);
+        Workloads workloads = new Workloads(store);
+        return workloads.among(List.of(name)).thenCompose(workloads::dismissMembers);
     }
 
     CompletionStage<Void> put(String key, String value) {
