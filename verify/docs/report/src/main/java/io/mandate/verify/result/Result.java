@@ -21,6 +21,9 @@ import java.util.stream.Stream;
 public final class Result {
     public static final String FILE = "result.txt";
 
+    /** Marks a slice that {@code ./dev carry-over} has copied from the results of an earlier state. */
+    public static final String CARRIED_OVER = "carried-over";
+
     /** Exit codes. */
     public static final int FAILED = 1;
 
@@ -83,7 +86,7 @@ public final class Result {
         return slices;
     }
 
-    /** Refuses a result of another {@link #state}. */
+    /** Refuses a result of another {@link #state}, unless it was {@linkplain #CARRIED_OVER carried over}. */
     public static Result read(Path directory) throws IOException {
         Result result = new Result();
         result.lines.addAll(Files.readAllLines(directory.resolve(FILE)));
@@ -91,7 +94,7 @@ public final class Result {
             throw new IOException(
                     directory.resolve(FILE) + " is not as a run wrote it: delete it, and its slice runs again");
         }
-        if (!result.text("state").equals(state())) {
+        if (!result.text("state").equals(state()) && !Files.exists(directory.resolve(CARRIED_OVER))) {
             throw new IOException(directory + " is a result of state " + result.text("state") + ", and the product's"
                     + " code is in state " + state() + ": delete that directory, and its slice runs again");
         }

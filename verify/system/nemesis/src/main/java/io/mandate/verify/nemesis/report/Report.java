@@ -81,6 +81,7 @@ public final class Report {
         Map<String, String> texts = new HashMap<>();
         tables.forEach((name, table) -> texts.put(name, markdown(table, NOT_RUN)));
         texts.put("state", Result.state());
+        texts.put("carried", EarlierStates.describe(report.all));
         texts.put("machine", report.machines());
         Incidents incidents = report.incidents();
         texts.put("incidents", markdown(incidents.table(), "There was none."));

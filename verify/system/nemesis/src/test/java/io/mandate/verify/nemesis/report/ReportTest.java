@@ -188,6 +188,23 @@ class ReportTest {
     }
 
     @Test
+    void thePageNamesTheRunsThatWereCarriedOver() throws IOException {
+        passed("applications/changes/seed-1");
+        for (String run : List.of("applications/etcd", "applications/mandate", "clusters/mandate")) {
+            Path slice = Files.createDirectories(results.resolve(run + "/seed-1"));
+            Files.writeString(slice.resolve(Result.FILE), "state 0123456789ab\n");
+            Files.createFile(slice.resolve(Result.CARRIED_OVER));
+        }
+        Files.createDirectories(docs.resolve("images"));
+
+        Report.write(results, docs);
+
+        assertThat(docs.resolve("verification.md"))
+                .content()
+                .contains("| `0123456789ab` | applications except applications/changes; clusters |");
+    }
+
+    @Test
     void withoutResultsThePageIsLeftAlone() {
         assertThatThrownBy(() -> Report.write(results, docs)).hasMessageContaining("has no results");
         assertThat(docs).isEmptyDirectory();
