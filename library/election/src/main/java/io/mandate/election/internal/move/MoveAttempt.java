@@ -1,6 +1,6 @@
 package io.mandate.election.internal.move;
 
-import io.mandate.election.internal.history.TermHistory;
+import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.origin.MoveRecord;
 import io.mandate.election.internal.origin.OriginReader;
 import io.mandate.election.internal.origin.Origins;
@@ -80,7 +80,7 @@ final class MoveAttempt {
         return RequestLimits.oneByOne(
                         List.copyOf(due.entrySet()), name -> sides(inTarget(name.getKey()), name.getValue()))
                 .thenCompose(all -> awaitLongHolders(all)
-                        .thenCompose(below -> holdElections(all, below))
+                        .thenCompose(finished -> holdElections(all))
                         .thenCompose(idle -> RequestLimits.oneByOne(all, MoveAttempt::hold)))
                 .thenApply(this::plan)
                 .thenCompose(names -> write(names).thenApply(written -> names));
@@ -127,29 +127,27 @@ final class MoveAttempt {
     /**
      * A mover that does not follow the move has to wait until the source has drained. So it waits for the present
      * holders first, while a timeout is still harmless. Elections are held later, and a workload drains as a whole.
-     *
-     * @return the elections below the moved names. They must be held too: their leaders campaign again at once, and the
-     *     drain would wait for them while the moved jobs have no leader
      */
-    private CompletionStage<List<String>> awaitLongHolders(List<Sides> all) {
+    private CompletionStage<Void> awaitLongHolders(List<Sides> all) {
         List<Side> sources = all.stream()
                 .filter(sides -> !sides.source.equals(sides.target))
                 .map(Sides::source)
                 .toList();
         if (move.isFollowed() || sources.isEmpty()) {
-            return CompletableFuture.completedFuture(List.of());
+            return Steps.none();
         }
-        List<String> names = sources.stream().map(Side::name).toList();
-        return holders.find(names)
-                .thenCompose(found -> new Workloads(move.sourceStore()).owning(holders.remaining(), names))
-                .thenAccept(workloads -> holders.ignore(queue -> Workloads.isPartition(queue, workloads)))
-                .thenCompose(ignored -> Steps.forEach(
-                        sources, side -> side.elections().thenAccept(elections -> holders.ignore(elections::contains))))
-                .thenCompose(ignored -> Steps.withKey(move.sourceStore(), holders.remaining(), TermHistory::key))
-                .thenCompose(elections -> holders.awaitEnd().thenApply(ended -> elections));
+        return holders.find(sources.stream().map(Side::name).toList())
+                .thenCompose(found -> Steps.forEach(
+                        sources,
+                        side -> side.isWorkload()
+                                .thenAcceptBoth(
+                                        side.elections(),
+                                        (workload, elections) -> holders.ignore(name -> elections.contains(name)
+                                                || (workload && TermOrigin.isWithin(name, side.name()))))))
+                .thenCompose(sorted -> holders.awaitEnd());
     }
 
-    private CompletionStage<Void> holdElections(List<Sides> all, List<String> below) {
+    private CompletionStage<Void> holdElections(List<Sides> all) {
         List<Side> sides = all.stream()
                 .flatMap(both -> Stream.of(both.target, both.source))
                 .toList();
@@ -158,11 +156,8 @@ final class MoveAttempt {
                         side -> side.elections()
                                 .thenApply(
                                         names -> names.stream().map(name -> new ElectionHolds.Key(side.store(), name))))
-                .thenCompose(keys -> holds.holdAll(Stream.concat(
-                                keys.stream().flatMap(ofSide -> ofSide),
-                                below.stream().map(name -> new ElectionHolds.Key(move.sourceStore(), name)))
-                        .distinct()
-                        .toList()));
+                .thenCompose(keys -> holds.holdAll(
+                        keys.stream().flatMap(ofSide -> ofSide).distinct().toList()));
     }
 
     private static CompletionStage<Held> hold(Sides sides) {

@@ -5,14 +5,11 @@ import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 
 /** Helpers for composing the asynchronous store operations of a move: in sequence, in parallel, or after a pause. */
 final class Steps {
@@ -32,16 +29,6 @@ final class Steps {
         return CompletableFuture.allOf(items.stream()
                 .map(item -> step.apply(item).toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new));
-    }
-
-    /** Returns the names whose key exists. It reads one at a time, to leave room for the store's other requests. */
-    static CompletionStage<List<String>> withKey(LeaseStore store, List<String> names, UnaryOperator<String> keyOf) {
-        List<String> found = new ArrayList<>();
-        return forEach(
-                        names,
-                        name -> store.read(keyOf.apply(name))
-                                .thenAccept(read -> read.ifPresent(entry -> found.add(name))))
-                .thenApply(all -> found);
     }
 
     static CompletionStage<Void> pause(Scheduler loop, long nanos) {

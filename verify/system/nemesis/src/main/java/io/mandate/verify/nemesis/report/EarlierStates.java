@@ -28,11 +28,11 @@ final class EarlierStates {
 
     private static String runsOf(String state, Map<String, Map<String, Result>> runs) {
         Map<String, Map<Boolean, List<String>>> byKind = runs.keySet().stream()
-                .filter(run -> !runs.get(run).isEmpty())
+                .filter(run -> !runs.getOrDefault(run, Map.of()).isEmpty())
                 .collect(Collectors.groupingBy(
                         run -> run.split("/", -1)[0],
                         TreeMap::new,
-                        Collectors.partitioningBy(run -> runs.get(run).values().stream()
+                        Collectors.partitioningBy(run -> runs.getOrDefault(run, Map.of()).values().stream()
                                 .anyMatch(slice -> slice.text("state").equals(state)))));
         return byKind.entrySet().stream()
                 .map(kind -> shortest(
