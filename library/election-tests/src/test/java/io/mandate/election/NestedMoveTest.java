@@ -46,7 +46,7 @@ class NestedMoveTest {
         fleet.runUntil(10);
         assertThat(old.owned()).hasSize(partitions);
 
-        fleet.soon(moveAndStartJob());
+        fleet.soon(runAndStartJob(move()));
         assertThat(old.owned()).isEmpty();
         PartitionMembership next = member(second, "new", partitions);
         fleet.runUntil(60);
@@ -72,12 +72,12 @@ class NestedMoveTest {
     }
 
     @Test
-    void aLeaderThatCampaignsAgainDoesNotPauseTheJob() {
+    void theLeaderOfAnElectionThatIsListedTooDoesNotPauseTheJob() {
         startJob(fleet.store, "old");
         VirtualScheduler worker = fleet.process("worker");
         Election feed = fleet.join("old", builder -> builder.name("shop/feed").executor(new VirtualExecutor(worker)));
         leadAgainAndAgain(feed, worker);
-        fleet.at(10, this::moveAndStartJob);
+        fleet.at(10, () -> runAndStartJob(move().also("shop/feed")));
         // Ends the leader's loop if the move does not.
         fleet.at(121, feed::closeAsync);
 
@@ -113,8 +113,8 @@ class NestedMoveTest {
         return fleet.on(second, "new").move("there").from(fleet.store.client(fleet.process("new")));
     }
 
-    private CompletableFuture<Void> moveAndStartJob() {
-        return move().runAsync().thenRun(() -> startJob(second, "new"));
+    private CompletableFuture<Void> runAndStartJob(ElectionMove move) {
+        return move.runAsync().thenRun(() -> startJob(second, "new"));
     }
 
     private void startJob(SimulatedStore store, String process) {

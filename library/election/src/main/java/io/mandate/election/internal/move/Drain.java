@@ -99,10 +99,22 @@ final class Drain {
                 });
     }
 
-    /** Closing the source has stopped only the workloads that the move names. Those below it show in the search. */
+    /**
+     * Stops the workloads below the moved names, which only the search finds. It spares those that have moved back
+     * during the search.
+     */
     private CompletionStage<Void> stopWorkloadsBelow(List<String> names) {
         Workloads workloads = new Workloads(source);
-        return workloads.owning(holders.remaining(), names).thenCompose(workloads::dismissMembers);
+        return workloads
+                .owning(holders.remaining(), names)
+                .thenCompose(found -> found.isEmpty()
+                        ? Steps.none()
+                        : Origins.read(source)
+                                .thenApply(now -> found.stream()
+                                        .filter(workload ->
+                                                now.of(workload).movedAway().isPresent())
+                                        .toList())
+                                .thenCompose(workloads::dismissMembers));
     }
 
     private CompletionStage<Void> update(TransitRecord transit) {

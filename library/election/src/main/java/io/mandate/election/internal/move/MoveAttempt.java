@@ -136,15 +136,14 @@ final class MoveAttempt {
         if (move.isFollowed() || sources.isEmpty()) {
             return Steps.none();
         }
-        return holders.find(sources.stream().map(Side::name).toList())
-                .thenCompose(found -> Steps.forEach(
-                        sources,
-                        side -> side.isWorkload()
-                                .thenAcceptBoth(
-                                        side.elections(),
-                                        (workload, elections) -> holders.ignore(name -> elections.contains(name)
-                                                || (workload && TermOrigin.isWithin(name, side.name()))))))
-                .thenCompose(sorted -> holders.awaitEnd());
+        List<String> names = sources.stream().map(Side::name).toList();
+        return holders.find(names)
+                .thenCompose(found -> new Workloads(move.sourceStore()).owning(holders.remaining(), names))
+                .thenAccept(workloads ->
+                        workloads.forEach(workload -> holders.ignore(name -> TermOrigin.isWithin(name, workload))))
+                .thenCompose(ignored -> Steps.forEach(
+                        sources, side -> side.elections().thenAccept(elections -> holders.ignore(elections::contains))))
+                .thenCompose(ignored -> holders.awaitEnd());
     }
 
     private CompletionStage<Void> holdElections(List<Sides> all) {

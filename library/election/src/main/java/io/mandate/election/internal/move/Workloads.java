@@ -5,6 +5,7 @@ import io.mandate.election.internal.plan.PlanKeys;
 import io.mandate.election.internal.queue.CandidateKeys;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -24,16 +25,14 @@ record Workloads(LeaseStore store) {
                 .toList());
     }
 
-    static boolean isPartition(String queue, List<String> workloads) {
-        return PlanKeys.partitionOf(queue)
-                .map(Map.Entry::getKey)
-                .filter(workloads::contains)
-                .isPresent();
-    }
-
     /** Returns those of the names that are workloads. */
     CompletionStage<List<String>> among(List<String> names) {
-        return Steps.withKey(store, names, PlanKeys::plan);
+        List<String> found = new ArrayList<>();
+        return Steps.forEach(
+                        names,
+                        name -> store.read(PlanKeys.plan(name))
+                                .thenAccept(read -> read.ifPresent(plan -> found.add(name))))
+                .thenApply(all -> found);
     }
 
     /**
