@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -75,9 +76,12 @@ class BankMoveTest {
                 .forEach(System.out::println);
         assertThat(lines).noneMatch(line -> line.startsWith("a call has failed"));
         assertThat(number("SELECT sum(balance) FROM account")).isEqualTo(1_000L * Bank.BRANCHES * Bank.ACCOUNTS);
-        assertThat(number("SELECT count(*) FROM tick"))
-                .isEqualTo(number("SELECT count(DISTINCT slot) FROM tick"))
-                .isEqualTo(number("SELECT max(slot) - min(slot) + 1 FROM tick"));
+        // The job is still running, so one query has to read all that is compared.
+        List<Long> slots = jdbc.queryForList("SELECT slot FROM tick ORDER BY slot", Long.class);
+        assertThat(slots)
+                .containsExactlyElementsOf(LongStream.rangeClosed(slots.get(0), slots.get(slots.size() - 1))
+                        .boxed()
+                        .toList());
     }
 
     private void createAccounts() {
