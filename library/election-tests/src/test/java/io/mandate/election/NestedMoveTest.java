@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Moves of {@code shop} with a workload or an election below that name, in virtual time. Their holders notice a
- * hand-over request only at their next poll, and the job of {@code shop} must not wait for that.
+ * Moves of {@code shop} with a workload or an election below that name, in virtual time. Their holders do not watch
+ * their queues, and the job of {@code shop} must not wait for their next poll.
  */
 @NullMarked
 class NestedMoveTest {
@@ -71,13 +71,14 @@ class NestedMoveTest {
         follower.closeAsync();
     }
 
-    @Test
-    void theLeaderOfAnElectionThatIsListedTooDoesNotPauseTheJob() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theLeaderOfAnElectionDoesNotPauseTheJob(boolean listed) {
         startJob(fleet.store, "old");
         VirtualScheduler worker = fleet.process("worker");
         Election feed = fleet.join("old", builder -> builder.name("shop/feed").executor(new VirtualExecutor(worker)));
         leadAgainAndAgain(feed, worker);
-        fleet.at(10, () -> runAndStartJob(move().also("shop/feed")));
+        fleet.at(10, () -> runAndStartJob(listed ? move().also("shop/feed") : move()));
         // Ends the leader's loop if the move does not.
         fleet.at(121, feed::closeAsync);
 
@@ -85,6 +86,20 @@ class NestedMoveTest {
 
         assertThat(feed.health().refusal()).contains("move 'there'");
         assertThat(longestPause()).isLessThan(PAUSE_MAX);
+    }
+
+    @Test
+    void theHolderOfALockIsNotWoken() {
+        LockHandle held = fleet.soon(
+                fleet.on(fleet.store, "old").name("shop/payout").lock().acquireAsync());
+
+        CompletableFuture<Boolean> moved = move().runAsync();
+        fleet.runUntil(10);
+
+        assertThat(held.term().resignRequested()).isNotDone();
+        assertThat(moved).isNotDone();
+        fleet.soon(held.unlock());
+        fleet.soon(moved);
     }
 
     @Test

@@ -51,7 +51,7 @@ final class SourceHolders {
     /** The creation of the key that was first in each queue at the first poll. Later keys do not count. */
     private final NavigableMap<String, Long> holders = new TreeMap<>();
 
-    private final Map<String, ElectionHold> asked = new TreeMap<>();
+    private final Map<String, HandOverRequest> asked = new TreeMap<>();
     private CompletableFuture<Void> holdsClosed = CompletableFuture.allOf();
     private boolean closed;
 
@@ -136,12 +136,17 @@ final class SourceHolders {
                 .mapToObj(from -> queues.subList(from, Math.min(queues.size(), from + LeaseStore.BATCH_MAX)))
                 .toList();
         return Steps.forEach(
-                batches,
-                batch -> ElectionQueue.firstOfEach(store, batch)
-                        .thenAccept(firsts -> IntStream.range(0, batch.size())
-                                .filter(i -> saw(batch.get(i), firsts.get(i)))
-                                .mapToObj(batch::get)
-                                .forEach(this::askToHandOver)));
+                        batches,
+                        batch -> ElectionQueue.firstOfEach(store, batch)
+                                .thenAccept(firsts -> IntStream.range(0, batch.size())
+                                        .filter(i -> saw(batch.get(i), firsts.get(i)))
+                                        .mapToObj(batch::get)
+                                        .forEach(this::askToHandOver)))
+                .thenCompose(polled -> Steps.forAll(requests(), HandOverRequest::wakeLeader));
+    }
+
+    private synchronized List<HandOverRequest> requests() {
+        return List.copyOf(asked.values());
     }
 
     /** Returns whether the holder is to be asked now. */
@@ -160,12 +165,10 @@ final class SourceHolders {
         return false;
     }
 
-    /** Joining the queue also observes the holder's lease, without which an emulated lease would never expire. */
     private void askToHandOver(String queue) {
-        ElectionHold hold = ElectionHold.ask(move.target().ofMove(store, queue));
-        hold.term().thenRun(hold::close);
+        HandOverRequest request = new HandOverRequest(move.target().ofMove(store, queue));
         synchronized (this) {
-            asked.put(queue, hold);
+            asked.put(queue, request);
             if (closed) {
                 withdrawRequest(queue);
             }
@@ -173,9 +176,9 @@ final class SourceHolders {
     }
 
     private void withdrawRequest(String queue) {
-        ElectionHold hold = asked.remove(queue);
-        if (hold != null) {
-            holdsClosed = CompletableFuture.allOf(holdsClosed, hold.close());
+        HandOverRequest request = asked.remove(queue);
+        if (request != null) {
+            holdsClosed = CompletableFuture.allOf(holdsClosed, request.withdraw());
         }
     }
 
