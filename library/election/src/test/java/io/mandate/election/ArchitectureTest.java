@@ -178,6 +178,7 @@ class ArchitectureTest {
             .mayNotAccessAnyLayer()
             .whereLayer("move")
             .mayOnlyAccessLayers(
+                    "candidacy",
                     "history",
                     "session",
                     "job",
