@@ -1,15 +1,19 @@
 package io.mandate.server.raft.group;
 
 import io.mandate.keyspace.Keyspace;
+import io.mandate.keyspace.api.Alarm;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Request;
 import io.mandate.raft.Admission;
 import io.mandate.raft.RaftCore;
 import io.mandate.server.raft.proposal.ProposalQueue;
+import io.mandate.server.raft.proposal.RequestBatch;
 import io.mandate.server.raft.transport.PeerNetwork;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -44,20 +48,34 @@ final class RevisionLeap {
             return true;
         }
         if (appliedTerm != core.term()) {
-            return false; // an earlier entry may give the clock a lead
-        }
-        if (!keyspace.alarms().isEmpty()) {
-            return true; // it would refuse the leap, and refuses new keys too
+            return false; // an entry of an earlier term may still change the revision clock or the alarms
         }
         long nowMicros = ChronoUnit.MICROS.between(Instant.EPOCH, clock.instant());
         long passed = keyspace.revisionClock().at(nowMicros) - 1;
         if (passed >= keyspace.revision()) {
-            Request leap = Request.of(new Command.RaiseRevision(passed, nowMicros));
-            if (core.propose(queue.unanswered(leap, network.commonVersion())) != Admission.ACCEPTED) {
-                return false;
+            List<Request> leap = despiteAlarms(new Command.RaiseRevision(passed, nowMicros), keyspace);
+            for (RequestBatch batch : queue.unanswered(leap, network.commonVersion())) {
+                if (core.propose(batch) != Admission.ACCEPTED) {
+                    return false;
+                }
             }
         }
         leaptTerm = core.term();
         return true;
+    }
+
+    /**
+     * Clears the CORRUPT alarms, which would refuse the leap, and raises them again behind it. The leap cannot wait for
+     * the operator to clear them: a put may follow at once, and the lost member may have been removed by then.
+     */
+    private static List<Request> despiteAlarms(Command leap, Keyspace keyspace) {
+        List<Alarm> refusing = keyspace.alarms().stream()
+                .filter(alarm -> alarm.kind() == Alarm.Kind.CORRUPT)
+                .toList();
+        List<Request> requests = new ArrayList<>();
+        refusing.forEach(alarm -> requests.add(Request.of(new Command.SetAlarm(alarm, false))));
+        requests.add(Request.of(leap));
+        refusing.forEach(alarm -> requests.add(Request.of(new Command.SetAlarm(alarm, true))));
+        return requests;
     }
 }

@@ -104,9 +104,17 @@ public final class ProposalQueue {
         return new Proposal(request, bytes, deadlineNanos(), pending);
     }
 
-    /** A batch of one request of the leader itself, for whose outcome nobody waits. */
-    public RequestBatch unanswered(Request request, int version) {
-        return RequestBatch.of(List.of(proposal(request, RequestCodec.size(request))), version, limits);
+    /** Packs small requests of the leader itself, for whose outcomes nobody waits, into as few batches as possible. */
+    public List<RequestBatch> unanswered(List<Request> requests, int version) {
+        List<Proposal> proposals = requests.stream()
+                .map(request -> proposal(request, RequestCodec.size(request)))
+                .toList();
+        List<RequestBatch> batches = new ArrayList<>();
+        for (int from = 0; from < proposals.size(); from += RequestBatch.REQUESTS_MAX) {
+            int to = Math.min(from + RequestBatch.REQUESTS_MAX, proposals.size());
+            batches.add(RequestBatch.of(proposals.subList(from, to), version, limits));
+        }
+        return batches;
     }
 
     private long deadlineNanos() {

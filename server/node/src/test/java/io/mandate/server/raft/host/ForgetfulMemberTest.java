@@ -4,6 +4,10 @@ import static io.mandate.server.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.keyspace.api.Alarm;
+import io.mandate.keyspace.api.Command;
+import io.mandate.keyspace.api.Member;
+import io.mandate.keyspace.api.Outcome;
 import io.mandate.raft.Position;
 import io.mandate.server.LoggedLines;
 import io.mandate.server.meter.Repairs;
@@ -24,11 +28,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members whose disks have lost what they acknowledged. */
@@ -260,6 +266,43 @@ class ForgetfulMemberTest {
             assertThat(TestCluster.readWhileLeadersMove(cluster.get(roles.whole()), "earlier"))
                     .isEqualTo("on two disks");
         }
+    }
+
+    /** With 300 alarms, the leap needs more than one batch. */
+    @ParameterizedTest
+    @CsvSource({"NO_SPACE, 1", "CORRUPT, 2", "CORRUPT, 300"})
+    void noRevisionRepeatsIfAMemberIsGivenUpAndRemovedDuringAnAlarm(Alarm.Kind kind, int count) throws IOException {
+        List<Alarm> alarms = LongStream.rangeClosed(1, count)
+                .mapToObj(member -> new Alarm(member, kind))
+                .toList();
+        try (TestCluster cluster = new TestCluster(directory, 3, NO_SNAPSHOTS).startAll()) {
+            for (long id : MEMBERS) {
+                cluster.propose(0, new Command.PublishMember(new Member(id, "n" + id, List.of(), List.of())));
+            }
+            set(cluster, alarms, true);
+            cluster.all().forEach(replica -> TestCluster.readWhileLeadersMove(replica, "k"));
+            Map<Long, Path> images = new TreeMap<>(Map.of(1L, imageOf(cluster, 1), 2L, imageOf(cluster, 2)));
+            set(cluster, alarms, false);
+            long lost = cluster.put(0, "k", "on the lost disk").revision();
+            MEMBERS.forEach(cluster::stop);
+            for (Map.Entry<Long, Path> image : images.entrySet()) {
+                replace(cluster, image.getKey(), image.getValue());
+            }
+
+            cluster.startWithout(1, 3);
+            cluster.startWithout(2, 3);
+            assertThat(cluster.put(0, "k", "during the alarm")).isInstanceOf(Outcome.Refused.class);
+            TestCluster.readWhileLeadersMove(cluster.get(1), "k");
+            assertThat(cluster.get(1).keyspace().alarms()).isEqualTo(alarms);
+            TestCluster.get(cluster.host(1).members().change(MemberRequest.remove(3)));
+            set(cluster, alarms, false);
+
+            assertThat(cluster.put(0, "k", "after the alarm").revision()).isGreaterThan(lost);
+        }
+    }
+
+    private static void set(TestCluster cluster, List<Alarm> alarms, boolean active) {
+        alarms.forEach(alarm -> cluster.propose(0, new Command.SetAlarm(alarm, active)));
     }
 
     @Test
