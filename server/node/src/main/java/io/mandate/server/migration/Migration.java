@@ -11,11 +11,11 @@ import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.host.StoppedNode;
 import io.mandate.server.raft.identity.DirectoryFormat;
+import io.mandate.server.raft.identity.DirectoryLock;
 import io.mandate.server.raft.identity.Identity;
 import io.mandate.server.raft.proposal.UnreadableBatchException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -102,7 +102,7 @@ public final class Migration {
 
     private void run() throws IOException {
         try {
-            FileChannel lock = Identity.lock(directory);
+            DirectoryLock lock = DirectoryLock.acquire(directory);
             try (lock) {
                 LOG.info("migrating data-dir={} from-format={}", directory, OLD);
                 runSteps();

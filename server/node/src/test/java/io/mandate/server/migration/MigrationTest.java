@@ -14,10 +14,10 @@ import io.mandate.server.log.SegmentLogOptions;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.codec.EntryCodec;
+import io.mandate.server.raft.identity.DirectoryLock;
 import io.mandate.server.raft.identity.Identity;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -257,7 +257,7 @@ class MigrationTest {
     @Test
     void aDirectoryOnWhichANodeRunsIsRefused() throws IOException {
         ReplicaOptions node = oldNode();
-        FileChannel lock = Identity.lock(node.dataDirectory());
+        DirectoryLock lock = DirectoryLock.acquire(node.dataDirectory());
         try (lock) {
             assertRefused(node, "is in use");
         }

@@ -12,6 +12,7 @@ import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.codec.EntryCodec;
+import io.mandate.server.raft.identity.DirectoryLock;
 import io.mandate.server.raft.identity.DiskRepair;
 import io.mandate.server.raft.identity.Identity;
 import io.mandate.server.raft.identity.NewerDisk;
@@ -19,7 +20,6 @@ import io.mandate.server.raft.identity.RefusedDisk;
 import io.mandate.server.raft.identity.RestoredIds;
 import io.mandate.server.raft.snapshot.SnapshotFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -56,10 +56,10 @@ public final class StoppedNode implements AutoCloseable {
     static final Position RESTORED = new Position(1, 1);
 
     private final Path directory;
-    private final FileChannel lock;
+    private final DirectoryLock lock;
     private ReplicaOptions options;
 
-    private StoppedNode(ReplicaOptions options, FileChannel lock) {
+    private StoppedNode(ReplicaOptions options, DirectoryLock lock) {
         this.directory = options.dataDirectory();
         this.options = options;
         this.lock = lock;
@@ -72,7 +72,7 @@ public final class StoppedNode implements AutoCloseable {
      */
     public static StoppedNode lock(ReplicaOptions options) throws IOException {
         PrivateFiles.createDirectory(options.dataDirectory());
-        return new StoppedNode(options, Identity.lock(options.dataDirectory()));
+        return new StoppedNode(options, DirectoryLock.acquire(options.dataDirectory()));
     }
 
     /** Whether a restore has begun, and was interrupted. */

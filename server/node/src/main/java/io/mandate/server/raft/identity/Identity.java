@@ -16,12 +16,8 @@ import io.mandate.server.raft.transport.PeerVersions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,8 +33,8 @@ import java.util.stream.Stream;
  *
  * <p>A member whose disk was emptied has lost its votes and its acknowledged entries. If it voted again, a leader
  * without acknowledged writes could be elected. So each disk has an incarnation, generated when it is initialized;
- * every member stores durably the incarnation of every other member, and rejects a member with a different one. The
- * node must ask the cluster for another id, see {@link ClusterJoin}.
+ * every member stores durably the incarnation of every other member, and rejects a member with a different one. A node
+ * that has lost its disk must rejoin under a new member id, see {@link ClusterJoin}.
  *
  * <p>Thread-safe. The data directory is locked against other processes until this is closed.
  */
@@ -55,7 +51,7 @@ public final class Identity implements AutoCloseable {
     private final ReplicaOptions options;
     private final UUID incarnation;
     private final boolean fresh;
-    private final FileChannel lockFile;
+    private final DirectoryLock lock;
     private final KnownDisks disks;
     private final boolean bootstrapped;
     private final SmallFile identityFile;
@@ -73,12 +69,12 @@ public final class Identity implements AutoCloseable {
 
     /** @param options with the ids that this disk has, and the members that it knew first */
     private Identity(
-            ReplicaOptions options, UUID incarnation, boolean fresh, boolean bootstrapped, FileChannel lockFile) {
+            ReplicaOptions options, UUID incarnation, boolean fresh, boolean bootstrapped, DirectoryLock lock) {
         this.options = options;
         this.incarnation = incarnation;
         this.fresh = fresh;
         this.bootstrapped = bootstrapped;
-        this.lockFile = lockFile;
+        this.lock = lock;
         this.identityFile = new SmallFile(options.dataDirectory().resolve(IdentityFile.FILE), incarnation);
         this.disks = new KnownDisks(options.dataDirectory(), incarnation);
         this.initialized = !fresh;
@@ -101,7 +97,7 @@ public final class Identity implements AutoCloseable {
         if (!Files.exists(options.dataDirectory().resolve(RESTORING))) {
             MistakenDirectory.requireNoneMeant(options);
         }
-        return locked(options.dataDirectory(), lockFile -> open(options, lockFile));
+        return locked(options.dataDirectory(), lock -> open(options, lock));
     }
 
     /**
@@ -111,11 +107,11 @@ public final class Identity implements AutoCloseable {
      */
     public static Identity repair(ReplicaOptions options, DamagedFileException damage) {
         UUID incarnation = UUID.randomUUID();
-        return locked(options.dataDirectory(), lockFile -> {
+        return locked(options.dataDirectory(), lock -> {
             MemberResponse cluster = new DiskRepair(options, damage)
                     .run(others -> ClusterJoin.ask(
                             options, ClusterJoin.request(options, incarnation), others, DiskRepair.MILLIS_MAX));
-            return new Identity(placeIn(cluster, options, incarnation), incarnation, true, false, lockFile);
+            return new Identity(placeIn(cluster, options, incarnation), incarnation, true, false, lock);
         });
     }
 
@@ -125,22 +121,22 @@ public final class Identity implements AutoCloseable {
     }
 
     private interface Opening {
-        Identity open(FileChannel lockFile) throws IOException;
+        Identity open(DirectoryLock lock) throws IOException;
     }
 
     private static Identity locked(Path directory, Opening opening) {
         try {
             PrivateFiles.createDirectory(directory);
-            FileChannel lockFile = lock(directory);
+            DirectoryLock lock = DirectoryLock.acquire(directory);
             try {
                 if (Files.exists(directory.resolve(RESTORING))) {
                     throw new IdentityException(
                             "the restore of data directory " + directory + " was interrupted: repeat"
                                     + " 'mandate snapshot restore', or the start with --force-new-cluster");
                 }
-                return opening.open(lockFile);
+                return opening.open(lock);
             } catch (IOException | RuntimeException refused) {
-                lockFile.close();
+                lock.close();
                 throw refused;
             }
         } catch (IOException failed) {
@@ -163,7 +159,7 @@ public final class Identity implements AutoCloseable {
     }
 
     /** As {@link #open(ReplicaOptions)}, for a caller that has the lock. */
-    public static Identity open(ReplicaOptions options, FileChannel lockFile) {
+    public static Identity open(ReplicaOptions options, DirectoryLock lock) {
         Path directory = options.dataDirectory();
         boolean restoring = Files.exists(directory.resolve(RESTORING));
         if (!restoring) {
@@ -177,11 +173,11 @@ public final class Identity implements AutoCloseable {
             }
             UUID incarnation = UUID.randomUUID();
             if (!options.joinExisting()) {
-                return new Identity(options, incarnation, true, true, lockFile);
+                return new Identity(options, incarnation, true, true, lock);
             }
             MemberRequest join = ClusterJoin.request(options, incarnation);
             ReplicaOptions place = placeIn(ClusterJoin.ask(options, join), options, incarnation);
-            Identity joined = new Identity(place, incarnation, true, false, lockFile);
+            Identity joined = new Identity(place, incarnation, true, false, lock);
             joined.replacesLostDisk = place.memberId() == join.id();
             return joined;
         }
@@ -198,7 +194,7 @@ public final class Identity implements AutoCloseable {
                 UUID.fromString(found.getOrDefault("incarnation", "")),
                 false,
                 Boolean.parseBoolean(found.get("bootstrapped")),
-                lockFile);
+                lock);
     }
 
     private static void requireNoMarkOfDamage(Path directory) {
@@ -218,25 +214,6 @@ public final class Identity implements AutoCloseable {
                         + cluster.members().list() + ". Start only one node with this peer URL"))
                 .id();
         return options.in(cluster.clusterId(), self, members);
-    }
-
-    public static FileChannel lock(Path directory) throws IOException {
-        FileChannel channel =
-                FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        try {
-            FileLock lock = channel.tryLock();
-            if (lock != null) {
-                return channel;
-            }
-        } catch (OverlappingFileLockException sameProcess) {
-            // refused below, as if another process held the lock
-        } catch (IOException failed) {
-            channel.close();
-            throw failed;
-        }
-        channel.close();
-        throw new IdentityException(
-                "data directory " + directory + " is in use by another node; give each its own --data-dir");
     }
 
     /** A directory with members, a log or snapshots has lost its identity, and must not be taken for a new one. */
@@ -292,8 +269,9 @@ public final class Identity implements AutoCloseable {
     }
 
     /**
-     * Whether {@code --force-new-cluster} may have begun this cluster, whose node keeps the flags of the lost one.
-     * 0.0.2 did not record that, but it gave such a node the peer URL of its flags.
+     * Returns whether {@code --force-new-cluster} may have created this cluster, in which case the node's flags still
+     * name the lost one. Release 0.0.2 did not record that, so for its directories the result is true if the stored
+     * peer URL equals the configured one.
      */
     boolean mayBeForced(ReplicaOptions flags) {
         String recorded = identityFile.read().get(FORCED);
@@ -425,7 +403,7 @@ public final class Identity implements AutoCloseable {
     public void close() {
         disks.close();
         try {
-            lockFile.close();
+            lock.close();
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

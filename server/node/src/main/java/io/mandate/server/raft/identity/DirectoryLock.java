@@ -1,0 +1,86 @@
+package io.mandate.server.raft.identity;
+
+import io.mandate.server.raft.IdentityException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps other nodes out of a data directory until it is closed, whether they run in this process or in another one.
+ * Thread-safe.
+ *
+ * <p>POSIX releases a process's lock on a file when the process closes any descriptor of that file. So if another node
+ * of this JVM has the lock, the refused channel stays open, and the next attempt uses it. A set of locked paths would
+ * not do, because the other node may belong to another class loader.
+ */
+public final class DirectoryLock implements Closeable {
+    private static final String FILE = "lock";
+
+    /** The refused channels by the keys of their files, at most one for each. It is also the monitor of this class. */
+    private static final Map<Object, FileChannel> REFUSED = new HashMap<>();
+
+    private final FileChannel channel;
+
+    private DirectoryLock(FileChannel channel) {
+        this.channel = channel;
+    }
+
+    /**
+     * Locks a directory that exists.
+     *
+     * @throws IdentityException if another node uses it
+     */
+    public static DirectoryLock acquire(Path directory) throws IOException {
+        Path file = directory.resolve(FILE);
+        synchronized (REFUSED) {
+            Object key = keyOf(file);
+            FileChannel channel = REFUSED.remove(key);
+            if (channel == null) {
+                channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            }
+            try {
+                if (channel.tryLock() != null) {
+                    return new DirectoryLock(channel);
+                }
+            } catch (OverlappingFileLockException sameProcess) {
+                if (key != null) {
+                    REFUSED.put(key, channel);
+                    throw inUse(directory);
+                }
+            } catch (IOException failed) {
+                channel.close();
+                throw failed;
+            }
+            channel.close();
+            throw inUse(directory);
+        }
+    }
+
+    /** Identifies a file under any of its names. Null if it is missing, and on Windows, where closing does no harm. */
+    private static @Nullable Object keyOf(Path file) throws IOException {
+        return Files.exists(file)
+                ? Files.readAttributes(file, BasicFileAttributes.class).fileKey()
+                : null;
+    }
+
+    private static IdentityException inUse(Path directory) {
+        return new IdentityException(
+                "data directory " + directory + " is in use by another node; give each its own --data-dir");
+    }
+
+    /** Holds the monitor, because the JDK forgets the lock before it closes the descriptor. */
+    @Override
+    public void close() throws IOException {
+        synchronized (REFUSED) {
+            channel.close();
+        }
+    }
+}
