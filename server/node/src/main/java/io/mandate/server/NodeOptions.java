@@ -268,7 +268,10 @@ public record NodeOptions(
         return "https".equals(url.getScheme()) || "unixs".equals(url.getScheme());
     }
 
-    /** etcd only warns of certificates that no URL uses, and then serves everybody in plain text. */
+    /**
+     * Requires TLS settings if and only if a URL uses TLS. etcd only warns of unused certificates, and then serves
+     * everybody in plain text.
+     */
     private static void requireTlsIfEncrypted(List<URI> urls, @Nullable TlsOptions tls, String prefix) {
         boolean encrypted = urls.stream().anyMatch(NodeOptions::isEncrypted);
         if (encrypted && tls == null) {

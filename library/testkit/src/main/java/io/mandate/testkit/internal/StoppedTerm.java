@@ -33,12 +33,12 @@ public final class StoppedTerm implements TermState {
         return of(election, candidate, token, TermOrigin.none(token));
     }
 
-    /** A term of a counter that the test has made up. */
+    /** Returns a term whose token has the origin that the test supplies. */
     public static Term of(String election, String candidate, long token, TermOrigin origin) {
         return TermAccess.of(new StoppedTerm(election, candidate, token, origin));
     }
 
-    /** The same term, as it appears to a holder that is stopped now. */
+    /** Returns a copy of the term that never expires, as if its holder were paused now. */
     public static Term of(Term term) {
         return of(
                 term.election(),

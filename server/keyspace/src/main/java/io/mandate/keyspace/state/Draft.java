@@ -17,20 +17,21 @@ import java.util.function.Predicate;
  * revision is not published yet. {@link #commit} completes the revision, and {@link #undo} rolls it back. A request
  * without a change makes no revision.
  *
- * <p>A change needs no memory but its version and its place in history.
+ * <p>There is no separate undo log: a change is stored only as its version in the index and in the history.
  */
 final class Draft extends TxnBranches.Executor {
     /**
-     * A delete of more than this share of all keys walks the whole index once, which takes about an eighth as long for
-     * a key as a search does.
+     * A delete of more than an eighth of all keys scans the whole index, because scanning a key costs about an eighth
+     * of a lookup.
      */
     private static final int SWEPT_SHARE = 8;
 
     private static final int SWEPT_KEYS_MIN = 64;
 
     /**
-     * Changes are counted when they are committed, so that nobody sees those that are undone. Beyond so many they are
-     * counted at once: a key that leaves its lease frees the memory that its tombstone takes.
+     * The sizes and the leases' sets of keys are updated at the commit, so that readers do not see changes that are
+     * rolled back. With more changes than this they are updated at once, because detaching a key from its lease frees
+     * the memory that its tombstone takes.
      */
     private static final int UNCOUNTED_MAX = 4_096;
 

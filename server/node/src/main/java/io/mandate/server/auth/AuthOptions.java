@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param bcryptCost the bcrypt cost for new passwords, from 4 to 31
  * @param certificateUsers whether a client without a token is authenticated as the user whose name is the common name
  *     of the client's certificate
- * @param auditLog the file that receives a line for each request, or null for no audit log
+ * @param auditLog the file that receives a line for each call and for each watcher that is created or refused, or null
+ *     for no audit log
  */
 public record AuthOptions(
         Duration tokenTtl,

@@ -67,7 +67,10 @@ public final class EtcdApi implements AutoCloseable {
     /** The queue bound of large reads; each holds only its request. More are refused. */
     private static final int LARGE_READS_WAITING_MAX = 10_000;
 
-    /** etcd's difference between the largest message and the largest request, which so gets etcd's error. */
+    /**
+     * As in etcd, a gRPC message may exceed the limit for requests by this much, so that a request that is slightly too
+     * large gets etcd's error instead of gRPC's.
+     */
     static final int MESSAGE_BYTES_SLACK = 512 << 10;
 
     /** A long answer waits until others are read, which can take much longer than a request may. */

@@ -30,13 +30,13 @@ import java.util.stream.Stream;
  * nothing is taken for committed that was not in a snapshot. To Raft, a migration is therefore a restart: the next
  * leader has all acknowledged entries, and replaces the tails that conflict with its own.
  *
- * <p>The members of such a cluster were fixed. Its configurations only opened a leader's term, or took a member that
- * had lost its disk out and in again. So they become empty entries, and all members vote. That is safe because
- * {@link Migration} refuses a member that was still being replaced: any majority of all members that does without it
- * contains a majority of the others.
+ * <p>The members of such a cluster were fixed. A configuration entry only began a leader's term, or removed and added
+ * again a member that had lost its disk. So these entries become empty entries, and all members vote. That is safe
+ * because {@link Migration} refuses a member that was still being replaced, and any majority without that member is
+ * also a majority of the remaining members.
  */
 final class GroupConversion {
-    /** The entries that are written with one fsync. */
+    /** A batch of entries is written and fsynced when it reaches this many bytes. */
     private static final int BATCH_BYTES_MAX = 4 << 20;
 
     private static final String SNAPSHOT = "snapshot_";

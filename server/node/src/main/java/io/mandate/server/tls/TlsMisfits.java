@@ -16,7 +16,7 @@ import java.util.Optional;
  * handshake. It opens no connection and writes no file.
  */
 public final class TlsMisfits {
-    /** TLS 1.3 has no kind of key exchange, and the JDK passes this. */
+    /** The {@code authType} that the JDK passes to a trust manager under TLS 1.3, which names no key exchange. */
     private static final String ANY_EXCHANGE = "UNKNOWN";
 
     private TlsMisfits() {}

@@ -129,7 +129,10 @@ public final class Candidate implements LeaseListener {
         });
     }
 
-    /** As {@link #abandon}, for good: after the drain timeout, only running work is waited for. From any thread. */
+    /**
+     * Ends the campaign permanently. After the drain timeout, a term that the application still holds is given up, but
+     * running work is still awaited. Any thread may call this.
+     */
     void close(Campaign last) {
         loop.scheduler().execute(() -> {
             if (campaign.get() == last) {
@@ -181,7 +184,9 @@ public final class Candidate implements LeaseListener {
         on(new CandidacyEvent.LeaseEnded(why));
     }
 
-    /** There will be no further lease, so the campaign ends. That of a partition ends with its workload. */
+    /**
+     * There will be no further lease, so the campaign ends. A partition's campaign is ended by its workload instead.
+     */
     @Override
     public void storeClosed() {
         Campaign futile = campaign.get();

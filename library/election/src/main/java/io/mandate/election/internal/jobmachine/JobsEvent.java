@@ -92,7 +92,7 @@ public sealed interface JobsEvent {
         }
     }
 
-    /** The work for every term, which is no job, has begun or returned. */
+    /** The work that was given to {@code Election.runInEveryTerm} has begun or returned. */
     record TermWorkChanged(boolean running) implements JobsEvent {
         @Override
         public void accept(Handler handler) {
@@ -132,7 +132,7 @@ public sealed interface JobsEvent {
         }
     }
 
-    /** What a key has after a read or a write. */
+    /** The store has answered a read or a write with the key's current entry, if it has one. */
     record Answered(String job, long attempt, Optional<Entry> entry) implements JobsEvent {
         @Override
         public void accept(Handler handler) {
@@ -156,7 +156,7 @@ public sealed interface JobsEvent {
         }
     }
 
-    /** The key that lists the job may be missing. */
+    /** The write of the key that lists the job has failed, so that key may not exist. */
     record ListingFailed(String job) implements JobsEvent {
         @Override
         public void accept(Handler handler) {
@@ -172,7 +172,10 @@ public sealed interface JobsEvent {
         }
     }
 
-    /** The work has returned. It is late if its term is over, and the refusal is the last of that term. */
+    /**
+     * The work has returned. {@code isLate} is true if its term had already ended, and {@code refusal} is a guard's
+     * latest refusal of a write in that term.
+     */
     record Returned(
             String job,
             JobRun run,

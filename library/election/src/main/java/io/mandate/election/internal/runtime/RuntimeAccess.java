@@ -6,9 +6,9 @@ import io.mandate.election.internal.loop.RuntimeDriver;
 import java.util.function.Function;
 
 /**
- * Converts between a public {@link ElectionRuntime} and its internal {@link RuntimeDriver}, without public API. The
- * test kit uses it to create runtimes in virtual time, and partitioned workloads to reach a runtime's loops and
- * threads. Thread-safe.
+ * Converts between a public {@link ElectionRuntime} and its internal {@link RuntimeDriver}, so that the runtime needs
+ * no public accessor. The test kit uses it to create runtimes in virtual time, and partitioned workloads to reach a
+ * runtime's loops and threads. Thread-safe.
  */
 public final class RuntimeAccess {
     private static final FacadeAccess<ElectionRuntime, RuntimeDriver> RUNTIMES =

@@ -8,7 +8,10 @@ package io.mandate.election.store.records;
 enum Holder {
     /** Writes three times in a TTL. */
     LEADING(1),
-    /** Waits directly behind a leader, and writes once in a TTL: if both die, the third leads after two. */
+    /**
+     * Waits directly behind a leader, and writes once in a TTL. If both it and the leader die, the third candidate
+     * leads after about two TTLs.
+     */
     NEXT(1.75),
     /** Waits behind others that wait, and writes once in four TTLs. */
     WAITING(5);

@@ -71,7 +71,7 @@ final class LeaderOnlyAdvisor extends AdmissionAdvisor {
             CallerTransactions transactions) {
         Optional<Term> ofCaller = CurrentTerm.of(candidate.name(), caller);
         if (ofCaller.isEmpty()) {
-            // Spring starts every bean, but only the candidate may start this one.
+            // Skips Spring's own call of start(), because this bean is started only when a term begins.
             if (LeaderOnlyMethods.isStart(method, type)) {
                 return Optional.empty();
             }

@@ -53,7 +53,10 @@ final class KeptConnection implements LeaseBinding {
 
     private static final Duration PAUSE_MAX = Duration.ofMillis(3_200);
 
-    /** The first pause leaves the first login after a reset to the renewal, which is the urgent one. */
+    /**
+     * The first retry is delayed too, so that after a reset of all connections the urgent lease renewal reconnects
+     * first.
+     */
     private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(100), PAUSE_MAX);
 
     private static final SecureRandom KEYS = new SecureRandom();

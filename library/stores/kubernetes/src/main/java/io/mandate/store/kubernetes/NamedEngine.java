@@ -26,7 +26,7 @@ final class NamedEngine extends SSLEngine {
     }
 
     /**
-     * What a client asks for; nothing for an IP address (RFC 6066 §3).
+     * Returns the SNI names that a client sends for a server. There is none for an IP address (RFC 6066 §3).
      *
      * @throws IllegalArgumentException if it is neither an address nor the name of a host
      */

@@ -18,11 +18,14 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A snapshot of etcd: its bbolt database, followed by the SHA-256 of that, which the caller checks. */
+/**
+ * Recognises a snapshot file of etcd, and imports it into a keyspace. The file is a bbolt database, usually followed by
+ * its SHA-256 checksum, which the caller must verify.
+ */
 public final class EtcdSnapshot {
     private static final Set<String> READ = Set.of("key", "meta", "lease", "alarm", "auth", "authUsers", "authRoles");
 
-    /** A restore makes a new cluster. */
+    /** The buckets that describe the old cluster. They are not imported, because a restore creates a new cluster. */
     private static final Set<String> OF_THE_OLD_CLUSTER = Set.of("cluster", "members", "members_removed");
 
     private EtcdSnapshot() {}

@@ -23,7 +23,7 @@ public final class PeerMessages {
     /** The leader of group 0 tells a group's leader which members were decided. */
     public static final int FOLLOW_MEMBERS = 19;
 
-    /** An answer shows that a member runs, and may say how slow it is. */
+    /** Probes whether a member is alive. The answer may also report the member's slowness. */
     public static final int IS_RUNNING = 20;
 
     /** Asks for a {@link NodeReport}. */

@@ -71,7 +71,7 @@ public final class KnownLeader {
         waiters.forEach(waiter -> waiter.done.completeExceptionally(ReplicationException.stopping()));
     }
 
-    /** Returns whether there is another leader, or none any more. */
+    /** Returns whether the leader has changed, has become unknown, or was elected again in a new term. */
     public boolean update(long newTerm, long newLeader) {
         boolean changed = newLeader != leader || (newLeader != NO_LEADER && newTerm != term);
         term = newTerm;

@@ -25,7 +25,10 @@ final class PendingProposals {
     private final AtomicLong bytes = new AtomicLong();
     private final LongAdder failed = new LongAdder();
 
-    /** Has a share of the bytes, so that a group without a leader does not use them all; one request always fits. */
+    /**
+     * Limits the group to its share of the bytes, so that a group without a leader cannot use them all. One request of
+     * the largest size always fits.
+     */
     PendingProposals(RaftSettings settings, MemoryBudget memory, int answerBytesMax) {
         // The ports of the members bound the sum over the groups. A small write fits beside a largest one.
         long shareBytes =
@@ -35,7 +38,8 @@ final class PendingProposals {
     }
 
     /**
-     * What a request of an encoded size is counted as. The heaviest leaves room for others, unless its bytes do not.
+     * Returns a request's encoded size plus its estimated use of the heap. The result is capped at half the limit,
+     * which leaves room for other requests, but is never less than the encoded size.
      */
     int weightOf(Request request, int requestBytes) {
         long weight = requestBytes + ProposalWeight.of(request, answerBytesMax);

@@ -17,11 +17,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Installs a snapshot from the leader on a follower. The steps are ordered so that the old and the new keyspace are
- * never in memory together:
+ * Installs a snapshot from the leader on a follower. The steps are ordered so that the old keyspace can be freed before
+ * the new one is loaded:
  *
  * <ol>
- *   <li>It is written to the disk and checked there. The core is told of it.
+ *   <li>The snapshot is written to the disk and checked there. The core is told of it.
  *   <li>If the core {@linkplain #install installs} it, the log is made to begin after it. From here on, a restart loads
  *       it, and needs nothing of the old keyspace.
  *   <li>The group gives up its keyspace, and the snapshot is {@linkplain #load loaded} in the background. Meanwhile the
@@ -121,7 +121,7 @@ final class LeaderSnapshots {
      * earlier one.
      *
      * @param old the keyspace that the group has given up
-     * @param installer is given the latest of them, on the loop
+     * @param installer receives the most recent snapshot once it is loaded, on the loop
      */
     void load(Snapshot snapshot, Keyspace old, Consumer<Loaded> installer) {
         boolean idle = wanted == null;
@@ -131,7 +131,7 @@ final class LeaderSnapshots {
         }
     }
 
-    /** A captured snapshot keeps all of the old keyspace in memory. */
+    /** Delays the load for up to a minute while a backup or a long read keeps the old keyspace in memory. */
     private void loadWhenUnpinned(Keyspace old, int pollsLeft, Consumer<Loaded> installer) {
         if (old.isPinned() && pollsLeft > 0) {
             loop.schedule(() -> loop.execute(() -> loadWhenUnpinned(old, pollsLeft - 1, installer)), PINS_POLL_NANOS);
