@@ -29,7 +29,10 @@ public final class EndpointOptions {
 
     private static final Pattern SCHEME = Pattern.compile("([A-Za-z][A-Za-z0-9+-]*):.*", Pattern.DOTALL);
     private static final Pattern HOST_AND_PORT = Pattern.compile("[^:]+:[0-9]+\\s*([,/?].*)?", Pattern.DOTALL);
-    private static final Set<String> SCHEMES_OF_ENDPOINTS = Set.of("http", "https", "etcd", "etcds");
+
+    /** Includes etcdctl's schemes for Unix sockets, so that they are refused as such and not as another store. */
+    private static final Set<String> SCHEMES_OF_ENDPOINTS = Set.of("http", "https", "etcd", "etcds", "unix", "unixs");
+
     private static final String UNVERIFIED = "insecure-skip-tls-verify";
     private static final String LOCAL = "127.0.0.1:2379";
 
@@ -226,8 +229,9 @@ public final class EndpointOptions {
         }
         if (otherStore(environment).isPresent()) {
             // Without the address, which may contain a password.
-            throw new SettingException((given == null ? STORE_VARIABLE : "--store")
-                    + " names a store that does not speak the etcd v3 API, which this command needs: give --endpoints");
+            throw new SettingException((given == null ? STORE_VARIABLE : "--endpoints or --store")
+                    + " names a store that does not speak the etcd v3 API, which this command needs:"
+                    + " give --endpoints with the host:port of Mandate or etcd");
         }
         if (given != null) {
             return new Named("--endpoints", String.join(",", given));

@@ -153,4 +153,15 @@ class EndpointOptionsTest {
                 .isInstanceOf(SettingException.class)
                 .hasMessageStartingWith("--endpoints: 0 endpoints are not between 1 and 32");
     }
+
+    @Test
+    void anAddressThatTheCommandCannotUseIsRefusedForItsOwnReason() {
+        for (String socket : List.of("unix:///run/etcd.sock", "unixs:///run/etcd.sock")) {
+            assertThatThrownBy(() -> endpoints(Map.of(), "--endpoints", socket))
+                    .hasMessageStartingWith("--endpoints: endpoint '" + socket + "' is a Unix socket");
+        }
+        assertThatThrownBy(() -> endpoints(Map.of(), "--endpoints", "jdbc:postgresql://db/shop"))
+                .hasMessageStartingWith("--endpoints or --store names a store that does not speak the etcd v3 API")
+                .hasMessageEndingWith("give --endpoints with the host:port of Mandate or etcd");
+    }
 }

@@ -42,6 +42,9 @@ final class JsonRequests {
     /** Gson tells its position only in this text. */
     private static final Pattern POSITION = Pattern.compile("line (\\d+) column (\\d+)");
 
+    /** Gson throws the same exception for its limit of nesting as for bad syntax, but with this text. */
+    private static final String TOO_DEEP = "Nesting limit";
+
     /** A larger body is read where it is: as a text it would be on the heap five times. */
     private static final int COPIED_BYTES_MAX = 64 << 10;
 
@@ -92,7 +95,10 @@ final class JsonRequests {
         } catch (EOFException early) {
             throw invalid("the body is not JSON: it ends too early" + position());
         } catch (IOException malformed) {
-            throw invalid("the body is not JSON" + position());
+            boolean isTooDeep = String.valueOf(malformed.getMessage()).startsWith(TOO_DEEP);
+            String fault =
+                    isTooDeep ? "nests more than " + json.getNestingLimit() + " objects and lists" : "is not JSON";
+            throw invalid("the body " + fault + position());
         }
     }
 
