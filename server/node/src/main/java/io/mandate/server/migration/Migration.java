@@ -1,6 +1,7 @@
 package io.mandate.server.migration;
 
 import io.mandate.server.files.DamagedFileException;
+import io.mandate.server.files.DirectoryLock;
 import io.mandate.server.files.DiskFault;
 import io.mandate.server.files.DurableProperties;
 import io.mandate.server.files.PrivateFiles;
@@ -11,7 +12,6 @@ import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.host.StoppedNode;
 import io.mandate.server.raft.identity.DirectoryFormat;
-import io.mandate.server.raft.identity.DirectoryLock;
 import io.mandate.server.raft.identity.Identity;
 import io.mandate.server.raft.proposal.UnreadableBatchException;
 import java.io.IOException;
@@ -102,7 +102,7 @@ public final class Migration {
 
     private void run() throws IOException {
         try {
-            DirectoryLock lock = DirectoryLock.acquire(directory);
+            DirectoryLock lock = Identity.lock(directory);
             try (lock) {
                 LOG.info("migrating data-dir={} from-format={}", directory, OLD);
                 runSteps();

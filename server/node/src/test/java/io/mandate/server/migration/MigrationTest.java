@@ -8,13 +8,13 @@ import io.mandate.keyspace.api.KeyspaceLimits;
 import io.mandate.keyspace.snapshot.KeyspaceSnapshot;
 import io.mandate.raft.HardState;
 import io.mandate.server.InitialCluster;
+import io.mandate.server.files.DirectoryLock;
 import io.mandate.server.files.DurableProperties;
 import io.mandate.server.log.SegmentLog;
 import io.mandate.server.log.SegmentLogOptions;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.codec.EntryCodec;
-import io.mandate.server.raft.identity.DirectoryLock;
 import io.mandate.server.raft.identity.Identity;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -257,7 +257,7 @@ class MigrationTest {
     @Test
     void aDirectoryOnWhichANodeRunsIsRefused() throws IOException {
         ReplicaOptions node = oldNode();
-        DirectoryLock lock = DirectoryLock.acquire(node.dataDirectory());
+        DirectoryLock lock = Identity.lock(node.dataDirectory());
         try (lock) {
             assertRefused(node, "is in use");
         }

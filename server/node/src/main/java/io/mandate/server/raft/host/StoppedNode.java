@@ -4,6 +4,7 @@ import io.mandate.keyspace.Keyspace;
 import io.mandate.raft.HardState;
 import io.mandate.raft.Position;
 import io.mandate.raft.Snapshot;
+import io.mandate.server.files.DirectoryLock;
 import io.mandate.server.files.PrivateFiles;
 import io.mandate.server.log.LogBatch;
 import io.mandate.server.log.SegmentLog;
@@ -12,7 +13,6 @@ import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.codec.EntryCodec;
-import io.mandate.server.raft.identity.DirectoryLock;
 import io.mandate.server.raft.identity.DiskRepair;
 import io.mandate.server.raft.identity.Identity;
 import io.mandate.server.raft.identity.NewerDisk;
@@ -72,7 +72,7 @@ public final class StoppedNode implements AutoCloseable {
      */
     public static StoppedNode lock(ReplicaOptions options) throws IOException {
         PrivateFiles.createDirectory(options.dataDirectory());
-        return new StoppedNode(options, DirectoryLock.acquire(options.dataDirectory()));
+        return new StoppedNode(options, Identity.lock(options.dataDirectory()));
     }
 
     /** Whether a restore has begun, and was interrupted. */

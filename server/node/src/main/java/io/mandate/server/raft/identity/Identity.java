@@ -1,6 +1,7 @@
 package io.mandate.server.raft.identity;
 
 import io.mandate.server.files.DamagedFileException;
+import io.mandate.server.files.DirectoryLock;
 import io.mandate.server.files.DiskFault;
 import io.mandate.server.files.DurableProperties;
 import io.mandate.server.files.PrivateFiles;
@@ -124,10 +125,21 @@ public final class Identity implements AutoCloseable {
         Identity open(DirectoryLock lock) throws IOException;
     }
 
+    /**
+     * Locks a data directory that exists.
+     *
+     * @throws IdentityException if another node uses it
+     */
+    public static DirectoryLock lock(Path directory) throws IOException {
+        return DirectoryLock.tryAcquire(directory)
+                .orElseThrow(() -> new IdentityException(
+                        "data directory " + directory + " is in use by another node; give each its own --data-dir"));
+    }
+
     private static Identity locked(Path directory, Opening opening) {
         try {
             PrivateFiles.createDirectory(directory);
-            DirectoryLock lock = DirectoryLock.acquire(directory);
+            DirectoryLock lock = lock(directory);
             try {
                 if (Files.exists(directory.resolve(RESTORING))) {
                     throw new IdentityException(

@@ -1,6 +1,5 @@
-package io.mandate.server.raft.identity;
+package io.mandate.server.files;
 
-import io.mandate.server.raft.IdentityException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -11,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,12 +33,8 @@ public final class DirectoryLock implements Closeable {
         this.channel = channel;
     }
 
-    /**
-     * Locks a directory that exists.
-     *
-     * @throws IdentityException if another node uses it
-     */
-    public static DirectoryLock acquire(Path directory) throws IOException {
+    /** Locks a directory that exists. The result is empty if another node uses it. */
+    public static Optional<DirectoryLock> tryAcquire(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
         synchronized (REFUSED) {
             Object key = keyOf(file);
@@ -48,19 +44,19 @@ public final class DirectoryLock implements Closeable {
             }
             try {
                 if (channel.tryLock() != null) {
-                    return new DirectoryLock(channel);
+                    return Optional.of(new DirectoryLock(channel));
                 }
             } catch (OverlappingFileLockException sameProcess) {
                 if (key != null) {
                     REFUSED.put(key, channel);
-                    throw inUse(directory);
+                    return Optional.empty();
                 }
             } catch (IOException failed) {
                 channel.close();
                 throw failed;
             }
             channel.close();
-            throw inUse(directory);
+            return Optional.empty();
         }
     }
 
@@ -69,11 +65,6 @@ public final class DirectoryLock implements Closeable {
         return Files.exists(file)
                 ? Files.readAttributes(file, BasicFileAttributes.class).fileKey()
                 : null;
-    }
-
-    private static IdentityException inUse(Path directory) {
-        return new IdentityException(
-                "data directory " + directory + " is in use by another node; give each its own --data-dir");
     }
 
     /** Holds the monitor, because the JDK forgets the lock before it closes the descriptor. */

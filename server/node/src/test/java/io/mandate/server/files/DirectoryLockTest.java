@@ -1,9 +1,7 @@
-package io.mandate.server.raft.identity;
+package io.mandate.server.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mandate.server.raft.IdentityException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,12 +23,7 @@ class DirectoryLockTest {
         private OtherProcess() {}
 
         public static void main(String[] arguments) throws IOException {
-            try {
-                DirectoryLock.acquire(Path.of(arguments[0])).close();
-                System.out.println("acquired");
-            } catch (IdentityException refused) {
-                System.out.println(refused.getMessage());
-            }
+            System.out.println(DirectoryLock.tryAcquire(Path.of(arguments[0])).isPresent() ? "acquired" : "is in use");
         }
     }
 
@@ -46,10 +39,8 @@ class DirectoryLockTest {
         return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
-    private static void assertInUse(Path directory) {
-        assertThatThrownBy(() -> DirectoryLock.acquire(directory).close())
-                .isInstanceOf(IdentityException.class)
-                .hasMessageContaining(directory + " is in use");
+    private static void assertInUse(Path directory) throws IOException {
+        assertThat(DirectoryLock.tryAcquire(directory)).isEmpty();
     }
 
     @Test
@@ -57,12 +48,14 @@ class DirectoryLockTest {
         Path directory = Files.createDirectory(root.resolve("data"));
         Path link = Files.createSymbolicLink(root.resolve("link"), directory);
 
-        DirectoryLock first = DirectoryLock.acquire(directory);
+        DirectoryLock first = DirectoryLock.tryAcquire(directory).orElseThrow();
         try (first) {
-            List.of(directory, link, directory).forEach(DirectoryLockTest::assertInUse);
+            for (Path name : List.of(directory, link, directory)) {
+                assertInUse(name);
+            }
             assertThat(inAnotherProcess(directory)).contains("is in use");
         }
-        DirectoryLock second = DirectoryLock.acquire(link);
+        DirectoryLock second = DirectoryLock.tryAcquire(link).orElseThrow();
         try (second) {
             assertThat(inAnotherProcess(directory)).contains("is in use");
         }
@@ -71,13 +64,13 @@ class DirectoryLockTest {
 
     @Test
     void aDirectoryThatIsMadeAgainAfterARefusalGetsALockOfItsOwn() throws IOException {
-        DirectoryLock first = DirectoryLock.acquire(root);
+        DirectoryLock first = DirectoryLock.tryAcquire(root).orElseThrow();
         try (first) {
             assertInUse(root);
         }
         Files.delete(root.resolve("lock"));
 
-        DirectoryLock second = DirectoryLock.acquire(root);
+        DirectoryLock second = DirectoryLock.tryAcquire(root).orElseThrow();
         try (second) {
             assertThat(inAnotherProcess(root)).contains("is in use");
         }
