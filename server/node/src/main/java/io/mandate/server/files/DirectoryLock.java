@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  *
  * <p>POSIX releases a process's lock on a file when the process closes any descriptor of that file. So if another node
- * of this JVM has the lock, the refused channel stays open, and the next attempt uses it. A set of locked paths would
- * not do, because the other node may belong to another class loader.
+ * of this JVM has the lock, the refused channel stays open until that node releases it, and the next attempt uses it. A
+ * set of locked paths would not do, because the other node may belong to another class loader.
  */
 public final class DirectoryLock implements Closeable {
     private static final String FILE = "lock";
@@ -28,9 +28,11 @@ public final class DirectoryLock implements Closeable {
     private static final Map<Object, FileChannel> REFUSED = new HashMap<>();
 
     private final FileChannel channel;
+    private final @Nullable Object key;
 
-    private DirectoryLock(FileChannel channel) {
+    private DirectoryLock(FileChannel channel, @Nullable Object key) {
         this.channel = channel;
+        this.key = key;
     }
 
     /** Locks a directory that exists. The result is empty if another node uses it. */
@@ -44,7 +46,7 @@ public final class DirectoryLock implements Closeable {
             }
             try {
                 if (channel.tryLock() != null) {
-                    return Optional.of(new DirectoryLock(channel));
+                    return Optional.of(new DirectoryLock(channel, keyOf(file)));
                 }
             } catch (OverlappingFileLockException sameProcess) {
                 if (key != null) {
@@ -71,7 +73,13 @@ public final class DirectoryLock implements Closeable {
     @Override
     public void close() throws IOException {
         synchronized (REFUSED) {
-            channel.close();
+            // The refused channel goes first, while no other node of this JVM can have the lock that this releases.
+            FileChannel refused = channel.isOpen() ? REFUSED.remove(key) : null;
+            try (channel) {
+                if (refused != null) {
+                    refused.close();
+                }
+            }
         }
     }
 }

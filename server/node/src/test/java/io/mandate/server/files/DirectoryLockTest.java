@@ -57,6 +57,8 @@ class DirectoryLockTest {
         }
         DirectoryLock second = DirectoryLock.tryAcquire(link).orElseThrow();
         try (second) {
+            assertInUse(directory);
+            first.close(); // once more, which must not touch the lock of its successor
             assertThat(inAnotherProcess(directory)).contains("is in use");
         }
         assertThat(inAnotherProcess(directory)).contains("acquired");
