@@ -115,7 +115,8 @@ class ArchitectureTest {
             .layer("guarded jobs")
             .definedBy("io.mandate.election.job")
             .whereLayer("guarded jobs")
-            .mayOnlyAccessLayers("facades", "guard", "loan", "sql", "guard types", "drivers' answers", "values")
+            .mayOnlyAccessLayers(
+                    "facades", "guard", "fence", "loan", "sql", "guard types", "retry", "drivers' answers", "values")
             .whereLayer("spi")
             .mayOnlyAccessLayers(
                     "facades",

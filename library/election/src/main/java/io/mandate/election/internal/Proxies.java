@@ -3,7 +3,9 @@ package io.mandate.election.internal;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,15 +20,41 @@ public final class Proxies {
         Object call(Method method, Object[] arguments) throws Exception;
     }
 
+    private static final ClassValue<Class<?>[]> INTERFACES = new ClassValue<>() {
+        @Override
+        protected Class<?>[] computeValue(Class<?> type) {
+            return supertypes(type)
+                    .filter(each -> each.isInterface() && !each.isSealed() && Modifier.isPublic(each.getModifiers()))
+                    .filter(each -> each.getModule().isExported(each.getPackageName()))
+                    .distinct()
+                    .toArray(Class<?>[]::new);
+        }
+    };
+
     private Proxies() {}
 
     public static <T> T of(Class<T> type, Calls calls) {
+        return type.cast(proxy(Proxies.class.getClassLoader(), new Class<?>[] {type}, calls));
+    }
+
+    /** As {@link #of}, with all public interfaces of the target, so that a cast to a driver's interface still works. */
+    public static <T> T like(T target, Class<T> type, Calls calls) {
+        Class<?> ofTarget = target.getClass();
+        return type.cast(proxy(ofTarget.getClassLoader(), INTERFACES.get(ofTarget), calls));
+    }
+
+    private static Object proxy(@Nullable ClassLoader loader, Class<?>[] types, Calls calls) {
         InvocationHandler handler = (self, method, arguments) -> switch (method.getName()) {
             case "equals" -> self == arguments[0];
             case "hashCode" -> System.identityHashCode(self);
             default -> calls.call(method, arguments == null ? new Object[0] : arguments);
         };
-        return type.cast(Proxy.newProxyInstance(Proxies.class.getClassLoader(), new Class<?>[] {type}, handler));
+        return Proxy.newProxyInstance(loader, types, handler);
+    }
+
+    private static Stream<Class<?>> supertypes(Class<?> type) {
+        return Stream.concat(Stream.<Class<?>>ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+                .flatMap(parent -> Stream.concat(Stream.of(parent), supertypes(parent)));
     }
 
     public static Object forward(Object target, Method method, Object[] arguments) throws Exception {

@@ -63,7 +63,7 @@ public final class GuardedRuns {
     }
 
     /**
-     * Opens a connection, and watches it if this thread works for a run.
+     * Opens a connection, and watches it if this thread works for a run or under a {@link SessionGuard}.
      *
      * @param source the target of the {@link WatchedDataSource} that was asked
      * @param open gets the connection from that target
@@ -72,7 +72,7 @@ public final class GuardedRuns {
         RunFence fence = RunFence.current();
         if (fence == null) {
             OtherThreads.Work work = OtherThreads.find();
-            Connection real = open.call();
+            Connection real = TermSessions.connect(source, open);
             return work == null
                     ? real
                     : new ConnectionProxy(real, new RunConnection(work.run(), work::beforeWrite, real)).proxy;
@@ -83,7 +83,7 @@ public final class GuardedRuns {
 
     /** Returns what a framework should run in place of a task that this thread gives to another one. */
     public static <T> Callable<T> handOver(Callable<T> task) {
-        return OtherThreads.handOver(task);
+        return OtherThreads.handOver(TermSessions.handOver(task));
     }
 
     /** Runs work in one fenced transaction, unless the slot has committed before. */

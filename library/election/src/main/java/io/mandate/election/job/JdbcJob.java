@@ -48,8 +48,9 @@ public final class JdbcJob {
     private JdbcJob() {}
 
     /**
-     * Returns a data source on which a job's writes outside its transaction throw an {@link UnguardedWriteException}.
-     * Use it throughout the application. For all other work it behaves as the given one does.
+     * Returns a data source on which a job's writes outside its transaction throw an {@link UnguardedWriteException}. A
+     * {@link SessionGuard} guards its connections too. Use it throughout the application. For all other work it behaves
+     * as the given one does.
      */
     public static WatchedDataSource watch(DataSource dataSource) {
         if (dataSource instanceof WatchedDataSource watched) {

@@ -4,7 +4,8 @@ import java.util.concurrent.Callable;
 
 /**
  * Declares that writes leave the guarded transaction on purpose, as those of an audit log do. Such writes can happen
- * twice, and a replaced leader can make them. Writes that join the guarded transaction stay guarded.
+ * twice, and a replaced leader can make them. Writes that join the guarded transaction stay guarded. Under a
+ * {@link SessionGuard}, the declaration frees the connections that the work borrows, and the tasks that it hands over.
  */
 public final class Unguarded {
     private static final ThreadLocal<Boolean> DECLARED = ThreadLocal.withInitial(() -> false);
@@ -25,7 +26,12 @@ public final class Unguarded {
         }
     }
 
-    static <T> T call(Callable<T> work) throws Exception {
+    /**
+     * As {@link #run}, for work that has a result or throws checked exceptions.
+     *
+     * @since 0.1
+     */
+    public static <T> T call(Callable<T> work) throws Exception {
         boolean before = DECLARED.get();
         DECLARED.set(true);
         try {

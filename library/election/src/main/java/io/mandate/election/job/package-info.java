@@ -1,7 +1,9 @@
 /**
- * Guarded jobs, whose writes to a database commit once for each slot. They are made of a schedule and a database guard.
+ * Guards for jobs that write to a database.
  *
- * <p>Start with {@link io.mandate.election.job.JdbcJob}. The guide is {@code docs/library/guarded-jobs.md}.
+ * <p>{@link io.mandate.election.job.SessionGuard} leaves a job as it is, and keeps a replaced leader from committing.
+ * With {@link io.mandate.election.job.JdbcJob}, a job's writes commit once for each slot. The guides are
+ * {@code docs/library/existing-jobs.md} and {@code docs/library/guarded-jobs.md}.
  *
  * @since 0.1
  */

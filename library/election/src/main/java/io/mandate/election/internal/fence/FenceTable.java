@@ -1,6 +1,7 @@
 package io.mandate.election.internal.fence;
 
 import io.mandate.election.Term;
+import io.mandate.election.guard.Fence;
 import io.mandate.election.internal.sql.Dialect;
 import io.mandate.election.internal.sql.Sql;
 import io.mandate.election.internal.sql.SqlFailures;
@@ -95,6 +96,13 @@ record FenceTable(Connection connection, Dialect dialect, String name, String re
                 .plus(mark.own.isAtAnyDepth());
     }
 
+    /** Returns the INSERT of the row. If that exists, PostgreSQL writes nothing, and other databases fail. */
+    Sql inserting(Fence fence, FenceVersion version) {
+        return Sql.of("INSERT INTO " + name + " (" + dialect.resource() + ", election, token, version)")
+                .plus(" VALUES (?, ?, ?, ?)", resource, fence.election(), fence.token(), version.bits())
+                .plus(dialect == Dialect.POSTGRESQL ? " ON CONFLICT DO NOTHING" : "");
+    }
+
     /** Returns whether the statement has written a row. */
     boolean write(Sql statement) throws SQLException {
         return statement.write(connection, timeout) > 0;
@@ -117,16 +125,8 @@ record FenceTable(Connection connection, Dialect dialect, String name, String re
      * transaction would not be run again, so it goes on where the database allows that.
      */
     private boolean insert(Claim claim) throws SQLException {
-        Term term = claim.term();
-        String sql = "INSERT INTO " + name + " (" + dialect.resource() + ", election, token, version)"
-                + " VALUES (?, ?, ?, ?)" + (dialect == Dialect.POSTGRESQL ? " ON CONFLICT DO NOTHING" : "");
         try {
-            return write(Sql.of(
-                    sql,
-                    resource,
-                    term.election(),
-                    term.token(),
-                    claim.version().bits()));
+            return write(inserting(Fence.of(claim.term()), claim.version()));
         } catch (SQLException failure) {
             if (SqlFailures.isIntegrityViolation(failure)) {
                 throw changedMeanwhile(failure);

@@ -69,6 +69,16 @@ record FenceVersion(long writer, boolean isMarked, long stamp, long depth) {
         return new FenceVersion(writer, isMarked, stamp, (depth + 1) % DEPTHS);
     }
 
+    /** Returns the stamp after this one, without a mark. */
+    FenceVersion following() {
+        return new FenceVersion(writer, false, 1 + stamp % (MARKED / DEPTHS - 1), 0);
+    }
+
+    /** An SQL expression for the stamp of the row's version. */
+    static String stampOfRow() {
+        return "FLOOR(MOD(version, " + MARKED + ") / " + DEPTHS + ")";
+    }
+
     /** An SQL expression for this version, or for {@link #deeper} of the row's own if that is marked. */
     Sql orDeeper(Dialect dialect) {
         return Sql.of("CASE WHEN version >= ? THEN version - " + dialect.remainder("version", DEPTHS), base() + MARKED)

@@ -42,13 +42,7 @@ public record JdbcGuardOptions(
 
     public JdbcGuardOptions {
         Guard.requireName("name of a resource", resource);
-        if (lockTimeout.compareTo(Duration.ofSeconds(1)) < 0
-                || lockTimeout.compareTo(LOCK_TIMEOUT_MAX) > 0
-                || !lockTimeout.equals(Duration.ofSeconds(lockTimeout.toSeconds()))) {
-            throw new IllegalArgumentException(
-                    "a lock timeout of " + lockTimeout + " is not a number of seconds between 1 and "
-                            + LOCK_TIMEOUT_MAX.toSeconds() + ": JDBC counts query timeouts in whole seconds");
-        }
+        requireLockTimeout(lockTimeout);
         if (idleTransactionTimeout != null
                 && (idleTransactionTimeout.compareTo(IDLE_TIMEOUT_MIN) < 0
                         || idleTransactionTimeout.compareTo(IDLE_TIMEOUT_MAX) > 0)) {
@@ -60,6 +54,16 @@ public record JdbcGuardOptions(
         if (retentionCount < 1 || retentionCount > RETENTION_COUNT_MAX) {
             throw new IllegalArgumentException("a retention of " + retentionCount + " operations is not between 1 and "
                     + RETENTION_COUNT_MAX + ": say how many later operations may come before a retry");
+        }
+    }
+
+    static void requireLockTimeout(Duration lockTimeout) {
+        if (lockTimeout.compareTo(Duration.ofSeconds(1)) < 0
+                || lockTimeout.compareTo(LOCK_TIMEOUT_MAX) > 0
+                || !lockTimeout.equals(Duration.ofSeconds(lockTimeout.toSeconds()))) {
+            throw new IllegalArgumentException(
+                    "a lock timeout of " + lockTimeout + " is not a number of seconds between 1 and "
+                            + LOCK_TIMEOUT_MAX.toSeconds() + ": JDBC counts query timeouts in whole seconds");
         }
     }
 }

@@ -38,7 +38,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class MySqlEviction {
     private static final long NO_TOKEN = -1;
-    private static final int KILL_DENIED = 1095;
 
     /** The longest pause between checks, which a write reaches while it waits for others of its own term. */
     private static final Duration POLL_MAX = Duration.ofMillis(200);
@@ -240,14 +239,12 @@ final class MySqlEviction {
     }
 
     private static void report(FenceTable table, String url, Exception failure) {
-        if (failure instanceof SQLException refusal && refusal.getErrorCode() == KILL_DENIED) {
+        if (failure instanceof SQLException refusal && refusal.getErrorCode() == MySqlKill.DENIED) {
             Eviction.warnOnce(
                     url,
                     table.resource(),
                     SqlFailures.summary(failure),
-                    "let all candidates log in as one user, or on MariaDB GRANT CONNECTION ADMIN; on MySQL,"
-                            + " CONNECTION_ADMIN also lets unguarded writes pass read_only, so grant it only where"
-                            + " switchovers set super_read_only; until then a frozen leader blocks its successor");
+                    MySqlKill.GRANT + "; until then a frozen leader blocks its successor");
         } else {
             Eviction.logFailedCheck(table, failure);
         }

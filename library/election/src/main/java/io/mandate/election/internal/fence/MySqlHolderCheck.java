@@ -19,16 +19,6 @@ import org.jspecify.annotations.Nullable;
  * that from a change for one transaction. Confined to its thread.
  */
 final class MySqlHolderCheck implements AutoCloseable {
-    private static final int NO_SUCH_SESSION = 1094;
-
-    /** The server's clock, in seconds with six decimals. */
-    private static final String NOW = "UNIX_TIMESTAMP(NOW(6))";
-
-    /** How long after a check its KILL may arrive: the first try gets the least, and each further one twice as much. */
-    private static final long DELAY_MICROS_MIN = 250;
-
-    private static final long DELAY_MICROS_MAX = 1_024_000;
-
     private record Sighting(HolderRow holder, long server, BigDecimal seconds) {}
 
     private final FenceTable holders;
@@ -78,13 +68,9 @@ final class MySqlHolderCheck implements AutoCloseable {
         return seen.holder();
     }
 
-    /**
-     * Ends a predecessor's session, and returns whether it did. KILL can name only a session, which may have moved on
-     * to another transaction. So the server refuses a KILL that comes much later than this connection can send one, and
-     * one that has reached another server or a replica.
-     */
+    /** Ends a predecessor's session, and returns whether it did. */
     boolean end(HolderRow predecessor) throws SQLException {
-        for (long delay = DELAY_MICROS_MIN; delay <= DELAY_MICROS_MAX; delay *= 2) {
+        for (long delay = MySqlKill.DELAY_MICROS_MIN; delay <= MySqlKill.DELAY_MICROS_MAX; delay *= 2) {
             // A commit leaves the row as READ UNCOMMITTED has shown it, so each try reads both.
             Sighting committed = read(holders, "COMMITTED");
             if (committed != null && committed.holder().equals(predecessor)) {
@@ -99,15 +85,9 @@ final class MySqlHolderCheck implements AutoCloseable {
                     return false;
                 }
                 BigDecimal checkedAt = (committed != null ? committed : seen).seconds();
-                // Only compare numbers here: MySQL 9.6 crashes when it prepares a KILL with some other expressions.
-                execute("KILL CONNECTION IF(NOT @@read_only AND @@server_id = " + seen.server() + " AND " + NOW + " < "
-                        + checkedAt.add(BigDecimal.valueOf(delay, 6)).toPlainString() + ", "
-                        + predecessor.session() + ", 0)");
-                Eviction.logEnded(fences, term, predecessor.token(), predecessor.session());
-                return true;
-            } catch (SQLException failure) {
-                if (failure.getErrorCode() != NO_SUCH_SESSION) {
-                    throw failure;
+                if (MySqlKill.within(fences.connection(), predecessor.session(), seen.server(), checkedAt, delay)) {
+                    Eviction.logEnded(fences, term, predecessor.token(), predecessor.session());
+                    return true;
                 }
             } finally {
                 endTransaction();
@@ -137,7 +117,8 @@ final class MySqlHolderCheck implements AutoCloseable {
     }
 
     private static @Nullable Sighting select(FenceTable table) throws SQLException {
-        List<Sighting> rows = Sql.of("SELECT " + FenceRow.COLUMNS + ", @@server_id, " + NOW + " FROM " + table.name())
+        List<Sighting> rows = Sql.of(
+                        "SELECT " + FenceRow.COLUMNS + ", @@server_id, " + MySqlKill.NOW + " FROM " + table.name())
                 .plus(" WHERE resource = ?", table.resource())
                 .rows(
                         table.connection(),

@@ -73,14 +73,19 @@ record PostgresServer(boolean isPostgres, boolean showsLocks, Route route, TagBu
         }
     }
 
-    private static PostgresServer ask(Connection connection, Duration timeout) throws SQLException {
+    /** Asks whether the server is PostgreSQL itself. */
+    static boolean isPostgres(Connection connection, Duration timeout) throws SQLException {
         String version = Sql.of("SELECT version()")
                 .rows(connection, timeout, row -> row.getString(1))
                 .get(0);
-        if (!version.startsWith("PostgreSQL ")
-                || !version.contains(", compiled by ")
-                || version.contains("-YB-")
-                || version.contains("Redshift")) {
+        return version.startsWith("PostgreSQL ")
+                && version.contains(", compiled by ")
+                && !version.contains("-YB-")
+                && !version.contains("Redshift");
+    }
+
+    private static PostgresServer ask(Connection connection, Duration timeout) throws SQLException {
+        if (!isPostgres(connection, timeout)) {
             return new PostgresServer(false, false, Route.UNAFFECTED, new TagBudget());
         }
         boolean showsLocks = Sql.of("SELECT has_table_privilege('pg_catalog.pg_locks', 'SELECT') AND count(*) = 3"

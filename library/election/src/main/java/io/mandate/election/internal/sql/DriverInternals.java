@@ -7,8 +7,10 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
+import java.sql.Wrapper;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -93,6 +95,49 @@ public final class DriverInternals {
         }
     }
 
+    /**
+     * Returns the driver's own connection, which identifies a session through all wrappers. If the driver is unknown,
+     * returns what the outermost wrapper has within it.
+     */
+    public static Connection physical(Connection connection) throws SQLException {
+        String driver = String.valueOf(connection.getMetaData().getDriverName());
+        String type = switch (Dialect.of(connection)) {
+            case POSTGRESQL -> "org.postgresql.PGConnection";
+            case H2 -> "org.h2.jdbc.JdbcConnection";
+            default -> driver.contains("MariaDB") ? "org.mariadb.jdbc.Connection" : "com.mysql.cj.jdbc.JdbcConnection";
+        };
+        return unwrapped(connection, type) instanceof Connection own ? own : innermost(connection);
+    }
+
+    /** Returns the id that the driver was given for its session at the login. A proxy gives an id of its own. */
+    public static @Nullable Long idAtLogin(Connection connection) throws SQLException {
+        Object own = physical(connection);
+        String getter = switch (own.getClass().getPackageName()) {
+            case "org.postgresql.jdbc" -> "getBackendPID";
+            case "org.mariadb.jdbc" -> "getThreadId";
+            case "com.mysql.cj.jdbc" -> "getId";
+            default -> null;
+        };
+        try {
+            return getter == null ? null : ((Number) get(own, getter)).longValue();
+        } catch (ReflectiveOperationException | ClassCastException otherVersion) {
+            warnOnce("session-id", otherVersion);
+            return null;
+        }
+    }
+
+    /** Has HikariCP replace its connections as they become idle. Does nothing to other pools. */
+    public static void renewConnections(DataSource pool) throws SQLException {
+        Object hikari = unwrapped(pool, "com.zaxxer.hikari.HikariDataSource");
+        try {
+            if (hikari != null) {
+                Object unused = get(get(hikari, "getHikariPoolMXBean"), "softEvictConnections");
+            }
+        } catch (ReflectiveOperationException otherVersion) {
+            warnOnce("pool-eviction", otherVersion);
+        }
+    }
+
     /** Returns the connection within a pool's wrapper, or the given one if that cannot be unwrapped. */
     static Connection innermost(Connection connection) throws SQLException {
         try {
@@ -107,16 +152,16 @@ public final class DriverInternals {
     }
 
     /** The driver may be visible to the pool, to the application or to the guard alone. */
-    private static @Nullable Object unwrapped(Connection connection, String typeName) throws SQLException {
+    private static @Nullable Object unwrapped(Wrapper wrapper, String typeName) throws SQLException {
         for (ClassLoader loader : new ClassLoader[] {
-            connection.getClass().getClassLoader(),
+            wrapper.getClass().getClassLoader(),
             Thread.currentThread().getContextClassLoader(),
             DriverInternals.class.getClassLoader()
         }) {
             try {
                 Class<?> type = Class.forName(typeName, false, loader);
-                if (connection.isWrapperFor(type)) {
-                    return connection.unwrap(type);
+                if (wrapper.isWrapperFor(type)) {
+                    return wrapper.unwrap(type);
                 }
             } catch (ClassNotFoundException | SQLFeatureNotSupportedException notHere) {
                 // The next loader may have it.

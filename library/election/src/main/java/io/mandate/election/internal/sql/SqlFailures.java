@@ -102,9 +102,13 @@ public final class SqlFailures {
         return failure instanceof SQLTimeoutException || TIMEOUTS.contains(SqlStates.of(failure));
     }
 
+    public static boolean isMissingTable(SQLException failure) {
+        return MISSING_TABLES.contains(SqlStates.of(failure));
+    }
+
     /** What to throw for a failure of a statement on one of the guard's tables: says what to do if there is none. */
     public static SQLException ofTable(String table, SQLException failure) {
-        return MISSING_TABLES.contains(SqlStates.of(failure))
+        return isMissingTable(failure)
                 ? new SQLSyntaxErrorException(
                         "there is no table " + table + ", which the guard needs: call createTables() of the guard"
                                 + " before the first write, or create its tables by a migration",

@@ -1,0 +1,123 @@
+package io.mandate.election.job;
+
+import io.mandate.election.internal.Proxies;
+import io.mandate.election.internal.fence.SessionFence;
+import io.mandate.election.internal.sql.DriverInternals;
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The proxy around a connection that a job borrows under a {@link SessionGuard}. It has the session marked before the
+ * first call that can lead to a statement, and released at the close. It wraps no statement.
+ *
+ * <p>The mark waits for that call, because a framework may first choose the tenant's schema, and a lazy proxy chooses
+ * its server only then. Thread-safe.
+ */
+final class GuardedConnection {
+    /** Calls that give no way to run a statement. */
+    private static final Set<String> PASSIVE =
+            Set.of(("abort beginRequest clearWarnings commit endRequest getAutoCommit"
+                            + " getCatalog getClientInfo getHoldability getNetworkTimeout getSchema getTransactionIsolation"
+                            + " getWarnings isClosed isReadOnly isValid isWrapperFor rollback setAutoCommit setCatalog"
+                            + " setClientInfo setHoldability setNetworkTimeout setReadOnly setSchema setTransactionIsolation"
+                            + " toString")
+                    .split(" ", -1));
+
+    final Connection proxy;
+
+    private final TermSessions sessions;
+    private final Connection real;
+    private final DataSource source;
+    private final SessionFence.Connections more;
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /** Whether calls just pass: the session has its mark or needs none, or the connection is closed. */
+    private volatile boolean isSettled;
+
+    private volatile boolean hasChosenSchema;
+
+    /** Whether the job has turned auto-commit off. That is held back, because marking needs it on. */
+    private boolean beginsTransaction;
+
+    private boolean hasFailed;
+    private @Nullable MarkedSession session;
+
+    GuardedConnection(TermSessions sessions, Connection real, DataSource source, SessionFence.Connections more) {
+        this.sessions = sessions;
+        this.real = real;
+        this.source = source;
+        this.more = more;
+        this.proxy = Proxies.like(real, Connection.class, this::call);
+    }
+
+    private @Nullable Object call(Method method, Object[] arguments) throws Exception {
+        String name = method.getName();
+        if (name.equals("setSchema") || name.equals("setCatalog")) {
+            hasChosenSchema = true;
+        }
+        // An abort comes from another thread, and must not wait for the mark.
+        if ((isSettled && !name.equals("close")) || name.equals("abort") || name.equals("isClosed")) {
+            return Proxies.forward(real, method, arguments);
+        }
+        lock.lock();
+        try {
+            if (name.equals("close")) {
+                close();
+                return null;
+            } else if (!isSettled && name.equals("setAutoCommit") && arguments[0].equals(false)) {
+                beginsTransaction = true;
+                return null;
+            } else if (beginsTransaction && name.equals("getAutoCommit")) {
+                return false;
+            } else if (!isSettled && !PASSIVE.contains(name)) {
+                mark();
+            }
+            if (beginsTransaction) {
+                beginsTransaction = false;
+                real.setAutoCommit(false);
+            }
+            isSettled |= !PASSIVE.contains(name);
+        } finally {
+            lock.unlock();
+        }
+        return Proxies.forward(real, method, arguments);
+    }
+
+    private void mark() throws SQLException {
+        try {
+            session = sessions.mark(real, source, more);
+        } catch (SQLException | RuntimeException failure) {
+            hasFailed |= !(failure instanceof SQLFeatureNotSupportedException);
+            throw failure;
+        }
+    }
+
+    private void close() throws SQLException {
+        MarkedSession own = session;
+        boolean mayHaveMark = hasFailed;
+        session = null;
+        hasFailed = false;
+        beginsTransaction = false;
+        isSettled = true;
+        if (own != null) {
+            sessions.release(own, hasChosenSchema);
+        } else if (mayHaveMark) {
+            discard();
+        }
+        real.close();
+    }
+
+    private void discard() {
+        try {
+            MarkedSession.discard(real, DriverInternals.physical(real), source);
+        } catch (SQLException | RuntimeException broken) {
+            MarkedSession.discard(real, real, source);
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package io.mandate.election.job;
+
+import io.mandate.election.Term;
+import io.mandate.election.internal.fence.SessionFence;
+import io.mandate.election.internal.fence.SessionMark;
+import io.mandate.election.internal.sql.DriverInternals;
+import io.mandate.election.internal.sql.SqlFailures;
+import io.mandate.election.spi.jdbc.CallerWarning;
+import io.mandate.election.spi.retry.LogText;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A database session that has the mark of a {@link SessionGuard}, and the rules by which it gets rid of it. The mark
+ * must stay while the job's work can still commit, and must be gone before others use the session, because a successor
+ * would end it under them (invariant E15). Thread-safe.
+ */
+final class MarkedSession {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionGuard.class);
+
+    private static final CallerWarning MARK_LOST = new CallerWarning(
+            SessionGuard.class,
+            "job-has-lost-its-mark",
+            "until the connection was closed, a replaced leader could have committed on it",
+            "do not release all locks of the session, as by DISCARD ALL, and do not let the driver reconnect");
+
+    private static final CallerWarning SCHEMA_CHANGED = new CallerWarning(
+            SessionGuard.class,
+            "job-leaves-another-schema",
+            "the next user of the connection passes the fence of that schema, which a successor may not have raised",
+            "name one schema for the guard's tables (mandate.guard.schema), or reset the schema before the close");
+
+    /** The pool's connection through which the session was last used, and the thread that has used it. */
+    private record Borrowing(Connection connection, Thread thread, boolean hasLeftTransaction) {}
+
+    final Connection physical;
+
+    private final Term term;
+    private final SessionFence fence;
+    private final SessionMark mark;
+    private final DataSource source;
+    private final SessionFence.Connections more;
+    private final AtomicReference<Borrowing> latest;
+
+    MarkedSession(
+            Term term,
+            SessionFence fence,
+            SessionMark mark,
+            Connection physical,
+            DataSource source,
+            SessionFence.Connections more,
+            Connection borrowed) {
+        this.term = term;
+        this.fence = fence;
+        this.mark = mark;
+        this.physical = physical;
+        this.source = source;
+        this.more = more;
+        this.latest = new AtomicReference<>(new Borrowing(borrowed, Thread.currentThread(), false));
+    }
+
+    private Borrowing borrowing() {
+        return Objects.requireNonNull(latest.get());
+    }
+
+    /** Passes the mark to another borrowing. Returns false if that lies within an earlier one, which keeps the mark. */
+    boolean adopt(Connection borrowed) throws SQLException {
+        Borrowing earlier = borrowing();
+        return isOver(earlier) && latest.compareAndSet(earlier, new Borrowing(borrowed, Thread.currentThread(), false));
+    }
+
+    private static boolean isOver(Borrowing borrowing) throws SQLException {
+        return borrowing.hasLeftTransaction || borrowing.connection.isClosed();
+    }
+
+    /**
+     * Removes the mark, or breaks the session. Returns false if the mark has to stay: a pool does not know a
+     * transaction that SQL has begun, and the job may commit it through its next borrowing.
+     */
+    boolean release(boolean hasChosenSchema) {
+        Connection connection = borrowing().connection;
+        try {
+            if (connection.isClosed()) {
+                // The pool has taken it back already, and may have lent it again.
+                return physical.isClosed();
+            }
+            if (!connection.getAutoCommit()) {
+                rollBack(connection);
+            } else if (SessionFence.isInTransaction(connection)) {
+                latest.set(new Borrowing(connection, Thread.currentThread(), true));
+                return false;
+            }
+            report(fence.unmark(connection, mark), hasChosenSchema);
+            // A successor that has seen the mark may be about to end the session.
+            if (term.remaining().isZero() && !fence.isCurrent(connection, mark)) {
+                discard(connection, physical, source);
+            }
+        } catch (SQLException | RuntimeException failure) {
+            logFailure(failure);
+            discard(connection, physical, source);
+        }
+        return true;
+    }
+
+    /** The pool would do the same, but only after the mark is gone. */
+    private void rollBack(Connection connection) throws SQLException {
+        if (!Objects.equals(DriverInternals.hasBegunTransaction(physical), false)) {
+            connection.rollback();
+        }
+    }
+
+    private void report(SessionFence.Release release, boolean hasChosenSchema) {
+        String place = "election=" + LogText.word(term.election());
+        if (release == SessionFence.Release.MARK_LOST) {
+            MARK_LOST.log(place);
+        } else if (release == SessionFence.Release.SCHEMA_CHANGED && !hasChosenSchema) {
+            SCHEMA_CHANGED.log(place);
+        }
+    }
+
+    /**
+     * Cleans a session that is back in its pool with its mark, and returns whether it was one. That also happens if the
+     * job closes the connection that it has got from a statement.
+     */
+    boolean cleanIfLeftByThisThread() {
+        Borrowing last = borrowing();
+        try {
+            if (last.thread != Thread.currentThread() || !isOver(last)) {
+                return false;
+            }
+            if (last.hasLeftTransaction && SessionFence.isInTransaction(physical)) {
+                // The next user would commit the job's work without the guard.
+                discard(physical, physical, source);
+            } else if (!physical.isClosed()) {
+                fence.unmarkInPool(physical, mark);
+            }
+        } catch (SQLException | RuntimeException failure) {
+            logFailure(failure);
+            discard(physical, physical, source);
+        }
+        return true;
+    }
+
+    /** Hides the mark from successors. The session is in use, so another one does that. */
+    void retire() {
+        try (Connection other = more.open()) {
+            fence.retire(other, mark);
+        } catch (SQLException | RuntimeException failure) {
+            LOG.warn(
+                    "task-stays-guarded election={} cause=\"{}\"",
+                    LogText.word(term.election()),
+                    LogText.escaped(SqlFailures.summary(failure)));
+        }
+    }
+
+    /** Ends a session, and lets its pool find that out. */
+    static void discard(Connection borrowed, Connection physical, DataSource source) {
+        try {
+            physical.abort(Runnable::run);
+            // H2 ignores the abort.
+            physical.close();
+            borrowed.createStatement().close();
+        } catch (SQLException expected) {
+            // HikariCP evicts a connection for this class of states, which H2 does not use.
+            if (!String.valueOf(expected.getSQLState()).startsWith("08") || borrowed == physical) {
+                renew(source);
+            }
+        } catch (RuntimeException failure) {
+            logFailure(failure);
+        }
+    }
+
+    private static void renew(DataSource source) {
+        try {
+            DriverInternals.renewConnections(source);
+        } catch (SQLException | RuntimeException failure) {
+            logFailure(failure);
+        }
+    }
+
+    /** Logs only at DEBUG, because the job has seen the failure too if it concerns the job's work. */
+    private static void logFailure(Exception failure) {
+        LOG.debug("marked-session-discarded cause=\"{}\"", LogText.escaped(SqlFailures.summary(failure)));
+    }
+}
