@@ -93,6 +93,10 @@ final class Instance {
         escaped.addAll(writes);
     }
 
+    synchronized void forgetWrites() {
+        escaped.clear();
+    }
+
     synchronized void wake() {
         stopped = false;
         notifyAll();
@@ -151,5 +155,10 @@ final class Instance {
 
     synchronized List<Step> escapedWrites() {
         return List.copyOf(escaped);
+    }
+
+    /** Returns those of the {@link #escapedWrites} that the job has not declared as unguarded. */
+    synchronized List<Step> guardedWrites() {
+        return escaped.stream().filter(write -> !write.isDeclared()).toList();
     }
 }

@@ -64,8 +64,7 @@ public final class JobCheck {
      *     the statements that have escaped the guard with their lines
      */
     public Report verify(RunWork job, Executable setUp, Executable assertion) {
-        return verify(
-                "checked", () -> StoppedTerm.of("job-check", "instance", Trials.nextMillis()), job, setUp, assertion);
+        return verify("checked", JobCheck::nextTerm, job, setUp, assertion);
     }
 
     /**
@@ -74,10 +73,43 @@ public final class JobCheck {
      * @param name the name of the job
      * @param terms returns a later term at each call, which may have ended
      */
-    public synchronized Report verify(
-            String name, Supplier<Term> terms, RunWork job, Executable setUp, Executable assertion) {
+    public Report verify(String name, Supplier<Term> terms, RunWork job, Executable setUp, Executable assertion) {
+        return run(name, new Trials(name, terms, job, setUp, assertion, active::set, Trials.Promise.ONCE));
+    }
+
+    /**
+     * Checks a job under a {@link io.mandate.election.job.SessionGuard}, which promises that a replaced leader commits
+     * nothing, but not that a run is whole. So while the leader is paused or crashed, a successor runs the job, your
+     * set-up undoes both runs, and the successor runs the job again. Then the leader wakes. It must write nothing
+     * outside {@code Unguarded.run}, and your assertion must hold.
+     *
+     * <p>The terms are of the election {@code job-check}.
+     *
+     * @param assertion throws unless the database has the effect of exactly one run
+     * @throws AssertionError as {@link #verify(RunWork, Executable, Executable)} does
+     * @since 0.1
+     */
+    public Report verifyFence(RunWork job, Executable setUp, Executable assertion) {
+        return verifyFence("checked", JobCheck::nextTerm, job, setUp, assertion);
+    }
+
+    /**
+     * Runs the check as {@link #verifyFence(RunWork, Executable, Executable)} does, with the terms of your own
+     * election.
+     *
+     * @param terms returns a later term at each call, which may have ended
+     * @since 0.1
+     */
+    public Report verifyFence(String name, Supplier<Term> terms, RunWork job, Executable setUp, Executable assertion) {
+        return run(name, new Trials(name, terms, job, setUp, assertion, active::set, Trials.Promise.FENCE));
+    }
+
+    private static Term nextTerm() {
+        return StoppedTerm.of("job-check", "instance", Trials.nextMillis());
+    }
+
+    private synchronized Report run(String name, Trials trials) {
         try {
-            Trials trials = new Trials(name, terms, job, setUp, assertion, active::set);
             int steps = trials.runAll();
             return new Report(steps, trials.count(), trials.waits());
         } catch (InterruptedException interrupted) {

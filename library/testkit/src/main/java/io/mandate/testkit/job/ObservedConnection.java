@@ -1,6 +1,7 @@
 package io.mandate.testkit.job;
 
 import io.mandate.election.internal.Proxies;
+import io.mandate.election.job.Unguarded;
 import io.mandate.election.spi.jdbc.Callers;
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -20,6 +21,7 @@ final class ObservedConnection {
     final Connection proxy;
     private final Connection real;
     private final Instance owner;
+    private final boolean isDeclared = Unguarded.isDeclared();
     private final List<Step> uncommitted = new ArrayList<>();
 
     ObservedConnection(Connection real, Instance owner) {
@@ -71,7 +73,7 @@ final class ObservedConnection {
     }
 
     private Step step(String sql) throws SQLException, InterruptedException {
-        Step step = new Step(sql, Callers.inApplication());
+        Step step = new Step(sql, Callers.inApplication(), isDeclared);
         try {
             owner.before(step);
         } catch (SQLException crashed) {

@@ -6,8 +6,9 @@ import java.util.regex.Pattern;
  * One SQL statement or commit of a job's run, before which a {@link JobCheck} can pause or crash the leader.
  *
  * @param caller the place in the application's code that issued it
+ * @param isDeclared whether the job has declared it as unguarded
  */
-record Step(String sql, String caller) {
+record Step(String sql, String caller, boolean isDeclared) {
     private static final int SHOWN_CHARS_MAX = 120;
     private static final Pattern QUERY =
             Pattern.compile("(?is)(\\s|/\\*.*?\\*/)*+(SELECT|SHOW|SET|SAVEPOINT|RELEASE|KILL)\\b");

@@ -5,6 +5,7 @@ import io.mandate.election.RunWork;
 import io.mandate.election.Term;
 import io.mandate.testkit.internal.StoppedTerm;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -18,6 +19,14 @@ import org.junit.jupiter.api.function.Executable;
  * evaluated.
  */
 final class Trials {
+    /** What the job's guard promises. */
+    enum Promise {
+        /** The slot has its effect once. */
+        ONCE,
+        /** A replaced leader commits nothing. */
+        FENCE
+    }
+
     /**
      * A successor that makes no step for so long counts as blocked, and the leader wakes. That order can happen in
      * production too, so a slow machine causes no false alarm. A guard waits 50 ms before it ends a predecessor.
@@ -36,6 +45,7 @@ final class Trials {
     private final Executable setUp;
     private final Executable assertion;
     private final Consumer<@Nullable Instance> activate;
+    private final Promise promise;
     private Instant slot = Instant.EPOCH;
     private long blockedNanos;
     private int count;
@@ -48,7 +58,9 @@ final class Trials {
             RunWork job,
             Executable setUp,
             Executable assertion,
-            Consumer<@Nullable Instance> activate) {
+            Consumer<@Nullable Instance> activate,
+            Promise promise) {
+        this.promise = promise;
         this.name = name;
         this.terms = terms;
         this.job = job;
@@ -91,15 +103,20 @@ final class Trials {
         Instance leader = begin(number);
         Step step;
         Instance successor;
+        boolean isReplaced;
         try {
             step = leader.awaitStop();
             if (crashes) {
                 leader.crash();
                 leader.awaitEnd();
             }
-            successor = start(2, Instance.NEVER_STOPS);
-            if (!successor.awaitEndUnlessBlocked(blockedNanos) && !crashes) {
+            successor = start(promise == Promise.ONCE ? job : this::runAfresh, 2, Instance.NEVER_STOPS);
+            isReplaced = successor.awaitEndUnlessBlocked(blockedNanos);
+            if (!isReplaced && !crashes) {
                 waits++;
+            }
+            if (promise == Promise.FENCE) {
+                leader.forgetWrites();
             }
             if (!crashes) {
                 activate.accept(leader);
@@ -111,39 +128,61 @@ final class Trials {
         activate.accept(successor);
         Throwable failure = successor.awaitEnd();
         for (int attempt = 3; failure != null && attempt <= ATTEMPTS_MAX; attempt++) {
-            failure = start(attempt, Instance.NEVER_STOPS).awaitEnd();
+            failure = start(promise == Promise.ONCE ? job : this::runAfresh, attempt, Instance.NEVER_STOPS)
+                    .awaitEnd();
         }
         String where = step == null ? "after its last step" : "before step " + number + ", " + step;
-        judge("if its leader " + (crashes ? "crashes " : "is paused ") + where, leader, failure);
+        String when = "if its leader " + (crashes ? "crashes " : "is paused ") + where;
+        if (promise == Promise.FENCE && isReplaced && !leader.guardedWrites().isEmpty()) {
+            activate.accept(null);
+            throw new AssertionError(
+                    "job '" + name + "' commits after it was replaced " + when + describe(leader.guardedWrites()));
+        }
+        if (promise == Promise.FENCE && !isReplaced && failure == null) {
+            // The leader has woken at any time of the successor's runs, so their effect is unknown.
+            failure = start(this::runAfresh, 2, Instance.NEVER_STOPS).awaitEnd();
+        }
+        judge(when, leader, failure);
         return step != null;
     }
 
+    /** The first run takes the fences, and may fail on what the leader has left half done. */
+    private void runAfresh(Run run) throws Exception {
+        try {
+            job.run(run);
+        } catch (Exception onHalfDoneWork) {
+            // The second run shows whether the job can complete.
+        }
+        runSetUp();
+        job.run(run);
+    }
+
     private Instance begin(int stopsBefore) {
+        runSetUp();
+        slot = Instant.ofEpochMilli(nextMillis());
+        return start(job, 1, stopsBefore);
+    }
+
+    private void runSetUp() {
         try {
             setUp.execute();
         } catch (Throwable failure) {
             throw new AssertionError("the set-up of job '" + name + "' has failed: " + failure, failure);
         }
-        slot = Instant.ofEpochMilli(nextMillis());
-        return start(1, stopsBefore);
     }
 
-    private Instance start(int attempt, int stopsBefore) {
+    private Instance start(RunWork work, int attempt, int stopsBefore) {
         Run run = new Run(StoppedTerm.of(terms.get()), name, slot, attempt, false);
         Instance instance = new Instance(stopsBefore);
         activate.accept(instance);
-        instance.start(job, run);
+        instance.start(work, run);
         return instance;
     }
 
     /** @param failure what the last run of the slot has thrown */
     private void judge(String when, Instance leader, @Nullable Throwable failure) {
         activate.accept(null);
-        String escaped = leader.escapedWrites().stream()
-                .distinct()
-                .limit(ESCAPES_SHOWN_MAX)
-                .map(write -> "\n  escaped: " + write)
-                .collect(Collectors.joining());
+        String escaped = promise == Promise.ONCE ? describe(leader.escapedWrites()) : "";
         if (failure != null) {
             throw new AssertionError(
                     "job '" + name + "' does not complete " + when + escaped + "\n  " + failure, failure);
@@ -154,6 +193,14 @@ final class Trials {
             throw new AssertionError(
                     "job '" + name + "' has the wrong effect " + when + escaped + "\n  " + wrong, wrong);
         }
+    }
+
+    private static String describe(List<Step> escaped) {
+        return escaped.stream()
+                .distinct()
+                .limit(ESCAPES_SHOWN_MAX)
+                .map(write -> "\n  escaped: " + write)
+                .collect(Collectors.joining());
     }
 
     int count() {

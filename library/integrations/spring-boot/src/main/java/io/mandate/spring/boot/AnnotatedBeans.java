@@ -174,7 +174,8 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
         LeaderJob.of(name, singleton(name), method, annotation, texts, defaults).ifPresent(job -> {
             candidate.add(job);
             beans.getBeanProvider(JobObserver.class)
-                    .ifAvailable(observer -> observer.declared(candidate.name(), job.name(), job.work()));
+                    .ifAvailable(observer -> observer.declared(
+                            candidate.name(), job.name(), job.work(), job.work().isGuardedAsItIs()));
         });
     }
 

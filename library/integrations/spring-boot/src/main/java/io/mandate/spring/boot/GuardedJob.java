@@ -10,10 +10,12 @@ import java.lang.annotation.Target;
 import org.springframework.core.annotation.AliasFor;
 
 /**
- * Runs a {@code void} method of a singleton bean on a schedule, so that its writes to the application's database commit
- * once for each slot. Set exactly one of {@link #cron}, {@link #fixedRate} and {@link #fixedDelay}.
+ * Acts like {@code @Transactional} around a scheduled method, and repeats the method until its writes have committed
+ * once for the slot. Both can change what existing code does; to guard a job as it is, use
+ * {@link LeaderScheduled#guarded}.
  *
- * <p>The method runs in one transaction, which any exception rolls back. If it has a parameter of type
+ * <p>The method is a {@code void} method of a singleton bean, and has exactly one of {@link #cron}, {@link #fixedRate}
+ * and {@link #fixedDelay}. It runs in one transaction, which any exception rolls back. If it has a parameter of type
  * {@link io.mandate.election.job.Pieces}, it commits in pieces instead. It may also have the parameters of a
  * {@link LeaderScheduled} method, such as an {@link java.time.Instant} for the slot.
  *

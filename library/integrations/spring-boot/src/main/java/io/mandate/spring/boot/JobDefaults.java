@@ -1,7 +1,9 @@
 package io.mandate.spring.boot;
 
 import io.mandate.election.ScheduleBuilder;
+import io.mandate.election.job.SessionGuard;
 import io.mandate.spring.boot.internal.JobGuards;
+import io.mandate.spring.boot.internal.SessionGuarding;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -42,8 +44,17 @@ final class JobDefaults implements ApplicationListener<ApplicationReadyEvent> {
     JobGuards guards() {
         return context.getBeanProvider(JobGuards.class).getIfAvailable(() -> {
             throw new IllegalStateException("a guarded job needs a database: add spring-boot-starter-jdbc or"
-                    + " spring-boot-starter-data-jpa, or use @LeaderScheduled");
+                    + " spring-boot-starter-data-jpa, or use @LeaderScheduled without a guard");
         });
+    }
+
+    /** Returns the guard for a job as it is, if its annotation or the properties ask for one. */
+    Optional<SessionGuard> sessionGuard(LeaderScheduled annotation) {
+        if (!annotation.guarded()
+                && !SessionGuarding.of(context.getEnvironment()).coversAllJobs()) {
+            return Optional.empty();
+        }
+        return Optional.of(guards().sessions());
     }
 
     ScheduleBuilder applyTo(ScheduleBuilder job) {

@@ -5,6 +5,8 @@ import io.mandate.election.RunWork;
 import io.mandate.election.Term;
 import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.Pieces;
+import io.mandate.election.job.SessionGuard;
+import io.mandate.election.spi.jdbc.CallerWarning;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import jakarta.annotation.PostConstruct;
@@ -29,6 +31,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -41,6 +44,12 @@ final class JobMethod implements RunWork {
     private static final List<Class<? extends Annotation>> OTHER_CALLERS =
             List.of(Scheduled.class, Schedules.class, EventListener.class, PostConstruct.class);
 
+    private static final CallerWarning PARTLY_GUARDED = new CallerWarning(
+            JobMethod.class,
+            "job-is-partly-guarded",
+            "a replaced leader can commit through R2DBC, and on the threads of Reactor or of coroutines",
+            "write through JDBC on the job's thread or in Spring's executors, or pass the term to a guard");
+
     private final Object bean;
     private final Method method;
     private final boolean suspends;
@@ -49,8 +58,17 @@ final class JobMethod implements RunWork {
     /** Null unless the method is a {@link GuardedJob}. */
     private final @Nullable Supplier<GuardedRuns> guarded;
 
+    /** Null unless the method is guarded as it is. */
+    private final @Nullable SessionGuard sessionGuard;
+
     /** @throws IllegalArgumentException if the method cannot be a job */
-    JobMethod(Object bean, Method declared, ObservationRegistry registry, @Nullable Supplier<GuardedRuns> guarded) {
+    JobMethod(
+            Object bean,
+            Method declared,
+            ObservationRegistry registry,
+            @Nullable Supplier<GuardedRuns> guarded,
+            @Nullable SessionGuard sessionGuard) {
+        this.sessionGuard = sessionGuard;
         this.guarded = guarded;
         this.bean = bean;
         this.method = AopUtils.selectInvocableMethod(declared, bean.getClass());
@@ -68,6 +86,13 @@ final class JobMethod implements RunWork {
             throw new IllegalArgumentException("with @Async on its method, class or interface a job would run"
                     + " outside of its term; it has a thread of its own anyway");
         }
+        if (sessionGuard != null && (suspends || Calls.isReactive(method.getReturnType()))) {
+            PARTLY_GUARDED.log("method=" + ClassUtils.getQualifiedMethodName(declared));
+        }
+    }
+
+    boolean isGuardedAsItIs() {
+        return sessionGuard != null;
     }
 
     private void requireSignature() {
@@ -98,7 +123,9 @@ final class JobMethod implements RunWork {
         observations.observe(run, observation -> {
             CurrentTerm current = CurrentTerm.enter(run.term());
             try {
-                if (guarded == null) {
+                if (sessionGuard != null) {
+                    sessionGuard.around(same -> call(run, current, observation)).run(run);
+                } else if (guarded == null) {
                     call(run, current, observation);
                 } else if (takesPieces()) {
                     guarded.get().inPieces(run, pieces -> invoke(run, pieces));

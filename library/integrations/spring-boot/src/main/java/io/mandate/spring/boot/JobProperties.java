@@ -1,8 +1,10 @@
 package io.mandate.spring.boot;
 
 import java.time.Duration;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -23,4 +25,21 @@ public record JobProperties(
         @DefaultValue("false") boolean spread,
         @DefaultValue("false") boolean waitForReady,
         @DefaultValue("1m") Duration lateTolerance,
-        @Nullable Duration timeLimit) {}
+        @Nullable Duration timeLimit) {
+    /**
+     * Also takes the properties of the guard, so that Spring Boot knows them. They are read where they are needed, and
+     * are no components, because a further component would break the record patterns of applications.
+     */
+    @ConstructorBinding
+    @SuppressWarnings("UnusedVariable")
+    JobProperties(
+            @DefaultValue("true") boolean enabled,
+            @DefaultValue("false") boolean spread,
+            @DefaultValue("false") boolean waitForReady,
+            @DefaultValue("1m") Duration lateTolerance,
+            @Nullable Duration timeLimit,
+            @DefaultValue("false") boolean guarded,
+            @DefaultValue Set<String> unguardedDataSources) {
+        this(enabled, spread, waitForReady, lateTolerance, timeLimit);
+    }
+}

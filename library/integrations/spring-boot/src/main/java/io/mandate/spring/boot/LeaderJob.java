@@ -5,6 +5,7 @@ import io.mandate.election.LeaderSchedule;
 import io.mandate.election.Schedule;
 import io.mandate.election.ScheduleBuilder;
 import io.mandate.election.job.GuardedRuns;
+import io.mandate.election.job.SessionGuard;
 import java.lang.reflect.Method;
 import java.time.DateTimeException;
 import java.time.ZoneId;
@@ -42,11 +43,7 @@ record LeaderJob(
                     .map(schedule -> new LeaderJob(
                             name,
                             method,
-                            new JobMethod(
-                                    bean,
-                                    method,
-                                    defaults.observations(),
-                                    guarded(name, bean, method, texts, defaults)),
+                            work(name, bean, method, annotation, texts, defaults),
                             annotation,
                             schedule,
                             texts,
@@ -54,6 +51,18 @@ record LeaderJob(
         } catch (IllegalArgumentException | IllegalStateException | DateTimeException refused) {
             throw wrong(method, refused);
         }
+    }
+
+    private static JobMethod work(
+            String name,
+            Object bean,
+            Method method,
+            LeaderScheduled annotation,
+            AnnotationTexts texts,
+            JobDefaults defaults) {
+        Supplier<GuardedRuns> once = guarded(name, bean, method, texts, defaults);
+        SessionGuard asItIs = once == null ? defaults.sessionGuard(annotation).orElse(null) : null;
+        return new JobMethod(bean, method, defaults.observations(), once, asItIs);
     }
 
     /** Null unless the method is a {@link GuardedJob}. */

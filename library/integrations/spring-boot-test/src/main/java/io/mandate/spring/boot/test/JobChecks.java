@@ -4,6 +4,7 @@ import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.election.Term;
 import io.mandate.testkit.job.JobCheck;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.function.Executable;
 
 /**
@@ -25,6 +26,9 @@ public final class JobChecks {
      * Pauses and crashes the job's leader at each step, lets a successor run the slot, and asserts. The test must not
      * be {@code @Transactional}, because the job has to see what the set-up has written.
      *
+     * <p>A job that is {@linkplain io.mandate.spring.boot.LeaderScheduled#guarded guarded as it is} may be cut off half
+     * done. It is {@linkplain JobCheck#verifyFence checked for what it promises}: the replaced leader changes nothing.
+     *
      * @param job the job's name, which is {@code beanName.methodName} by default, or {@code ELECTION/NAME}
      * @param setUp brings your tables and mocks to their state before a run; it runs before each trial
      * @param assertion throws unless the job has had its effect exactly once
@@ -37,7 +41,10 @@ public final class JobChecks {
                         .name(found.election())
                         .shutdownHook(false)
                         .join()) {
-            return jobs.check.verify(found.name(), () -> nextTerm(election), found.work(), setUp, assertion);
+            Supplier<Term> terms = () -> nextTerm(election);
+            return found.isGuardedAsItIs()
+                    ? jobs.check.verifyFence(found.name(), terms, found.work(), setUp, assertion)
+                    : jobs.check.verify(found.name(), terms, found.work(), setUp, assertion);
         } finally {
             // The application needs a later term than those of the check, or guards would refuse it in the next test.
             leadership.handOver(found.election());

@@ -12,7 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * application's JDBC connections so that a {@link JobCheck} sees their statements. Thread-safe.
  */
 final class ObservedJobs implements JobObserver {
-    record Job(String election, String name, RunWork work) {
+    record Job(String election, String name, RunWork work, boolean isGuardedAsItIs) {
         @Override
         public String toString() {
             return election + "/" + name;
@@ -23,8 +23,8 @@ final class ObservedJobs implements JobObserver {
     private final List<Job> jobs = new CopyOnWriteArrayList<>();
 
     @Override
-    public void declared(String election, String job, RunWork work) {
-        jobs.add(new Job(election, job, work));
+    public void declared(String election, String job, RunWork work, boolean isGuardedAsItIs) {
+        jobs.add(new Job(election, job, work, isGuardedAsItIs));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.guard.jdbc.JdbcGuardBuilder;
+import io.mandate.election.job.SessionGuard;
 import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -38,6 +39,12 @@ public record GuardProperties(
         @DefaultValue("true") boolean refreshEntities) {
     JdbcGuard guard(DataSource dataSource, String resource) {
         return builder(dataSource).resource(resource).build();
+    }
+
+    SessionGuard applyTo(SessionGuard guard) {
+        SessionGuard set =
+                guard.createTables(createTables).lockTimeout(lockTimeout).endStaleSessions(endStaleTransactions);
+        return schema == null ? set : set.schema(schema);
     }
 
     JdbcGuardBuilder builder(DataSource dataSource) {

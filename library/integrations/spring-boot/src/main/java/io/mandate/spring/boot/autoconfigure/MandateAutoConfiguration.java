@@ -10,12 +10,16 @@ import io.mandate.spring.boot.Elections;
 import io.mandate.spring.boot.GuardedJob;
 import io.mandate.spring.boot.JobProperties;
 import io.mandate.spring.boot.LeaderAnnotationsConfiguration;
+import io.mandate.spring.boot.LeaderScheduled;
 import io.mandate.spring.boot.MandateConfigurationException;
 import io.mandate.spring.boot.internal.JobGuards;
+import io.mandate.spring.boot.internal.SessionGuarding;
+import io.mandate.spring.boot.internal.SessionGuards;
 import io.mandate.spring.boot.internal.WatchedDataSources;
 import io.mandate.spring.boot.jdbc.TransactionalGuards;
 import io.mandate.spring.integration.MandateLockRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -23,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -37,12 +42,17 @@ import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -62,6 +72,7 @@ import org.springframework.util.ClassUtils;
 })
 public class MandateAutoConfiguration {
     private static final String THREADS = "mandate-task-";
+    private static final String JDBC = "org.springframework.jdbc.core.JdbcTemplate";
 
     @Bean(destroyMethod = "")
     @ConditionalOnMissingBean
@@ -175,9 +186,54 @@ public class MandateAutoConfiguration {
         }
 
         @Bean
+        @Lazy
+        SessionGuards mandateSessionGuards(ListableBeanFactory beans, Environment environment, GuardProperties guards) {
+            return new SessionGuards(beans, SessionGuarding.of(environment), guards::applyTo);
+        }
+
+        @Bean
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-        static WatchedDataSources mandateWatchedDataSources(ListableBeanFactory beans) {
-            return new WatchedDataSources(beans, GuardedJob.class);
+        static WatchedDataSources mandateWatchedDataSources(ListableBeanFactory beans, Environment environment) {
+            return new WatchedDataSources(beans, SessionGuarding.of(environment), Guards::asksForGuard);
+        }
+
+        private static boolean asksForGuard(Method method) {
+            LeaderScheduled job = AnnotatedElementUtils.findMergedAnnotation(method, LeaderScheduled.class);
+            return job != null && (job.guarded() || AnnotatedElementUtils.hasAnnotation(method, GuardedJob.class));
+        }
+    }
+
+    /** Without elections, each start would issue the same tokens again. */
+    @Configuration(proxyBeanMethods = false)
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    @ConditionalOnClass(name = GuardedSchedulerLocks.ANNOTATION)
+    @Conditional(SchedulerLocks.AreGuarded.class)
+    static class SchedulerLocks {
+        static final class AreGuarded implements Condition {
+            @Override
+            public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+                boolean areGuarded =
+                        SessionGuarding.of(context.getEnvironment()).coversAllJobs()
+                                && MandateProperties.isEnabled(context.getEnvironment());
+                if (areGuarded && !ClassUtils.isPresent(JDBC, context.getClassLoader())) {
+                    throw new MandateConfigurationException(
+                            SessionGuarding.ALL_JOBS + " protects SQL databases, and Spring JDBC is missing.",
+                            "Add spring-boot-starter-jdbc, or remove the property.");
+                }
+                return areGuarded;
+            }
+        }
+
+        @Bean
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        static Advisor mandateSchedulerLockAdvisor(ConfigurableListableBeanFactory beans) {
+            return GuardedSchedulerLocks.advisor(beans, beans.getBeanClassLoader());
+        }
+
+        @Bean
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        static GuardedSchedulerLocks mandateGuardedSchedulerLocks(ConfigurableListableBeanFactory beans) {
+            return new GuardedSchedulerLocks(beans);
         }
     }
 

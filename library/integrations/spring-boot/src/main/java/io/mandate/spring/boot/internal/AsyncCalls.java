@@ -1,11 +1,14 @@
 package io.mandate.spring.boot.internal;
 
 import io.mandate.election.job.GuardedRuns;
+import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.CallerWarning;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RunnableScheduledFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -15,16 +18,22 @@ import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.core.task.TaskDecorator;
+import org.springframework.core.task.support.TaskExecutorAdapter;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
+import org.springframework.scheduling.concurrent.ConcurrentTaskExecutor;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.util.ReflectionUtils;
 
 /**
  * Propagates the context of a guarded job to the tasks that it submits to Spring's executors and to the {@code @Async}
- * methods that it calls. Statements on those threads are thus attributed to the job, so that writes which bypass its
- * guard are detected.
+ * methods that it calls. A {@link SessionGuard} then guards their connections, and a {@code @GuardedJob} refuses their
+ * writes.
  */
-final class AsyncCalls {
+public final class AsyncCalls {
     private static final String REST_OF_CALL = AsyncCalls.class.getName();
 
     private static final String DECORATOR = "taskDecorator";
@@ -35,28 +44,65 @@ final class AsyncCalls {
             "with this version of Spring, a guarded job may not know the tasks that it gives to this executor",
             "upgrade Mandate, or use an @Async method");
 
+    private static final CallerWarning NOT_WRAPPED = new CallerWarning(
+            AsyncCalls.class,
+            "task-not-followed",
+            "a comparable task does not get the guard of its job, because a priority queue needs it as it is",
+            "let the task run what SessionGuard.handOver has returned on the job's thread");
+
     private AsyncCalls() {}
 
     static boolean areMadeBy(Advised proxy) {
         return !proxy.isFrozen() && Stream.of(proxy.getAdvisors()).anyMatch(AsyncAnnotationAdvisor.class::isInstance);
     }
 
-    /** Spring has no getter for the decorator that the application may have set. */
+    /** Adds a task decorator to an executor that takes one. A {@code @GuardedJob} follows only the two usual kinds. */
     static void decorate(Object executor) {
-        DirectFieldAccessor fields = new DirectFieldAccessor(executor);
-        if (fields.getPropertyType(DECORATOR) == TaskDecorator.class) {
-            TaskDecorator own = fields.getPropertyValue(DECORATOR) instanceof TaskDecorator set ? set : task -> task;
-            fields.setPropertyValue(DECORATOR, (TaskDecorator) task -> handOverTask(own.decorate(task)));
-        } else {
-            NOT_FOLLOWED.log("type=" + executor.getClass().getName());
+        if (executor instanceof ThreadPoolTaskExecutor
+                || (executor instanceof SimpleAsyncTaskExecutor && !(executor instanceof TaskScheduler))) {
+            if (!addDecorator(executor, task -> inQueue(task, GuardedRuns::handOver))) {
+                NOT_FOLLOWED.log("type=" + executor.getClass().getName());
+            }
+        } else if (executor instanceof ConcurrentTaskExecutor) {
+            Optional.ofNullable(new DirectFieldAccessor(executor).getPropertyValue("adaptedExecutor"))
+                    .ifPresent(AsyncCalls::decorate);
+        } else if (executor instanceof TaskExecutorAdapter) {
+            addDecorator(executor, task -> inQueue(task, SessionGuard::handOver));
+        } else if (executor instanceof ThreadPoolTaskScheduler || executor instanceof SimpleAsyncTaskExecutor) {
+            // A task that repeats is a job of its own, which would be refused for good after the next change of leader.
+            addDecorator(
+                    executor,
+                    task -> task instanceof RunnableScheduledFuture<?> scheduled && scheduled.isPeriodic()
+                            ? task
+                            : handedOver(task, SessionGuard::handOver));
         }
     }
 
-    /** Wraps a task with the job's context, unless it is comparable: a priority queue needs the original object. */
-    private static Runnable handOverTask(Runnable task) {
+    /** Spring has no getter for the decorator that the application may have set. Returns false if it takes none. */
+    private static boolean addDecorator(Object executor, TaskDecorator outer) {
+        DirectFieldAccessor fields = new DirectFieldAccessor(executor);
+        if (fields.getPropertyType(DECORATOR) != TaskDecorator.class) {
+            return false;
+        }
+        TaskDecorator own = fields.getPropertyValue(DECORATOR) instanceof TaskDecorator set ? set : task -> task;
+        fields.setPropertyValue(DECORATOR, (TaskDecorator) task -> outer.decorate(own.decorate(task)));
+        return true;
+    }
+
+    /** Leaves a comparable task as it is, because a priority queue needs the original object. */
+    private static Runnable inQueue(Runnable task, UnaryOperator<Callable<Object>> handOver) {
+        Runnable wrapped = handedOver(task, handOver);
+        if (wrapped != task && task instanceof Comparable) {
+            NOT_WRAPPED.log("type=" + task.getClass().getName());
+            return task;
+        }
+        return wrapped;
+    }
+
+    private static Runnable handedOver(Runnable task, UnaryOperator<Callable<Object>> handOver) {
         Callable<Object> plain = Executors.callable(task);
-        Callable<Object> marked = GuardedRuns.handOver(plain);
-        return marked == plain || task instanceof Comparable
+        Callable<Object> marked = handOver.apply(plain);
+        return marked == plain
                 ? task
                 : () -> {
                     try {
@@ -91,7 +137,7 @@ final class AsyncCalls {
     }
 
     /** Proceeds where no {@link Throwable} may be thrown. */
-    static Optional<Object> proceed(MethodInvocation call) throws Exception {
+    public static Optional<Object> proceed(MethodInvocation call) throws Exception {
         try {
             return Optional.ofNullable(call.proceed());
         } catch (Exception | Error failure) {

@@ -4,6 +4,7 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.guard.jdbc.JdbcGuardBuilder;
 import io.mandate.election.job.GuardedRuns;
+import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
@@ -63,6 +64,19 @@ public final class JobGuards {
             }
         }
         return runs::obtain;
+    }
+
+    /**
+     * Returns the guard for a job as it is.
+     *
+     * @throws IllegalArgumentException if a data source cannot be guarded
+     */
+    public SessionGuard sessions() {
+        SessionGuards guards = beans.getBean(SessionGuards.class);
+        if (jobsRun) {
+            guards.check();
+        }
+        return guards.guard();
     }
 
     private GuardedRuns prepare(String job, Method method, JobTransactions transactions) {

@@ -9,7 +9,7 @@ import java.sql.Connection;
  */
 public interface JobObserver {
     /** Learns of a job at the application's start. */
-    void declared(String election, String job, RunWork work);
+    void declared(String election, String job, RunWork work, boolean isGuardedAsItIs);
 
     /** Returns what the application gets in place of a connection that it has opened. */
     Connection opened(Connection connection);

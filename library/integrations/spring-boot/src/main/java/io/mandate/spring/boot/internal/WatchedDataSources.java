@@ -1,13 +1,14 @@
 package io.mandate.spring.boot.internal;
 
 import io.mandate.election.job.GuardedRuns;
+import io.mandate.election.job.Unguarded;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
-import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.sql.Connection;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -19,19 +20,16 @@ import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.core.task.TaskExecutor;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
-import org.springframework.scheduling.TaskScheduler;
-import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * A bean post-processor that wraps each data source in a proxy, so that the statements of a {@code @GuardedJob} can be
- * checked for writes that bypass its guard. It does nothing in an application without such a job or a
- * {@link JobObserver}.
+ * A bean post-processor that wraps each data source in a proxy, so that guarded jobs see the connections that they
+ * borrow, and has executors pass a job's guard to its tasks. It does nothing in an application without a guarded job or
+ * a {@link JobObserver}.
  */
 public final class WatchedDataSources implements BeanPostProcessor {
     /** Without {@link RawTargetAccess}, Spring would return the proxy in place of its target. */
@@ -43,22 +41,24 @@ public final class WatchedDataSources implements BeanPostProcessor {
     private final SingletonSupplier<Boolean> hasJob;
     private final SingletonSupplier<Optional<JobObserver>> observer;
 
-    /** @param job the annotation of guarded jobs */
-    public WatchedDataSources(ListableBeanFactory beans, Class<? extends Annotation> job) {
+    private final SessionGuarding guarding;
+
+    /** @param isGuardedJob whether a method's own annotation asks for a guard */
+    public WatchedDataSources(ListableBeanFactory beans, SessionGuarding guarding, Predicate<Method> isGuardedJob) {
+        this.guarding = guarding;
         this.observer = SingletonSupplier.of(
                 () -> beans.getBeanProvider(JobObserver.class).stream().findFirst());
-        this.hasJob = SingletonSupplier.of(() -> Stream.of(beans.getBeanNamesForType(Object.class, true, false))
-                .flatMap(name -> Stream.ofNullable(beans.getType(name, false)))
-                .filter(type -> !type.getName().startsWith("org.springframework."))
-                .flatMap(type -> Stream.of(ReflectionUtils.getAllDeclaredMethods(type)))
-                .anyMatch(method -> AnnotatedElementUtils.hasAnnotation(method, job)));
+        this.hasJob = SingletonSupplier.of(() -> guarding.coversAllJobs()
+                || Stream.of(beans.getBeanNamesForType(Object.class, true, false))
+                        .flatMap(name -> Stream.ofNullable(beans.getType(name, false)))
+                        .filter(type -> !type.getName().startsWith("org.springframework."))
+                        .flatMap(type -> Stream.of(ReflectionUtils.getAllDeclaredMethods(type)))
+                        .anyMatch(isGuardedJob));
     }
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
-        boolean isExecutor = bean instanceof ThreadPoolTaskExecutor
-                || (bean instanceof SimpleAsyncTaskExecutor && !(bean instanceof TaskScheduler));
-        if (isExecutor && hasJob.obtain()) {
+        if (bean instanceof TaskExecutor && hasJob.obtain()) {
             AsyncCalls.decorate(bean);
         }
         return bean;
@@ -70,23 +70,25 @@ public final class WatchedDataSources implements BeanPostProcessor {
             AsyncCalls.follow(proxy);
         }
         return bean instanceof DataSource dataSource && (observer.obtain().isPresent() || hasJob.obtain())
-                ? watched(dataSource)
+                ? watched(
+                        dataSource, guarding.unguardedDataSources().contains(name.replaceFirst("^scopedTarget\\.", "")))
                 : bean;
     }
 
-    private DataSource watched(DataSource target) {
+    /** @param isLeftOut whether a session guard must not guard its connections */
+    private DataSource watched(DataSource target, boolean isLeftOut) {
         if (target instanceof WatchedDataSource) {
             return target;
         }
         if (target instanceof TransactionAwareDataSourceProxy aware) {
             // Transactions are bound to its target, whose connections it hands out.
-            aware.setTargetDataSource(watched(Objects.requireNonNull(aware.getTargetDataSource())));
+            aware.setTargetDataSource(watched(Objects.requireNonNull(aware.getTargetDataSource()), isLeftOut));
             return aware;
         }
         ProxyFactory proxy = new ProxyFactory(target);
         proxy.setProxyTargetClass(canBeExtended(ClassUtils.getUserClass(target)));
         proxy.addInterface(Watched.class);
-        proxy.addAdvice((MethodInterceptor) call -> invoke(target, (ProxyMethodInvocation) call));
+        proxy.addAdvice((MethodInterceptor) call -> invoke(target, isLeftOut, (ProxyMethodInvocation) call));
         return (DataSource) proxy.getProxy();
     }
 
@@ -97,10 +99,10 @@ public final class WatchedDataSources implements BeanPostProcessor {
                 && !Modifier.isPrivate(type.getModifiers());
     }
 
-    private @Nullable Object invoke(DataSource target, ProxyMethodInvocation call) throws Throwable {
+    private @Nullable Object invoke(DataSource target, boolean isLeftOut, ProxyMethodInvocation call) throws Throwable {
         boolean asksForProxy = call.getArguments().length == 1 && call.getArguments()[0] == WatchedDataSource.class;
         return switch (call.getMethod().getName()) {
-            case "getConnection" -> GuardedRuns.connect(target, () -> connect(call));
+            case "getConnection" -> isLeftOut ? Unguarded.call(() -> connect(target, call)) : connect(target, call);
             case "unwatched" -> target;
             case "unwrap" -> asksForProxy ? call.getProxy() : call.proceed();
             case "isWrapperFor" -> asksForProxy ? true : call.proceed();
@@ -108,8 +110,10 @@ public final class WatchedDataSources implements BeanPostProcessor {
         };
     }
 
-    private Connection connect(MethodInvocation call) throws Exception {
-        Connection real = (Connection) AsyncCalls.proceed(call).orElseThrow();
-        return observer.obtain().map(test -> test.opened(real)).orElse(real);
+    private Connection connect(DataSource target, MethodInvocation call) throws Exception {
+        return GuardedRuns.connect(target, () -> {
+            Connection real = (Connection) AsyncCalls.proceed(call).orElseThrow();
+            return observer.obtain().map(test -> test.opened(real)).orElse(real);
+        });
     }
 }

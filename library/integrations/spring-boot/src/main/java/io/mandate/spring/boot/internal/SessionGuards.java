@@ -1,0 +1,99 @@
+package io.mandate.spring.boot.internal;
+
+import io.mandate.election.guard.GuardException;
+import io.mandate.election.job.SessionGuard;
+import io.mandate.election.spi.jdbc.WatchedDataSource;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import javax.sql.DataSource;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Supplies the application's {@link SessionGuard}, and rejects configurations in which it could not keep its promise.
+ * Thread-safe.
+ */
+public final class SessionGuards {
+    private final ListableBeanFactory beans;
+    private final SessionGuarding guarding;
+    private final SessionGuard guard;
+    private final SingletonSupplier<Boolean> checked = SingletonSupplier.of(this::checkDataSources);
+
+    /** @param settings applies the properties to a guard */
+    public SessionGuards(ListableBeanFactory beans, SessionGuarding guarding, UnaryOperator<SessionGuard> settings) {
+        this.beans = beans;
+        this.guarding = guarding;
+        this.guard = settings.apply(SessionGuard.on());
+    }
+
+    public SessionGuard guard() {
+        return guard;
+    }
+
+    /**
+     * Checks each data source, once for all jobs.
+     *
+     * @throws IllegalArgumentException if one cannot be guarded
+     */
+    public void check() {
+        checked.obtain();
+    }
+
+    private boolean checkDataSources() {
+        List<String> names = List.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, DataSource.class));
+        Set<String> unguarded = guarding.unguardedDataSources();
+        if (names.isEmpty()) {
+            throw new IllegalArgumentException("the guard protects SQL databases, and there is no DataSource bean");
+        }
+        if (!names.containsAll(unguarded)) {
+            throw new IllegalArgumentException(SessionGuarding.UNGUARDED_DATA_SOURCES + " names " + unguarded
+                    + ", but the data sources are " + names);
+        }
+        if (ClassUtils.isPresent(
+                        "jakarta.transaction.UserTransaction", getClass().getClassLoader())
+                && beans.getBeanNamesForType(JtaTransactionManager.class, true, false).length > 0) {
+            throw new IllegalArgumentException("a JTA transaction can commit after its session has ended, so the guard"
+                    + " cannot stop it: use local transactions");
+        }
+        names.stream()
+                .filter(name -> !unguarded.contains(name) && !ScopedProxyUtils.isScopedTarget(name))
+                .forEach(this::check);
+        return true;
+    }
+
+    private void check(String name) {
+        DataSource dataSource = beans.getBean(name, DataSource.class);
+        if (dataSource instanceof TransactionAwareDataSourceProxy aware
+                && aware.getTargetDataSource() instanceof WatchedDataSource target) {
+            dataSource = target;
+        }
+        String orLeaveOut = ". If jobs need no guard on it, name it in " + SessionGuarding.UNGUARDED_DATA_SOURCES;
+        try {
+            SessionGuard.on(watched(dataSource, name, orLeaveOut));
+        } catch (GuardException unfit) {
+            throw new IllegalArgumentException("data source '" + name + "': " + unfit.getMessage() + orLeaveOut, unfit);
+        }
+    }
+
+    /** Another post-processor may have wrapped the proxy. */
+    private static WatchedDataSource watched(DataSource dataSource, String name, String orLeaveOut) {
+        try {
+            return dataSource instanceof WatchedDataSource watched
+                    ? watched
+                    : dataSource.unwrap(WatchedDataSource.class);
+        } catch (SQLException | RuntimeException unwatched) {
+            throw new IllegalArgumentException(
+                    "the guard cannot see the connections of data source '" + name + "': make it a bean of this"
+                            + " context on which no post-processor depends, and let the @Bean method of the job return"
+                            + " the job's class" + orLeaveOut,
+                    unwatched);
+        }
+    }
+}
