@@ -12,7 +12,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** The servers start when they are first needed, and end with this JVM. */
-enum Database {
+public enum Database {
     H2,
     POSTGRESQL,
     MYSQL,
@@ -22,7 +22,7 @@ enum Database {
     private static final Map<Database, String> SERVERS = new EnumMap<>(Database.class);
 
     /** Returns the URL of a new database. */
-    String create() {
+    public String create() {
         String name = "shop_" + UUID.randomUUID().toString().substring(0, 8);
         if (this == H2) {
             return "jdbc:h2:mem:" + name + ";DB_CLOSE_DELAY=-1";

@@ -113,6 +113,11 @@ final class Shop implements AutoCloseable {
             body.accept(AT_ONCE);
         }
 
+        @LeaderScheduled(name = "as-it-is", cron = "@daily", guarded = true)
+        void asItIs() {
+            body.accept(AT_ONCE);
+        }
+
         @LeaderScheduled(name = "run-once", cron = "@daily")
         void runOnce(Run run) {
             services.once(run, () -> body.accept(AT_ONCE));

@@ -9,6 +9,7 @@ import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.election.spi.retry.LogText;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
@@ -164,7 +165,9 @@ final class MarkedSession {
             physical.abort(Runnable::run);
             // H2 ignores the abort.
             physical.close();
-            borrowed.createStatement().close();
+            try (Statement failing = borrowed.createStatement()) {
+                failing.execute("SELECT 1");
+            }
         } catch (SQLException expected) {
             // HikariCP evicts a connection for this class of states, which H2 does not use.
             if (!String.valueOf(expected.getSQLState()).startsWith("08") || borrowed == physical) {

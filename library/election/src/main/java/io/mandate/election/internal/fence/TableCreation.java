@@ -111,8 +111,15 @@ public final class TableCreation {
 
     private void execute(Text text) throws SQLException {
         try (Transaction transaction = Transaction.begin(dataSource, null)) {
-            try (Statement statement = transaction.connection().createStatement()) {
-                statement.execute(text.on(transaction.connection()));
+            Connection connection = transaction.connection();
+            String sql = text.on(connection);
+            // A creator that froze before its commit would block all others.
+            boolean commitsAtOnce = Dialect.of(connection) == Dialect.POSTGRESQL;
+            connection.setAutoCommit(commitsAtOnce);
+            try (Statement statement = connection.createStatement()) {
+                statement.execute(sql);
+            } finally {
+                connection.setAutoCommit(false);
             }
             transaction.commit();
         }

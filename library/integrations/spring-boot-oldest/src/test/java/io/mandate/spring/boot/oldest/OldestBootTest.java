@@ -122,6 +122,17 @@ class OldestBootTest {
     }
 
     @Test
+    void thePropertyGuardsAJobAsItIs() {
+        try (ConfigurableApplicationContext context =
+                start("mandate.jobs.guarded=true")) {
+            String fences = "SELECT resource FROM mandate_fence";
+
+            assertThat(context.getBean(JdbcTemplate.class).queryForList(fences, String.class))
+                    .contains("sessions/shop");
+        }
+    }
+
+    @Test
     void aDurationThatThisVersionCannotReadIsNamed() {
         assertThatThrownBy(() -> start("mandate.ttl=1m30s")).rootCause().hasMessageContaining("1m30s");
     }

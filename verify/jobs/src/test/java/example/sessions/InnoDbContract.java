@@ -1,0 +1,100 @@
+package example.sessions;
+
+import static example.sessions.Rig.as;
+import static example.sessions.Rig.insert;
+import static example.sessions.Rig.run;
+import static example.sessions.Rig.term;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import example.jobs.Database;
+import io.mandate.election.job.SessionGuard;
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What a session guard also promises on MySQL and MariaDB. */
+@Tag("servers")
+abstract class InnoDbContract extends ServerContract {
+    InnoDbContract(Database database) throws SQLException {
+        super(database);
+    }
+
+    @Override
+    void enter(Connection connection, String schema) throws SQLException {
+        connection.setCatalog(schema);
+    }
+
+    @Override
+    String sessionQuery() {
+        return "SELECT CONNECTION_ID()";
+    }
+
+    @Override
+    String createUser(String name) throws SQLException {
+        rig.admin("CREATE USER " + name, "GRANT SELECT, INSERT, UPDATE ON * TO " + name);
+        return rig.url.replace("user=root", "user=" + name);
+    }
+
+    @Override
+    String grant() {
+        return "GRANT CONNECTION ADMIN";
+    }
+
+    @Override
+    String releaseAllLocks() {
+        return "SELECT RELEASE_ALL_LOCKS()";
+    }
+
+    @Override
+    String useSchema(String name) {
+        return "USE " + name;
+    }
+
+    @Test
+    void lockedTablesMaySpanBorrowingsAndStayGuarded() throws Exception {
+        DataSource pool = rig.pool(settings -> settings.setMaximumPoolSize(2));
+        as(1, () -> {
+            run(pool, "LOCK TABLES invoice WRITE");
+            try (Connection locking = pool.getConnection()) {
+                run(locking, insert(1, "old"));
+                onOtherThread(() -> SessionGuard.on().call(term(2), () -> run(next, insert(2, "next"))));
+                assertThatThrownBy(() -> run(locking, insert(3, "old"))).isInstanceOf(SQLException.class);
+            }
+        });
+
+        assertThat(rig.authors()).containsExactly("old", "next");
+    }
+
+    @Test
+    void aReplicaNeedsNoFence() throws Exception {
+        rig.admin("SET GLOBAL read_only = ON");
+        try {
+            as(1, () -> run(old, "SELECT author FROM invoice"));
+        } finally {
+            rig.admin("SET GLOBAL read_only = OFF");
+        }
+
+        assertThat(rig.admin("SHOW TABLES")).containsExactly("invoice");
+    }
+
+    @Test
+    void aSessionWhoseNameIsTakenFindsAnother() throws Exception {
+        DataSource pool = rig.pool(settings -> settings.setMaximumPoolSize(2));
+        Connection first = Rig.frozenInTransaction(1, pool, insert(1, "old"));
+        long own = Long.parseLong(run(first, sessionQuery()).get(0));
+        // Sessions are numbered in turn, and the first name that a session tries repeats after 1,024.
+        while (Long.parseLong(rig.admin(sessionQuery()).get(0)) < own + 1_023) {
+            assertThat(first.isClosed()).isFalse();
+        }
+        Connection second = Rig.frozenInTransaction(1, pool, insert(2, "old"));
+        assertThat(run(second, sessionQuery())).containsExactly(Long.toString(own + 1_024));
+
+        as(2, () -> run(next, "SELECT 1"));
+
+        assertEnded(first);
+        assertEnded(second);
+    }
+}
