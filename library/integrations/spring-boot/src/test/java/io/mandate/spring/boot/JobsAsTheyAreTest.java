@@ -37,11 +37,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
+import org.springframework.context.support.SimpleThreadScope;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.core.task.support.TaskExecutorAdapter;
 import org.springframework.dao.DataAccessException;
@@ -370,6 +375,37 @@ class JobsAsTheyAreTest {
         });
 
         assertThat(invoices(app)).containsExactly("one", "two");
+    }
+
+    /** As Spring Cloud's refresh scope, whose proxy no post-processor sees. */
+    static class Refreshed {
+        @Bean
+        @Scope(scopeName = "refresh", proxyMode = ScopedProxyMode.TARGET_CLASS)
+        DriverManagerDataSource refreshed(HikariDataSource pool) {
+            return new DriverManagerDataSource(pool.getJdbcUrl());
+        }
+
+        @Bean
+        static BeanFactoryPostProcessor scope() {
+            return beans -> {
+                beans.registerScope("refresh", new SimpleThreadScope());
+                ((AbstractBeanDefinition) beans.getBeanDefinition("refreshed")).setSynthetic(true);
+            };
+        }
+    }
+
+    @Test
+    void aDataSourceInAScopeIsGuarded() {
+        ApplicationContext app = withShedLock(GUARDED, Refreshed.class);
+        JdbcTemplate jdbc = new JdbcTemplate(app.getBean("refreshed", DataSource.class));
+
+        app.getBean(Locked.class).run(term -> {
+            replace(term, jdbc);
+            assertThatThrownBy(() -> jdbc.update("INSERT INTO invoice VALUES ('stale')"))
+                    .isInstanceOf(DataAccessException.class);
+        });
+
+        assertThat(invoices(app)).isEmpty();
     }
 
     static class Warehouse {

@@ -32,6 +32,7 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -195,6 +196,13 @@ public class MandateAutoConfiguration {
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
         static WatchedDataSources mandateWatchedDataSources(ListableBeanFactory beans, Environment environment) {
             return new WatchedDataSources(beans, SessionGuarding.of(environment), Guards::asksForGuard);
+        }
+
+        @Bean
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        @ConditionalOnClass(name = PoolsBehindProxies.PROVIDER)
+        static BeanPostProcessor mandatePoolsBehindProxies() {
+            return new PoolsBehindProxies();
         }
 
         private static boolean asksForGuard(Method method) {

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
+import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.support.ScopeNotActiveException;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.util.ClassUtils;
@@ -70,6 +72,13 @@ public final class SessionGuards {
 
     private void check(String name) {
         DataSource dataSource = beans.getBean(name, DataSource.class);
+        if (dataSource instanceof ScopedObject scoped) {
+            try {
+                dataSource = (DataSource) scoped.getTargetObject();
+            } catch (ScopeNotActiveException checkedAtFirstUse) {
+                return;
+            }
+        }
         if (dataSource instanceof TransactionAwareDataSourceProxy aware
                 && aware.getTargetDataSource() instanceof WatchedDataSource target) {
             dataSource = target;
