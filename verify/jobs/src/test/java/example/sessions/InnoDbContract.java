@@ -81,6 +81,24 @@ abstract class InnoDbContract extends ServerContract {
     }
 
     @Test
+    void aConnectionThatLeavesAReplicaIsGuardedFromThenOn() throws Exception {
+        as(1, () -> run(old, "SELECT 1"));
+        rig.admin("SET GLOBAL read_only = ON");
+        Connection moving;
+        try {
+            moving = Rig.frozenInTransaction(1, old, "SELECT 1");
+        } finally {
+            rig.admin("SET GLOBAL read_only = OFF");
+        }
+        moving.setReadOnly(false);
+        run(moving, insert(1, "old"));
+
+        as(2, () -> run(next, "SELECT 1"));
+
+        assertEnded(moving);
+    }
+
+    @Test
     void aSessionWhoseNameIsTakenFindsAnother() throws Exception {
         DataSource pool = rig.pool(settings -> settings.setMaximumPoolSize(2));
         Connection first = Rig.frozenInTransaction(1, pool, insert(1, "old"));

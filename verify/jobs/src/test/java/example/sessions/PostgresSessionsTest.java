@@ -59,6 +59,15 @@ class PostgresSessionsTest extends ServerContract {
     }
 
     @Test
+    void aLoginThatIsReadOnlyNeedsNoFence() throws Exception {
+        String readOnly = rig.url + "&options=-c%20default_transaction_read_only=on";
+
+        as(1, () -> run(rig.pool(pool -> pool.setJdbcUrl(readOnly)), "SELECT author FROM invoice"));
+
+        assertThat(rig.admin("SELECT tablename FROM pg_tables WHERE schemaname = 'public'")).containsExactly("invoice");
+    }
+
+    @Test
     void aRollbackStillUndoesASchemaThatWasSetInTheTransaction() throws Exception {
         String tenant = createTenant();
         DataSource pool = rig.pool(settings -> settings.setMaximumPoolSize(2));

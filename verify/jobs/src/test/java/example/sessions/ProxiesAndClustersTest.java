@@ -48,6 +48,14 @@ class ProxiesAndClustersTest {
     }
 
     @Test
+    void aProxyThatCannotBeExaminedIsRefused() throws Exception {
+        try (Rig rig = new Rig(Database.PGBOUNCER.create())) {
+            assertThatThrownBy(() -> SessionGuard.on(rig.pool(ofOne -> ofOne.setConnectionTimeout(5_000))))
+                    .hasMessageContaining("allow a second connection");
+        }
+    }
+
+    @Test
     void pgBouncerInSessionModeIsGuarded() throws Exception {
         URI direct = URI.create(Database.POSTGRESQL.create().substring("jdbc:".length()));
         try (PgBouncer pooler = new PgBouncer(direct.getPort(), "session");

@@ -46,7 +46,7 @@ final class GuardedConnection {
     private boolean beginsTransaction;
 
     private boolean hasFailed;
-    private @Nullable MarkedSession session;
+    private volatile @Nullable MarkedSession session;
 
     GuardedConnection(TermSessions sessions, Connection real, DataSource source, SessionFence.Connections more) {
         this.sessions = sessions;
@@ -60,6 +60,9 @@ final class GuardedConnection {
         String name = method.getName();
         if (name.equals("setSchema") || name.equals("setCatalog")) {
             hasChosenSchema = true;
+        } else if (name.equals("setReadOnly") && session == null) {
+            // MySQL's driver may leave a replica, which needed no mark, for the primary.
+            isSettled = false;
         }
         // An abort comes from another thread, and must not wait for the mark.
         if ((isSettled && !name.equals("close")) || name.equals("abort") || name.equals("isClosed")) {

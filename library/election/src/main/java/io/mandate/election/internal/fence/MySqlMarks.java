@@ -45,7 +45,8 @@ final class MySqlMarks implements SessionMarks {
                     .plus(name)
                     .plus(", version, DATABASE() FROM " + table.name() + " WHERE resource = ? AND ", table.resource())
                     .plus(condition)
-                    .plus(" LOCK IN SHARE MODE")
+                    // A driver may move the connection from a replica to the primary, away from a mark.
+                    .plus(" AND " + MySqlSession.IS_WRITABLE + " LOCK IN SHARE MODE")
                     .rows(table.connection(), Sql.UNTIMED, row -> taken(table, row));
             if (rows.isEmpty() || rows.get(0).isLocked()) {
                 return rows.isEmpty() ? null : rows.get(0).mark();

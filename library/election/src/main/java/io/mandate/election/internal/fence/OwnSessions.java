@@ -4,6 +4,7 @@ import io.mandate.election.internal.sql.AutoCommit;
 import io.mandate.election.internal.sql.DriverInternals;
 import io.mandate.election.internal.sql.MySqlSession;
 import io.mandate.election.internal.sql.Recent;
+import io.mandate.election.internal.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -61,8 +62,7 @@ final class OwnSessions {
                 AutoCommit restored = AutoCommit.on(second)) {
             Optional<Long> own = marks.sessionId(first);
             if (DriverInternals.physical(second) == DriverInternals.physical(first)) {
-                throw new SQLFeatureNotSupportedException("it is behind a proxy, and the data source gives no second"
-                        + " connection with which to find out whether that shares sessions; connect directly");
+                throw new SQLException("the data source has only one connection");
             }
             for (int round = 0; round < ROUNDS; round++) {
                 restored.connection().setAutoCommit(false);
@@ -76,6 +76,12 @@ final class OwnSessions {
                 }
             }
             return false;
+        } catch (SQLException failure) {
+            throw new SQLFeatureNotSupportedException(
+                    "it is behind a proxy, and two connections could not find out whether that shares sessions ("
+                            + SqlFailures.summary(failure) + "); allow a second connection and transactions, or"
+                            + " connect directly",
+                    failure);
         }
     }
 }

@@ -176,7 +176,11 @@ final class PostgresMarks implements SessionMarks {
 
     @Override
     public boolean isReplica(Connection connection) throws SQLException {
-        return isTrue(connection, "pg_is_in_recovery()");
+        // The value from the login counts, and not what the driver has set for a read-only transaction.
+        return isTrue(
+                connection,
+                "pg_is_in_recovery() OR (SELECT reset_val = 'on' FROM pg_catalog.pg_settings"
+                        + " WHERE name = 'default_transaction_read_only')");
     }
 
     @Override

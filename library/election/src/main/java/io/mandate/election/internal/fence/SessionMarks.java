@@ -63,7 +63,7 @@ interface SessionMarks {
     @Nullable
     String home(Connection connection) throws SQLException;
 
-    /** Whether the server takes no writes. */
+    /** Whether the server takes no writes, or has made this login read-only. */
     boolean isReplica(Connection connection) throws SQLException;
 
     /** Returns why a successor could not find or end all marked sessions of this server, if that is so. */
