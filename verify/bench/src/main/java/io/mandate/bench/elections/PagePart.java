@@ -7,6 +7,7 @@ import io.mandate.bench.SideBySide;
 import io.mandate.bench.footprint.Footprint;
 import io.mandate.bench.guards.EnforcementCost;
 import io.mandate.bench.guards.FirstGuardedWrite;
+import io.mandate.bench.guards.SessionGuardCost;
 import io.mandate.bench.guards.ShortTtlCost;
 import io.mandate.bench.guards.WriteCost;
 import io.mandate.bench.page.Findings;
@@ -108,6 +109,7 @@ final class PagePart {
             case "short-ttl" -> ShortTtlCost.measure(findings, Duration.ofSeconds(smoke ? 4 : 60), directory);
             case "write-cost" -> WriteCost.measure(findings, smoke ? 2 : 24, directory);
             case "enforcement" -> EnforcementCost.measure(findings, smoke ? 10 : 500, directory);
+            case "session-guard" -> SessionGuardCost.measure(findings, smoke ? 10 : 1_000, directory);
             case "footprint" -> Footprint.measure(findings, Duration.ofSeconds(smoke ? 6 : 60), directory);
             case "run" -> {
                 for (StoreKind store : List.of(StoreKind.MANDATE, StoreKind.POSTGRESQL, StoreKind.ETCD)) {

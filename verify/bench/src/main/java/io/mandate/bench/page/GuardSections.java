@@ -69,6 +69,23 @@ final class GuardSections {
         return new Section(table);
     }
 
+    static Section sessionGuard(Findings found) {
+        Table table = new Table("what is timed", "without the guard", "with it", "ratio");
+        for (String server : List.of("PostgreSQL", "PostgreSQL without fsync", "MySQL", "MariaDB")) {
+            table.row(
+                    "a job's transaction on " + server,
+                    compared(found.series(server, "plain"), found.series(server, "guarded"), "ms"));
+        }
+        Series alone = found.series("request", "alone");
+        table.row(
+                "a request's `getConnection` and `close`",
+                compared(found.series("request", "unwatched"), alone, "µs"));
+        table.row(
+                "the same through the proxy, without and with a running job",
+                compared(alone, found.series("request", "beside a job"), "µs"));
+        return new Section(table);
+    }
+
     private static List<Double> mediansOfBlocks(List<Double> millis) {
         return IntStream.iterate(0, first -> first < millis.size(), first -> first + WRITES_PER_BLOCK)
                 .mapToObj(first -> millis.subList(first, Math.min(first + WRITES_PER_BLOCK, millis.size())))

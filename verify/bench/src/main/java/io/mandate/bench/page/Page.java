@@ -46,6 +46,7 @@ final class Page {
                 List.of("mandate", "postgresql", "zookeeper", "kubernetes", "etcd"));
         fill("write-cost", GuardSections::writeCost);
         fill("enforcement", GuardSections::enforcement);
+        fill("session-guard", GuardSections::sessionGuard);
         fill("footprint", ElectionSections::footprint);
         fill("run", ElectionSections::supervisor);
         fill("resets", ElectionSections::resets);
