@@ -34,7 +34,7 @@ export default defineConfig({
         search: { provider: 'local', options: { detailedView: true } },
         outline: [2, 3],
         nav: [
-            { text: 'Library', link: '/docs/library/guarded-jobs', activeMatch: '/docs/library/' },
+            { text: 'Library', link: '/docs/library/existing-jobs', activeMatch: '/docs/library/' },
             { text: 'Server', link: '/docs/server/install', activeMatch: '/docs/server/' },
             { text: 'Verification', link: '/docs/verification' },
             { text: 'Performance', link: '/docs/performance' },

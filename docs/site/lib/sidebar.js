@@ -5,7 +5,11 @@ const [start, library, server, internals] = ['start', 'library', 'server', 'inte
 const SECTIONS = [
     {
         text: 'Run a job',
-        paths: ['README.md', ...start('spring-job'), ...library('guarded-jobs', 'schedules', 'spring/boot')],
+        paths: [
+            'README.md',
+            ...start('spring-job'),
+            ...library('existing-jobs', 'guarded-jobs', 'schedules', 'spring/boot'),
+        ],
     },
     {
         text: 'Go to production',

@@ -70,7 +70,7 @@ class TutorialsTest {
     }
 
     @Test
-    void theSpringJobBillsEachSlotOnce() throws IOException {
+    void theSpringJobsRefuseAFrozenLeaderAndBillEachSlotOnce() throws IOException {
         List<Instant> slots = Pattern.compile("(?m)^(\\S+Z) \\| (anna|ben) *$")
                 .matcher(follow("spring-job"))
                 .results()
