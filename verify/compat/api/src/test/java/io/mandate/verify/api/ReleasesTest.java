@@ -46,7 +46,11 @@ class ReleasesTest {
             List<Path> releases =
                     directories.filter(Files::isDirectory).sorted().toList();
             assertThat(releases)
-                    .contains(Path.of("released/1230f2af"), Path.of("released/771cf597"), Path.of("released/076d16a0"));
+                    .contains(
+                            Path.of("released/1230f2af"),
+                            Path.of("released/771cf597"),
+                            Path.of("released/076d16a0"),
+                            Path.of("released/2f435b65"));
             return releases;
         }
     }
