@@ -9,10 +9,13 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.mandate.election.Term;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.guard.WrongElectionException;
+import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.spi.TermText;
 import io.mandate.formats.library.GuardedLedger;
 import io.mandate.formats.library.Terms;
+import io.mandate.testkit.internal.StoppedTerm;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -58,7 +61,7 @@ class GuardsTest {
             assertRefused(ledger, terms.of(ELECTION, TOKEN - 1), TOKEN);
 
             if (release.isAtLeast(Release.FOURTH)) {
-                assertKnowsItsWriter(ledger, GuardedLedger.writerOf(kind, release.fixture("guards")), terms);
+                assertKnowsItsWriter(ledger, GuardedLedger.writerOf(kind, release.fixture("guards")));
             }
 
             Term next = terms.of(ELECTION, TOKEN + 1);
@@ -77,8 +80,10 @@ class GuardsTest {
     }
 
     /** Of two terms with the fence's token, only the one that has written passes. */
-    private static void assertKnowsItsWriter(GuardedLedger<?> ledger, String writer, Terms terms) {
-        assertRefused(ledger, terms.of(ELECTION, TOKEN), TOKEN);
+    private static void assertKnowsItsWriter(GuardedLedger<?> ledger, String writer) {
+        // In-memory stores reuse their writers, so a term of a new one could be the fixture's own.
+        TermOrigin other = new TermOrigin(TOKEN, TermOrigin.writer(1, 0), TOKEN, List.of());
+        assertRefused(ledger, StoppedTerm.of(ELECTION, "writer", TOKEN, other), TOKEN);
         assertThat(ledger.once(TermText.parse(writer), "invoice 2", "twice")).isEqualTo(RESULTS.get("invoice 2"));
     }
 
