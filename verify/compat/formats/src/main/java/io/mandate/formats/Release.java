@@ -12,7 +12,8 @@ public enum Release {
     FIRST("5c16062"),
     SECOND("1230f2af"),
     THIRD("771cf597"),
-    FOURTH("076d16a0");
+    FOURTH("076d16a0"),
+    FIFTH("2f435b65");
 
     private final String commit;
 

@@ -3,12 +3,16 @@ package io.mandate.formats;
 import io.mandate.election.Term;
 import io.mandate.formats.files.FileTrees;
 import io.mandate.formats.library.ChangesFixture;
+import io.mandate.formats.library.GuardedJobsFixture;
 import io.mandate.formats.library.GuardedLedger;
+import io.mandate.formats.library.HistoryFixture;
 import io.mandate.formats.library.JobsFixture;
 import io.mandate.formats.library.KeysFixture;
 import io.mandate.formats.library.RecordsFixture;
 import io.mandate.formats.library.SqlFixture;
+import io.mandate.formats.library.TransitFixture;
 import io.mandate.formats.node.ClusterFixture;
+import io.mandate.formats.node.CopyFixture;
 import io.mandate.formats.stores.RecordServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,6 +58,13 @@ public final class WriteFixtures {
                 GuardedLedger.saveWriters(writers, guards);
                 ChangesFixture.write(Files.createDirectory(target.resolve("changes")), scratch.resolve("changes"));
                 SqlFixture.write(Files.createDirectory(target.resolve("sql")));
+            }
+            if (release.isAtLeast(Release.FIFTH)) {
+                CopyFixture.write(node, scratch.resolve("copy"));
+                HistoryFixture.write(Files.createDirectory(target.resolve("history")), scratch.resolve("history"));
+                TransitFixture.write(Files.createDirectory(target.resolve("transit")), scratch.resolve("transit"));
+                GuardedJobsFixture.write(target.resolve("sql"));
+                SqlFixture.writeNamedSchema(target.resolve("sql"));
             }
         } finally {
             FileTrees.delete(scratch);

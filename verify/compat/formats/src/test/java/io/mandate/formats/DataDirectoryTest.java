@@ -6,15 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.formats.files.FileTrees;
 import io.mandate.formats.node.ClusterFixture;
+import io.mandate.formats.node.CopyFixture;
 import io.mandate.formats.node.EtcdClient;
 import io.mandate.formats.node.FixtureNodes;
 import io.mandate.formats.node.NodeContent;
 import io.mandate.keyspace.api.RestorePlan;
 import io.mandate.server.backup.BackupFile;
 import io.mandate.server.backup.Restore;
+import io.mandate.server.raft.identity.Identity;
+import io.mandate.server.raft.transport.PeerVersions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Tag;
@@ -128,13 +132,32 @@ class DataDirectoryTest {
         "THIRD, cluster-exists, the member at http://127.0.0.1:11382 knew it with another disk",
         "FOURTH, untrusted, its data differ from those of the majority",
         "FOURTH, cluster-exists, the member at http://127.0.0.1:11382 knew it with another disk",
-        "FOURTH, newer-than-cluster, the leader lacks its entry 7"
+        "FOURTH, newer-than-cluster, the leader lacks its entry 7",
+        "FIFTH, untrusted, its data differ from those of the majority",
+        "FIFTH, cluster-exists, the member at http://127.0.0.1:11382 knew it with another disk",
+        "FIFTH, newer-than-cluster, the leader lacks its entry 7"
     })
     void aDirectoryThatTheReleaseHasMarkedDoesNotStart(Release release, String mark, String reason) throws IOException {
         FileTrees.unzip(release.fixture("node/restored.zip"), directory);
         Files.copy(release.fixture("node/marks/" + mark), directory.resolve("a/" + mark));
         try (FixtureNodes cluster = new FixtureNodes(directory)) {
             assertThatThrownBy(cluster::startRestored).hasMessageContaining(reason);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "FIFTH")
+    void aKnownCopyAnnouncesNoUrlAndTheEarlierUrlsOfAMemberAreKnown(Release release) throws IOException {
+        FileTrees.unzip(release.fixture("node/restored.zip"), directory);
+        Path copy = directory.resolve("a");
+        for (String file : CopyFixture.FILES) {
+            Files.copy(release.fixture("node/copy/" + file), copy.resolve(file), StandardCopyOption.REPLACE_EXISTING);
+        }
+
+        try (Identity identity = Identity.open(FixtureNodes.alone(copy))) {
+            String own = FixtureNodes.peerUrl("a").toString();
+            assertThat(identity.hello(PeerVersions.SUPPORTED, own).peerUrl()).isEmpty();
+            assertThat(identity.disks().urlsOf(CopyFixture.MOVED_MEMBER)).isEqualTo(CopyFixture.URLS);
         }
     }
 

@@ -34,6 +34,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class GuardsBesideReleaseTest {
     private static final long MOVED = 5_000_000_000_000_001L;
 
+    /** The releases from this one on share databases for every change, and the earlier ones every night. */
+    private static final Release RECENT = Release.FOURTH;
+
     enum Server {
         POSTGRESQL,
         MARIADB,
@@ -79,16 +82,22 @@ class GuardsBesideReleaseTest {
         }
     }
 
-    /** Each way of a release with each present one. A database has only one set of functions. */
     static Stream<Arguments> pairs() {
-        return Release.THIRD
-                .andLater()
-                .flatMap(release -> Stream.of(Way.values())
-                        .filter(released -> released != Way.FUNCTIONS || release.isAtLeast(Release.FOURTH))
-                        .flatMap(released -> Stream.of(Way.values())
-                                .filter(present -> released != Way.FUNCTIONS || present != Way.FUNCTIONS)
-                                .flatMap(present -> Stream.of(Server.values())
-                                        .map(server -> Arguments.of(server, release, released, present)))));
+        return pairsOf(RECENT.andLater());
+    }
+
+    static Stream<Arguments> olderPairs() {
+        return pairsOf(Release.THIRD.andLater().filter(release -> !release.isAtLeast(RECENT)));
+    }
+
+    /** Each way of a release with each present one. A database has only one set of functions. */
+    private static Stream<Arguments> pairsOf(Stream<Release> releases) {
+        return releases.flatMap(release -> Stream.of(Way.values())
+                .filter(released -> released != Way.FUNCTIONS || release.isAtLeast(Release.FOURTH))
+                .flatMap(released -> Stream.of(Way.values())
+                        .filter(present -> released != Way.FUNCTIONS || present != Way.FUNCTIONS)
+                        .flatMap(present -> Stream.of(Server.values())
+                                .map(server -> Arguments.of(server, release, released, present)))));
     }
 
     static Stream<Arguments> releasesWithFunctions() {
@@ -128,6 +137,13 @@ class GuardsBesideReleaseTest {
                 assertThat(database.ledger()).isEqualTo("a\nb\nmoved\nc\nd\n");
             }
         }
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "{0}: {2} of {1} beside the present {3}")
+    @MethodSource("olderPairs")
+    void olderReleasesOnADatabase(Server server, Release release, Way ofRelease, Way ofToday) throws Exception {
+        onADatabase(server, release, ofRelease, ofToday);
     }
 
     @ParameterizedTest(name = "{0}: those of {1}")

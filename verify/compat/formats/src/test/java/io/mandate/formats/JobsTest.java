@@ -112,7 +112,14 @@ class JobsTest extends OnReleasedKeys {
     }
 
     @ParameterizedTest
-    @CsvSource({"THIRD, failed", "THIRD, cut off", "FOURTH, failed", "FOURTH, cut off"})
+    @CsvSource({
+        "THIRD, failed",
+        "THIRD, cut off",
+        "FOURTH, failed",
+        "FOURTH, cut off",
+        "FIFTH, failed",
+        "FIFTH, cut off"
+    })
     void aRunThatDidNotSucceedGetsItsSecondAttempt(Release release, String name) throws IOException {
         JobStatus before = afterTheEndOf(release, name);
         JobRun first = before.running().or(before::lastRun).orElseThrow();
@@ -128,7 +135,14 @@ class JobsTest extends OnReleasedKeys {
 
     /** The present leader has less weight than the released leader, and more than the follower. */
     @ParameterizedTest
-    @CsvSource({"THIRD, leader", "THIRD, follower", "FOURTH, leader", "FOURTH, follower"})
+    @CsvSource({
+        "THIRD, leader",
+        "THIRD, follower",
+        "FOURTH, leader",
+        "FOURTH, follower",
+        "FIFTH, leader",
+        "FIFTH, follower"
+    })
     void aLeaderGivesWayToTheWeightOrTheTurnInAReleasedKey(Release release, String candidate) throws IOException {
         Election present = present();
         job(present, "own").start((term, slot) -> {});

@@ -103,7 +103,9 @@ class KeysTest extends OnReleasedKeys {
         "THIRD, '', mandate/schedule/reports",
         "THIRD, weekly, mandate/schedules/weekly/reports",
         "FOURTH, '', mandate/schedule/reports",
-        "FOURTH, weekly, mandate/schedules/weekly/reports"
+        "FOURTH, weekly, mandate/schedules/weekly/reports",
+        "FIFTH, '', mandate/schedule/reports",
+        "FIFTH, weekly, mandate/schedules/weekly/reports"
     })
     void aScheduleContinuesAfterTheRecordedSlot(Release release, String name, String record) throws IOException {
         load(release);

@@ -8,10 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.mandate.election.Term;
 import io.mandate.election.TermEndedException;
+import io.mandate.election.guard.GuardException;
+import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.guard.jdbc.Enforcement;
 import io.mandate.election.guard.jdbc.GuardFunctions;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.spi.TermText;
+import io.mandate.formats.library.GuardedJobsFixture;
 import io.mandate.formats.library.GuardedLedger;
 import io.mandate.formats.library.SqlFixture;
 import io.mandate.formats.library.Terms;
@@ -19,13 +22,16 @@ import io.mandate.formats.stores.Database;
 import java.nio.file.Files;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The present guard goes on with the triggers, retentions and expiring fences that a release has left in PostgreSQL.
+ * The present guard goes on with the triggers, retentions, expiring fences, guarded jobs and named schemas that a
+ * release has left in PostgreSQL.
  */
 @Tag("integration")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -112,6 +118,40 @@ class SqlTest {
                     .isEqualTo("2");
             GuardFunctions.purge(database.source());
             assertThat(database.query(rowsOfOrders)).isEqualTo("0");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "FIFTH")
+    void guardedJobsSkipTheRunsAndPiecesThatTheReleaseHasCommitted(Release release) throws Exception {
+        try (Database database = Database.postgresql();
+                Terms terms = new Terms()) {
+            database.load(release.fixture("sql/" + GuardedJobsFixture.FILE));
+            String released = database.ledger();
+            Instant nextSlot = GuardedJobsFixture.SLOT.plusSeconds(1);
+            assertThatExceptionOfType(StaleTokenException.class)
+                    .isThrownBy(() -> GuardedJobsFixture.runWhole(database, terms.of(ELECTION, TOKEN - 1), nextSlot));
+            Term term = terms.of(ELECTION, TOKEN + 1);
+
+            GuardedJobsFixture.runWhole(database, term, GuardedJobsFixture.SLOT);
+            GuardedJobsFixture.runInPieces(database, term, List.of(GuardedJobsFixture.DONE_PIECE, "next"));
+            GuardedJobsFixture.runWhole(database, term, nextSlot);
+
+            assertThat(database.ledger()).isEqualTo(released + "next\nnext on request\nwhole\nwhole on request\n");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "FIFTH")
+    void functionsGetNoSecondFenceInTheSchemaThatTheReleaseServes(Release release) throws Exception {
+        try (Database database = Database.postgresql()) {
+            database.newSchema("ops").load(release.fixture("sql/" + SqlFixture.NAMED_SCHEMA));
+            Database served = database.newSchema("app");
+
+            assertThatExceptionOfType(GuardException.class)
+                    .isThrownBy(() -> GuardFunctions.install(served.source()))
+                    .withMessageContaining("ops.mandate_fence");
+            GuardFunctions.install(database.newSchema("tenant").source());
         }
     }
 }

@@ -6,10 +6,14 @@ import io.mandate.election.Election;
 import io.mandate.election.ElectionBuilder;
 import io.mandate.election.ElectionRuntime;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.formats.library.GuardedJobsFixture;
 import io.mandate.formats.library.GuardedLedger;
+import io.mandate.formats.library.HistoryFixture;
 import io.mandate.formats.library.JobsFixture;
 import io.mandate.formats.library.KeysFixture;
 import io.mandate.formats.library.RecordsFixture;
+import io.mandate.formats.library.SqlFixture;
+import io.mandate.formats.library.TransitFixture;
 import io.mandate.formats.node.KeyDump;
 import io.mandate.formats.stores.RecordServer;
 import io.mandate.testkit.SimulatedStore;
@@ -34,8 +38,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Releases share stores and resources with the present library, so they must read what is written today. The present
- * library writes the fixtures again, and their lines must have the same fields as those of 0.0.4. They must also have
- * those of 0.0.3 and 0.0.2, apart from the additions that a release skips. Each addition is named here.
+ * library writes the fixtures again, and their lines must have the same fields as those of 0.0.5. They must also have
+ * those of 0.0.2 to 0.0.4, apart from the additions that a release skips. Each addition is named here.
  */
 @Tag("slow")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -59,6 +63,7 @@ class WrittenTodayTest {
         KeysFixture.write(today, scratch);
 
         assertThat(withoutMarks(shapesOfKeys(today, key -> true)))
+                .isEqualTo(withoutMarks(shapesOfKeys(Release.FIFTH.fixture("keys"), key -> true)))
                 .isEqualTo(withoutMarks(shapesOfKeys(Release.FOURTH.fixture("keys"), key -> true)));
         Set<String> shapes = without(without(shapesOfKeys(today, key -> true), COUNTER), TERM_OF_STORE_GUARD);
         Set<String> released = shapesOfKeys(Release.THIRD.fixture("keys"), key -> true);
@@ -76,19 +81,21 @@ class WrittenTodayTest {
         JobsFixture.write(today, scratch);
 
         assertThat(withoutMarks(shapesOfKeys(today, key -> true)))
+                .isEqualTo(withoutMarks(shapesOfKeys(Release.FIFTH.fixture("jobs"), key -> true)))
                 .isEqualTo(withoutMarks(shapesOfKeys(Release.FOURTH.fixture("jobs"), key -> true)));
         assertThat(withoutMarks(without(without(shapesOfKeys(today, key -> true), COUNTER), "pauses\t<time>\t-")))
                 .isEqualTo(withoutMarks(shapesOfKeys(Release.THIRD.fixture("jobs"), key -> true)));
     }
 
     @Test
-    void aMoveWritesTheFieldsOfTheLatestReleaseAndATransit() throws Exception {
+    void aMoveWritesTheFieldsOfTheReleases() throws Exception {
         try (LeaseStore store = SimulatedStore.inMemory();
                 ElectionRuntime runtime = ElectionRuntime.create()) {
             ElectionBuilder renamed = Election.on(store).runtime(runtime).name("invoices/eu");
             assertThat(renamed.move("rename").formerName("billing").run()).isTrue();
 
             renamed.lock().acquire().close();
+            // 0.0.4 skips these.
             List<String> added = List.of(
                     "departure\t#\t",
                     "mandate/origin/+invoices%2Feu",
@@ -98,6 +105,7 @@ class WrittenTodayTest {
             assertThat(shapes(store.list("mandate/origin/", 10).toCompletableFuture().join().stream()
                             .flatMap(key -> Stream.concat(
                                     Stream.of(key.key()), key.value().lines()))))
+                    .isSubsetOf(shapesOfKeys(Release.FIFTH.fixture("changes"), key -> true))
                     .containsAll(added)
                     .filteredOn(shape -> !added.contains(shape))
                     .containsExactlyInAnyOrder(
@@ -112,6 +120,37 @@ class WrittenTodayTest {
                             "former\tbilling",
                             "former\tinvoices/eu")
                     .isSubsetOf(shapesOfKeys(Release.FOURTH.fixture("changes"), key -> true));
+        }
+    }
+
+    @Test
+    void aMoveOfHeldLocksWritesTheFieldsOfTheLatestRelease() throws Exception {
+        TransitFixture.write(today, scratch);
+
+        // The candidates and histories of the movers depend on how their steps interleave.
+        Predicate<String> read = key -> key.matches("mandate/origin/[=+]shedlock|shedlock/.*/lock");
+        for (String store : List.of("source", "target")) {
+            assertThat(shapesOfKeys(today.resolve(store), read))
+                    .as(store)
+                    .isEqualTo(shapesOfKeys(Release.FIFTH.fixture("transit/" + store), read));
+        }
+    }
+
+    @Test
+    void aHistoryHasTheFieldsOfTheLatestRelease() throws Exception {
+        HistoryFixture.write(today, scratch);
+
+        Predicate<String> read = key -> key.endsWith("/state");
+        assertThat(shapesOfKeys(today, read)).isEqualTo(shapesOfKeys(Release.FIFTH.fixture("history"), read));
+    }
+
+    @Test
+    void guardedJobsAndNamedSchemasWriteTheRowsOfTheLatestRelease() throws Exception {
+        GuardedJobsFixture.write(today);
+        SqlFixture.writeNamedSchema(today);
+
+        for (String file : List.of(GuardedJobsFixture.FILE, SqlFixture.NAMED_SCHEMA)) {
+            assertThat(shapes(today.resolve(file))).as(file).isEqualTo(shapes(Release.FIFTH.fixture("sql/" + file)));
         }
     }
 
@@ -164,7 +203,9 @@ class WrittenTodayTest {
     void guardsWriteTheFieldsOfTheReleases(GuardedLedger.Kind kind, String file) throws Exception {
         GuardedLedger.write(kind, today, scratch);
 
-        assertThat(shapes(today.resolve(file))).isEqualTo(shapes(Release.FOURTH.fixture("guards/" + file)));
+        assertThat(shapes(today.resolve(file)))
+                .isEqualTo(shapes(Release.FIFTH.fixture("guards/" + file)))
+                .isEqualTo(shapes(Release.FOURTH.fixture("guards/" + file)));
         for (Release release : List.of(Release.SECOND, Release.THIRD)) {
             assertThat(without(shapes(today.resolve(file)), additionsOf(kind)))
                     .as("%s", release)
@@ -178,11 +219,31 @@ class WrittenTodayTest {
     void guardsOnMongoDbAndKafkaWriteTheFieldsOfTheReleases(GuardedLedger.Kind kind) throws Exception {
         GuardedLedger.write(kind, today, scratch);
 
-        assertThat(shapes(kind.in(today))).isEqualTo(shapes(kind.in(Release.FOURTH.fixture("guards"))));
+        assertThat(shapes(kind.in(today)))
+                .isEqualTo(shapes(kind.in(Release.FIFTH.fixture("guards"))))
+                .isEqualTo(shapes(kind.in(Release.FOURTH.fixture("guards"))));
         if (Release.THIRD.isAtLeast(kind.since())) {
             assertThat(without(withoutCommas(shapes(kind.in(today))), additionsOf(kind)))
                     .isEqualTo(withoutCommas(shapes(kind.in(Release.THIRD.fixture("guards")))));
         }
+    }
+
+    @Tag("servers")
+    @ParameterizedTest
+    @EnumSource(names = {"MARIADB", "MYSQL"})
+    void guardsOnMySqlWriteTheRowsOfTheReleases(GuardedLedger.Kind kind) throws Exception {
+        GuardedLedger.write(kind, today, scratch);
+
+        Set<String> rows = rows(kind.in(today));
+        assertThat(rows).isEqualTo(rows(kind.in(Release.FIFTH.fixture("guards"))));
+        // No resource begins with a space, so 0.0.4 never reads this row.
+        assertThat(without(rows, "INSERT INTO mandate_fence VALUES (' handover #', '#', #, #);"))
+                .isEqualTo(rows(kind.in(Release.FOURTH.fixture("guards"))));
+    }
+
+    /** Leaves out the definitions of the tables, which each version of a server prints in its own way. */
+    private static Set<String> rows(Path file) throws IOException {
+        return shapes(Files.readAllLines(file).stream().filter(line -> line.startsWith("INSERT")));
     }
 
     /** The reader of a record stops after the last field that it knows, so a field may be added at the end. */
@@ -191,6 +252,7 @@ class WrittenTodayTest {
         RecordsFixture.write(RecordServer.Kind.H2, today, scratch, RecordsFixture.LONG_TTL);
 
         assertThat(withoutMarks(shapes(today.resolve("h2.sql"))))
+                .isEqualTo(withoutMarks(shapes(Release.FIFTH.fixture("records/h2.sql"))))
                 .isEqualTo(withoutMarks(shapes(Release.FOURTH.fixture("records/h2.sql"))));
         String counter = "INSERT INTO MANDATE VALUES ('keys/#', '#::#-#-#-#-#', STRINGTOUTF8('# mandate-keys-2 # # # "
                 + COUNTER[0] + " # " + COUNTER[1] + " # # # '), '');";
@@ -234,10 +296,11 @@ class WrittenTodayTest {
     /** Masks what differs from one run to the next. The number in the name of a format stays. */
     private static Set<String> shapes(Stream<String> lines) {
         return lines.map(line -> line.replaceAll("\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z", "<time>")
+                        .replaceAll("(?<=\\d )PT[-\\d.HMS]+ -?(?=\\d)", "<distance> ")
                         .replaceAll("-x\\p{XDigit}{16}\\b", MARK)
                         .replaceAll("(?<=base64\": \").*", "<session>")
                         .replaceAll("(?<=\\\\n)(\\p{XDigit}+@\\d+ ?)+", "<writers>")
-                        .replaceAll("(?<=<time>\t)[^\t]+(?=\t[-\\p{XDigit}]{36}$)", "<host>")
+                        .replaceAll("(?<=<time>\t)[^\t]+(?=\t[-\\p{XDigit}]{36}(\treleased)?$)", "<host>")
                         .replaceAll("(?<=^owners |^previous |^mandate-plan-1z ).*", "<partitions>")
                         .replaceAll("(?<=mandate-writes\": \").*(?=\\.absent)", "<writes>")
                         .replaceAll("(?<=u0000mandate ).*", "<write and content>")

@@ -31,6 +31,9 @@ public final class SqlFixture {
     /** The term that wrote to {@code order-1}, as a value of {@code MANDATE_TERM}. */
     public static final String PURGED_TERM = "purged-term.txt";
 
+    /** The tables of a guard that has named the schema {@code ops}, on connections with the default {@code app}. */
+    public static final String NAMED_SCHEMA = "named-schema.sql";
+
     /** The shortest life of a fence. */
     private static final Duration LIFE = Duration.ofMinutes(1);
 
@@ -64,6 +67,19 @@ public final class SqlFixture {
                     "0"::equals);
             writeUnderLock(database, store, runtime, 2);
             database.save(target.resolve(EXPIRY));
+        }
+    }
+
+    /** Writes the row by which a named schema says whom it serves. Releases before 0.0.5 have none. */
+    public static void writeNamedSchema(Path target) throws Exception {
+        try (Database database = Database.postgresql()) {
+            Database named = database.newSchema("ops");
+            JdbcGuard.on(database.newSchema("app").source())
+                    .schema("ops")
+                    .resource("ledger")
+                    .build()
+                    .createTables();
+            named.save(target.resolve(NAMED_SCHEMA));
         }
     }
 

@@ -27,6 +27,7 @@ import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jspecify.annotations.Nullable;
 import org.mariadb.jdbc.MariaDbDataSource;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /** A database whose tables are saved as SQL: their definitions, as the database reports them, and their rows. */
 public final class Database implements Saved {
@@ -112,6 +113,17 @@ public final class Database implements Saved {
     /** Whether the database is MySQL or MariaDB. */
     public static boolean isMySql(Connection connection) throws SQLException {
         return connection.getMetaData().getDatabaseProductName().matches("MySQL|MariaDB");
+    }
+
+    /** Creates a schema on PostgreSQL, and returns this database with that schema as its default. */
+    public Database newSchema(String name) throws SQLException {
+        execute("CREATE SCHEMA " + name);
+        PGSimpleDataSource own = source.unwrap(PGSimpleDataSource.class);
+        PGSimpleDataSource inSchema = new PGSimpleDataSource();
+        inSchema.setUrl(own.getUrl());
+        inSchema.setUser(own.getUser());
+        inSchema.setCurrentSchema(name);
+        return new Database(inSchema, bytesOfText, () -> {});
     }
 
     public DataSource source() {
