@@ -128,7 +128,7 @@ class SharedElectionTest {
             try (EtcdStore reader = EtcdStore.connect(cluster.endpoints().get(0))) {
                 Jobs jobs = Jobs.of(reader, "jobs");
                 assertThat(jobs.history(jobs.list().get().get(0).name()).get())
-                        .as("the history, which the release drops when it leads")
+                        .as("the history, which a release before 0.0.5 drops when it leads")
                         .extracting(NumberedRun::number)
                         .contains(1L);
             }
