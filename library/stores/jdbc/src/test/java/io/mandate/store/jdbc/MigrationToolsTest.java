@@ -36,13 +36,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** All SQL that is shipped or printed, through Flyway and Liquibase on its own database. */
 @Tag("servers")
 class MigrationToolsTest {
-    private static final String RELEASE = "076d16a0";
+    /** Release 0.0.4, whose files Flyway cannot run on MySQL and MariaDB. */
+    private static final String FOURTH = "076d16a0";
+
+    /** Release 0.0.5. */
+    private static final String FIFTH = "2f435b65";
 
     private enum Tool {
         FLYWAY,
@@ -78,20 +84,24 @@ class MigrationToolsTest {
         }
     }
 
+    static List<Arguments> releasedMigrations() {
+        List<Arguments> all = new ArrayList<>();
+        for (String vendor : List.of("postgresql", "mysql", "mariadb", "h2", "sqlite")) {
+            for (Tool tool : Tool.values()) {
+                all.add(Arguments.of(FIFTH, vendor, tool));
+                if (tool != Tool.FLYWAY || !vendor.matches("mysql|mariadb")) {
+                    all.add(Arguments.of(FOURTH, vendor, tool));
+                }
+            }
+        }
+        return all;
+    }
+
     @ParameterizedTest
-    @CsvSource({
-        "postgresql, FLYWAY",
-        "h2, FLYWAY",
-        "sqlite, FLYWAY",
-        "postgresql, LIQUIBASE",
-        "mysql, LIQUIBASE",
-        "mariadb, LIQUIBASE",
-        "h2, LIQUIBASE",
-        "sqlite, LIQUIBASE"
-    })
-    void theChecksumsOfTheReleaseStayValid(String vendor, Tool tool) throws Exception {
+    @MethodSource("releasedMigrations")
+    void theChecksumsOfTheReleasesStayValid(String release, String vendor, Tool tool) throws Exception {
         String url = database(vendor);
-        copyReleased(vendor);
+        copyReleased(release, vendor);
         migrate(tool, url);
         use(vendor, url);
 
@@ -104,12 +114,12 @@ class MigrationToolsTest {
         assertKept(url);
     }
 
-    /** The release's files begin with "--liquibase", and to MySQL two dashes without a space are no comment. */
+    /** The files of 0.0.4 begin with "--liquibase", and to MySQL two dashes without a space are no comment. */
     @ParameterizedTest
     @ValueSource(strings = {"mysql", "mariadb"})
     void aMigrationThatHasFailedWithTheReleaseNeedsARepairAndNothingElse(String vendor) throws Exception {
         String url = database(vendor);
-        copyReleased(vendor);
+        copyReleased(FOURTH, vendor);
         assertThatThrownBy(flyway(url)::migrate).hasMessageContaining("error in your SQL syntax");
         copy(vendor, getClass().getClassLoader());
         assertThatThrownBy(flyway(url)::migrate).hasMessageContaining("repair");
@@ -124,18 +134,20 @@ class MigrationToolsTest {
     @ParameterizedTest
     @CsvSource({"oracle, SQLCODE <> -955", "sqlserver, IF OBJECT_ID", "spanner, IF NOT EXISTS"})
     void theOtherFilesExpectTheirTablesAndKeepLiquibasesChecksums(String vendor, String check) throws Exception {
-        copyReleased(vendor);
-        List<ChangeSet> released = changeSets();
-        copy(vendor, getClass().getClassLoader());
-        List<ChangeSet> present = changeSets();
+        for (String release : List.of(FOURTH, FIFTH)) {
+            copyReleased(release, vendor);
+            List<ChangeSet> released = changeSets();
+            copy(vendor, getClass().getClassLoader());
+            List<ChangeSet> present = changeSets();
 
-        assertThat(present).hasSameSizeAs(released).isNotEmpty();
-        for (int i = 0; i < present.size(); i++) {
-            assertThat(present.get(i).getId()).isEqualTo(released.get(i).getId());
-            assertThat(present.get(i).isCheckSumValid(released.get(i).generateCheckSum(ChecksumVersion.latest())))
-                    .isTrue();
-            assertThat(Files.readString(migrations.resolve(present.get(i).getFilePath())))
-                    .contains(check);
+            assertThat(present).hasSameSizeAs(released).isNotEmpty();
+            for (int i = 0; i < present.size(); i++) {
+                assertThat(present.get(i).getId()).isEqualTo(released.get(i).getId());
+                assertThat(present.get(i).isCheckSumValid(released.get(i).generateCheckSum(ChecksumVersion.latest())))
+                        .isTrue();
+                assertThat(Files.readString(migrations.resolve(present.get(i).getFilePath())))
+                        .contains(check);
+            }
         }
     }
 
@@ -231,15 +243,15 @@ class MigrationToolsTest {
         };
     }
 
-    private void copyReleased(String vendor) throws IOException {
+    private void copyReleased(String release, String vendor) throws IOException {
         String builds = Objects.requireNonNull(
                 System.getenv("RELEASED_BUILDS"), "RELEASED_BUILDS is not set: see verify/servers/install");
         List<URL> jars = new ArrayList<>();
-        for (Path jar : sorted(Path.of(builds, RELEASE, "library"))) {
+        for (Path jar : sorted(Path.of(builds, release, "library"))) {
             jars.add(jar.toUri().toURL());
         }
-        try (URLClassLoader release = new URLClassLoader(jars.toArray(URL[]::new), null)) {
-            copy(vendor, release);
+        try (URLClassLoader loader = new URLClassLoader(jars.toArray(URL[]::new), null)) {
+            copy(vendor, loader);
         }
     }
 
