@@ -2,6 +2,8 @@ package io.mandate.verify.bank;
 
 import io.mandate.election.Election;
 import io.mandate.store.jdbc.JdbcStore;
+import io.mandate.verify.bank.plan.Setup;
+import io.mandate.verify.bank.plan.Way;
 import java.io.File;
 import java.net.URI;
 import java.nio.file.Files;
@@ -11,11 +13,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The library on which the branches run. */
-record Build(String classPath) {
+record Build(String classPath, boolean hasSessionGuard) {
     private static final String RELEASED_COMMIT = "076d16a0";
 
     static Build present() {
-        return new Build(System.getProperty("java.class.path"));
+        return new Build(System.getProperty("java.class.path"), true);
     }
 
     /** The jars of 0.0.4 in place of the present library, with the drivers and the pool of this build. */
@@ -28,8 +30,14 @@ record Build(String classPath) {
         List<Path> library = List.of(origin(Election.class), origin(JdbcStore.class));
         Stream<String> others = Stream.of(present().classPath.split(File.pathSeparator, -1))
                 .filter(entry -> !library.contains(Path.of(entry).toAbsolutePath()));
-        return new Build(Stream.concat(Stream.of(jars + File.separator + "*"), others)
-                .collect(Collectors.joining(File.pathSeparator)));
+        return new Build(
+                Stream.concat(Stream.of(jars + File.separator + "*"), others)
+                        .collect(Collectors.joining(File.pathSeparator)),
+                false);
+    }
+
+    boolean canRun(Setup setup) {
+        return hasSessionGuard || setup.way() != Way.SESSION;
     }
 
     private static Path origin(Class<?> type) {

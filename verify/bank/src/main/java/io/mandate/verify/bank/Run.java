@@ -2,34 +2,46 @@ package io.mandate.verify.bank;
 
 import io.mandate.verify.bank.plan.Event;
 import io.mandate.verify.bank.plan.Event.Kind;
+import io.mandate.verify.bank.plan.Setup;
+import io.mandate.verify.bank.plan.Way;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** {@code ./dev bank} and {@code ./dev seed bank}. The exit code is 1 if there is a fault, and 2 if nothing ran. */
 public final class Run {
+    private static final String ARGUMENTS = "minutes [1-9]\\d{0,4}( released| session)?|seed -?\\d{1,18}( released)?";
+
     private Run() {}
 
-    /** The arguments are "minutes" or "seed", a number, and optionally "released". */
+    /** The arguments are "minutes" or "seed", a number, and optionally "released" or, after minutes, "session". */
     public static void main(String[] arguments) throws Exception {
-        if (!String.join(" ", arguments).matches("(minutes [1-9]\\d{0,4}|seed -?\\d{1,18})( released)?")) {
-            System.err.println("usage: ./dev bank MINUTES [released], or ./dev seed bank SEED [released]");
+        if (!String.join(" ", arguments).matches(ARGUMENTS)) {
+            System.err.println("usage: ./dev bank MINUTES [released|session], or ./dev seed bank SEED [released]");
             System.exit(2);
         }
         long number = Long.parseLong(arguments[1]);
-        Build build = arguments.length == 2 ? Build.present() : Build.released();
+        String option = arguments.length == 2 ? "" : arguments[2];
+        Build build = option.equals("released") ? Build.released() : Build.present();
+        boolean isReplay = arguments[0].equals("seed");
+        if (isReplay && !build.canRun(Setup.of(number))) {
+            System.err.println("seed " + number + " needs SessionGuard, which 0.0.4 lacks: leave out \"released\"");
+            System.exit(2);
+        }
+        Predicate<Setup> isWanted = option.equals("session") ? setup -> setup.way() == Way.SESSION : build::canRun;
         Path log = Files.createTempFile("mandate-bank-", ".log");
         System.out.println("The branches log to " + log);
         Totals totals = new Totals();
         Bank bank = new Bank(build, log);
         try {
-            if (arguments[0].equals("seed")) {
+            if (isReplay) {
                 replay(bank, number, totals);
             } else {
-                sweep(bank, Duration.ofMinutes(number), totals);
+                sweep(bank, Duration.ofMinutes(number), isWanted, totals);
             }
         } finally {
             System.out.println("\n" + totals.table());
@@ -44,9 +56,12 @@ public final class Run {
         totals.add(round);
     }
 
-    private static void sweep(Bank bank, Duration duration, Totals totals) throws Exception {
+    private static void sweep(Bank bank, Duration duration, Predicate<Setup> isWanted, Totals totals) throws Exception {
         long endNanos = System.nanoTime() + duration.toNanos();
         for (long seed = 1; System.nanoTime() - endNanos < 0; seed++) {
+            if (!isWanted.test(Setup.of(seed))) {
+                continue;
+            }
             Round round = bank.run(seed);
             List<Event> faults = round.faults();
             System.out.println("seed " + seed + ", " + round.plan().setup() + ": " + faults.size() + " faults");

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A few seeds of {@code ./dev bank}, with Java and the SQL functions side by side. */
+/** A few seeds of {@code ./dev bank}. */
 @Tag("servers")
 class BankTest {
     private static Bank bank;
@@ -24,9 +24,13 @@ class BankTest {
         bank.end();
     }
 
-    /** Each server at REPEATABLE READ, PostgreSQL at its default, and MySQL at SERIALIZABLE, where reads lock. */
+    /**
+     * Java and the SQL functions run side by side on each server at REPEATABLE READ, on PostgreSQL at its default, and
+     * on MySQL at SERIALIZABLE, where reads lock. The last two seeds have a session guard, on MariaDB and PostgreSQL at
+     * their defaults.
+     */
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 12})
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 12, 54, 56})
     void noMoneyIsLostAndTheBystanderIsNotHarmed(long seed) throws Exception {
         Round round = bank.run(seed);
 

@@ -7,8 +7,10 @@ import io.mandate.verify.bank.plan.Entry;
 import io.mandate.verify.bank.plan.Sql;
 import io.mandate.verify.bank.plan.Transfer;
 import io.mandate.verify.bank.plan.Transfer.Stall;
+import io.mandate.verify.bank.plan.Way;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.concurrent.Callable;
 
 /**
  * One transaction of a transfer. It reads the balances without locking them, and writes the sums that it has computed,
@@ -33,13 +35,21 @@ final class Attempt {
     }
 
     void run() throws Exception {
-        if (transfer.entry() == Entry.GUARD) {
-            locks.take();
-            locks.reach(Stall.BEFORE_FENCE);
-            inGuardsTransaction();
-            return;
+        switch (transfer.entry()) {
+            case GUARD -> inGuardsTransaction();
+            case ENTER, FUNCTIONS -> inOwnTransaction();
+            case DRIVER_COMMIT -> inGuardedSession(this::commitByDriver);
+            case SQL_COMMIT -> inGuardedSession(this::commitBySql);
         }
-        try (OwnTransaction transaction = new OwnTransaction(office.pool)) {
+    }
+
+    /** Whether a failure leaves open if the transaction has committed. */
+    boolean mayHaveCommitted(Failure failure) {
+        return failure.isUnknown() || (commitSent && !failure.isConflict());
+    }
+
+    private void inOwnTransaction() throws Exception {
+        try (OwnTransaction transaction = new OwnTransaction(office.source())) {
             Connection connection = transaction.connection();
             if (transfer.readsFirst()) {
                 // Not a balance: at SERIALIZABLE, InnoDB would lock that against the holder for which this waits.
@@ -55,12 +65,9 @@ final class Attempt {
         }
     }
 
-    /** Whether a failure leaves open if the transaction has committed. */
-    boolean mayHaveCommitted(Failure failure) {
-        return failure.isUnknown() || (commitSent && !failure.isConflict());
-    }
-
-    private void inGuardsTransaction() {
+    private void inGuardsTransaction() throws InterruptedException {
+        locks.take();
+        locks.reach(Stall.BEFORE_FENCE);
         GuardedWork<Connection, String> work = connection -> {
             FencedTransaction inner = guard(higher).enter(locks.term(higher), connection);
             move(connection);
@@ -107,8 +114,38 @@ final class Attempt {
         functions.commit();
     }
 
+    private void inGuardedSession(Callable<String> job) throws Exception {
+        locks.take();
+        office.underSessionGuard(locks.term(lower), () -> office.underSessionGuard(locks.term(higher), job));
+    }
+
+    private String commitByDriver() throws SQLException, InterruptedException {
+        try (OwnTransaction transaction = new OwnTransaction(office.source())) {
+            locks.reach(Stall.BEFORE_FENCE);
+            move(transaction.connection());
+            locks.reach(Stall.BEFORE_COMMIT);
+            commitSent = true;
+            transaction.connection().commit();
+        }
+        return "";
+    }
+
+    private String commitBySql() throws SQLException, InterruptedException {
+        locks.reach(Stall.BEFORE_FENCE);
+        try (Connection connection = office.source().getConnection();
+                SqlTransaction transaction = new SqlTransaction(connection)) {
+            move(connection);
+            locks.reach(Stall.BEFORE_COMMIT);
+            commitSent = true;
+            transaction.commit();
+        }
+        return "";
+    }
+
     private String move(Connection connection) throws SQLException, InterruptedException {
-        String read = "SELECT balance FROM account WHERE id = ?";
+        // Pgpool-II sends a transaction's reads to the standby until its first write, and a session guard makes none.
+        String select = office.setup.way() == Way.SESSION ? Sessions.SELECT_ON_PRIMARY : "SELECT ";
+        String read = select + "balance FROM account WHERE id = ?";
         long ofPayer = Sql.number(connection, read, transfer.payer());
         long ofPayee = Sql.number(connection, read, transfer.payee());
         locks.reach(Stall.BEFORE_WRITE);

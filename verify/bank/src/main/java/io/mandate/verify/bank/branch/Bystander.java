@@ -48,12 +48,16 @@ final class Bystander {
             for (int turn = 0; turn < 4 || goesOn.getAsBoolean(); turn++) {
                 office.pool.beginWork();
                 try {
-                    try (Connection connection = office.pool.getConnection()) {
+                    try (Connection connection = office.source().getConnection()) {
                         checkState(connection);
                     }
-                    write(turn, held.term());
+                    if (office.setup.way() == Way.SESSION && turn % 2 == 1) {
+                        office.underSessionGuard(held.term(), this::writeInGuardedSession);
+                    } else {
+                        write(turn, held.term());
+                    }
                     office.report(Kind.BYSTANDER_WROTE, turn);
-                } catch (SQLException | RuntimeException thrown) {
+                } catch (Exception thrown) {
                     report(new Failure(thrown));
                 }
                 Pause.upTo(PAUSE_MILLIS_MAX);
@@ -88,7 +92,7 @@ final class Bystander {
     }
 
     private void write(int turn, Term term) throws SQLException {
-        try (OwnTransaction transaction = new OwnTransaction(office.pool)) {
+        try (OwnTransaction transaction = new OwnTransaction(office.source())) {
             Connection connection = transaction.connection();
             watch.begin(sessions.id(connection));
             try {
@@ -101,6 +105,19 @@ final class Bystander {
                 watch.end();
             }
             connection.commit();
+        }
+    }
+
+    private String writeInGuardedSession() throws SQLException {
+        office.pool.beginWork();
+        try (Connection connection = office.source().getConnection()) {
+            // The id is asked past the guard, so that the watch also sees the statements that mark the session.
+            watch.begin(sessions.id(office.pool.onlySession()));
+            try {
+                return count(connection);
+            } finally {
+                watch.end();
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import io.mandate.election.Term;
 import io.mandate.election.spi.TermText;
 import io.mandate.verify.bank.plan.Transfer;
 import io.mandate.verify.bank.plan.Transfer.Stall;
+import io.mandate.verify.bank.plan.Way;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,8 +42,13 @@ final class Locks implements AutoCloseable {
             LockHandle handle = lock.acquire();
             held.add(handle);
             // A term from a text has no deadline, so only the database stops it, as after an unnoticed pause.
-            terms.put(account, transfer.stalls() ? TermText.parse(TermText.of(handle.term())) : handle.term());
+            terms.put(account, hidesDeadline() ? TermText.parse(TermText.of(handle.term())) : handle.term());
         }
+    }
+
+    /** A session guard also admits a term that knows of its end, so there every second stalled holder knows. */
+    private boolean hidesDeadline() {
+        return transfer.stalls() && (office.setup.way() != Way.SESSION || transfer.id() % 2 == 0);
     }
 
     Term term(int account) {

@@ -2,13 +2,19 @@ package io.mandate.verify.bank.branch;
 
 import io.mandate.election.Election;
 import io.mandate.election.ElectionBuilder;
+import io.mandate.election.Term;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.verify.bank.plan.Event;
 import io.mandate.verify.bank.plan.Setup;
+import io.mandate.verify.bank.plan.Way;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /** What the tellers and the bystander of one branch share in one round. Thread-safe. */
 final class Office {
@@ -23,6 +29,7 @@ final class Office {
 
     private final LeaseStore store;
     private final String round;
+    private final @Nullable WatchedPool watched;
     private final Map<String, JdbcGuard> guards = new ConcurrentHashMap<>();
 
     /** @param round keeps the locks apart from those that a process of an earlier round has left behind */
@@ -31,6 +38,7 @@ final class Office {
         this.pool = pool;
         this.store = store;
         this.round = round;
+        this.watched = setup.way() == Way.SESSION ? new WatchedPool(pool) : null;
     }
 
     static String resource(int account) {
@@ -49,6 +57,16 @@ final class Office {
                         .resource(name)
                         .retention(Duration.ofHours(1), OPERATIONS_KEPT)
                         .build());
+    }
+
+    /** The pool as the application sees it, which is watched if the round has a session guard. */
+    DataSource source() {
+        return watched == null ? pool : watched.source();
+    }
+
+    /** Runs work under the session guard, which only a round of {@link Way#SESSION} has. */
+    <T> T underSessionGuard(Term term, Callable<T> work) throws Exception {
+        return Objects.requireNonNull(watched).call(term, work);
     }
 
     void report(Event.Kind kind, Object detail) {

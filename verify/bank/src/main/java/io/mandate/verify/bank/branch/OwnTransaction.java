@@ -2,13 +2,14 @@ package io.mandate.verify.bank.branch;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import javax.sql.DataSource;
 
 /** A transaction that the application manages. Closing it rolls back what is not committed. */
 final class OwnTransaction implements AutoCloseable {
     private final Connection connection;
 
-    OwnTransaction(Pool pool) throws SQLException {
-        connection = pool.getConnection();
+    OwnTransaction(DataSource source) throws SQLException {
+        connection = source.getConnection();
         try {
             connection.setAutoCommit(false);
         } catch (SQLException lost) {

@@ -5,6 +5,7 @@ import io.mandate.verify.bank.plan.Isolation;
 import io.mandate.verify.bank.plan.Server;
 import io.mandate.verify.bank.plan.Setup;
 import io.mandate.verify.bank.plan.Sql;
+import io.mandate.verify.bank.plan.Way;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -26,7 +27,9 @@ final class Pool extends HikariDataSource {
     private static final ThreadLocal<Set<Connection>> BORROWED = ThreadLocal.withInitial(HashSet::new);
 
     private final Map<Connection, Long> stalledUntilNanos = new ConcurrentHashMap<>();
-    private final Server server;
+
+    /** A session guard gets no such excuse, because it must not give the pool a session that a successor may end. */
+    private final boolean excusesLateKills;
 
     /**
      * After a commit that has failed as a conflict, Pgpool-II 4.3 leaves the standby in an aborted transaction, and
@@ -35,7 +38,8 @@ final class Pool extends HikariDataSource {
     private final boolean endsStandbysTransaction;
 
     Pool(Setup setup, String url) {
-        server = setup.server();
+        Server server = setup.server();
+        excusesLateKills = server.isInnoDb() && setup.way() != Way.SESSION;
         endsStandbysTransaction = server == Server.PGPOOL && setup.isolation() == Isolation.SERIALIZABLE;
         setJdbcUrl(url);
         setMaximumPoolSize(SIZE);
@@ -67,6 +71,15 @@ final class Pool extends HikariDataSource {
         BORROWED.get().clear();
     }
 
+    /** The driver's connection of the only session that this thread has used. No guard sees its statements. */
+    Connection onlySession() {
+        Set<Connection> borrowed = BORROWED.get();
+        if (borrowed.size() != 1) {
+            throw new AssertionError("this thread has used " + borrowed.size() + " sessions in place of one");
+        }
+        return borrowed.iterator().next();
+    }
+
     /** Notes that this thread's sessions have served a stalled holder until now. */
     void noteStall() {
         BORROWED.get().forEach(session -> stalledUntilNanos.put(session, System.nanoTime()));
@@ -74,7 +87,7 @@ final class Pool extends HikariDataSource {
 
     /** Whether this thread's failure is explained by a KILL that was meant for its session's previous user. */
     boolean isLateKill(Failure failure) {
-        return server.isInnoDb()
+        return excusesLateKills
                 && failure.isSessionEnded()
                 && BORROWED.get().stream().anyMatch(this::hasJustStalled);
     }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** Asks a server about its sessions. */
 record Sessions(Server server) {
     /** Keeps Pgpool-II from asking the standby. */
-    private static final String SELECT_ON_PRIMARY = "/*NO LOAD BALANCE*/ SELECT ";
+    static final String SELECT_ON_PRIMARY = "/*NO LOAD BALANCE*/ SELECT ";
 
     /** The id of the session that runs the connection's transaction. */
     long id(Connection connection) throws SQLException {

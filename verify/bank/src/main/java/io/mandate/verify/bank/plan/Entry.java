@@ -1,11 +1,15 @@
 package io.mandate.verify.bank.plan;
 
-/** How a transaction passes its fences. */
+/** Who runs a transaction, and how it is fenced. */
 public enum Entry {
     /** {@code JdbcGuard.update} or {@code once} runs the transaction. */
     GUARD,
     /** The caller runs the transaction, and calls {@code JdbcGuard.enter}. */
     ENTER,
     /** The caller runs the transaction, and calls the SQL functions. */
-    FUNCTIONS
+    FUNCTIONS,
+    /** A {@code SessionGuard} fences the session, and the driver begins and commits the transaction. */
+    DRIVER_COMMIT,
+    /** A {@code SessionGuard} fences the session, and SQL begins and commits a transaction that the pool cannot see. */
+    SQL_COMMIT
 }

@@ -43,8 +43,10 @@ public record Plan(long seed) {
         int payee = (payer + random.nextInt(1, ACCOUNTS)) % ACCOUNTS;
         Entry entry = oneOf(setup().way().entries(), random);
         Stall stall = random.nextInt(TRANSFERS_PER_STALL) == 0 ? oneOf(STALLS, random) : Stall.NEVER;
-        boolean readsFirst = entry != Entry.GUARD && random.nextBoolean();
-        boolean once = random.nextInt(4) > 0;
+        // A session guard has no operations, and covers only the connections that are borrowed within the locks.
+        boolean isPlain = setup().way() == Way.SESSION;
+        boolean readsFirst = !isPlain && entry != Entry.GUARD && random.nextBoolean();
+        boolean once = !isPlain && random.nextInt(4) > 0;
         boolean repeats = once && stall == Stall.NEVER && random.nextInt(4) == 0;
         return new Transfer(id, payer, payee, random.nextInt(1, AMOUNT_MAX), entry, readsFirst, once, repeats, stall);
     }

@@ -17,7 +17,7 @@ public record Setup(Server server, Isolation isolation, Way way) {
         for (Way way : Way.values()) {
             for (Isolation isolation : Isolation.values()) {
                 for (Server server : Server.values()) {
-                    if (server.isInnoDb() || isolation != Isolation.READ_UNCOMMITTED) {
+                    if (way.runsOn(server) && (server.isInnoDb() || isolation != Isolation.READ_UNCOMMITTED)) {
                         setups.add(new Setup(server, isolation, way));
                     }
                 }

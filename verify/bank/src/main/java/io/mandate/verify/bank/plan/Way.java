@@ -2,11 +2,19 @@ package io.mandate.verify.bank.plan;
 
 import java.util.List;
 
-/** Whether the bank is written in Java, in SQL, or in both, whose terms must fence each other. */
+/** How the transfers of a round are guarded. A new way comes last, so that the first seeds keep their setups. */
 public enum Way {
+    /** Java and the SQL functions side by side, whose terms must fence each other. */
     MIXED,
     JAVA,
-    SQL;
+    SQL,
+    /** Plain JDBC under a {@code SessionGuard}. It mixes with no other way, because its fences are not theirs. */
+    SESSION;
+
+    /** Whether this way runs on a server. A session guard refuses PgBouncer, which shares sessions among clients. */
+    boolean runsOn(Server server) {
+        return this != SESSION || server != Server.PGBOUNCER;
+    }
 
     /** The entries to choose from. */
     public List<Entry> entries() {
@@ -14,6 +22,7 @@ public enum Way {
             case MIXED -> List.of(Entry.GUARD, Entry.ENTER, Entry.FUNCTIONS);
             case JAVA -> List.of(Entry.GUARD, Entry.ENTER);
             case SQL -> List.of(Entry.FUNCTIONS);
+            case SESSION -> List.of(Entry.DRIVER_COMMIT, Entry.SQL_COMMIT);
         };
     }
 }
