@@ -64,7 +64,17 @@ class PostgresSessionsTest extends ServerContract {
 
         as(1, () -> run(rig.pool(pool -> pool.setJdbcUrl(readOnly)), "SELECT author FROM invoice"));
 
-        assertThat(rig.admin("SELECT tablename FROM pg_tables WHERE schemaname = 'public'")).containsExactly("invoice");
+        assertThat(rig.admin("SELECT tablename FROM pg_tables WHERE schemaname = 'public'"))
+                .containsExactly("invoice");
+    }
+
+    @Test
+    void theFenceIsRaisedAtReadCommittedAndTheJobKeepsItsLevel() throws Exception {
+        DataSource strict = rig.pool(pool -> pool.setTransactionIsolation("TRANSACTION_SERIALIZABLE"));
+        as(1, () -> run(old, "SELECT 1"));
+        rig.admin("ALTER TABLE mandate_fence ADD CHECK (current_setting('transaction_isolation') = 'read committed')");
+
+        as(2, () -> assertThat(run(strict, "SHOW transaction_isolation")).containsExactly("serializable"));
     }
 
     @Test

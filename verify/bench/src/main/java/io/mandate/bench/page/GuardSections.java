@@ -78,8 +78,7 @@ final class GuardSections {
         }
         Series alone = found.series("request", "alone");
         table.row(
-                "a request's `getConnection` and `close`",
-                compared(found.series("request", "unwatched"), alone, "µs"));
+                "a request's `getConnection` and `close`", compared(found.series("request", "unwatched"), alone, "µs"));
         table.row(
                 "the same through the proxy, without and with a running job",
                 compared(alone, found.series("request", "beside a job"), "µs"));

@@ -32,6 +32,8 @@ final class MySqlMarks implements SessionMarks {
 
     private record Taken(SessionMark mark, boolean isLocked) {}
 
+    private record Held(String name, long session) {}
+
     private record Sighting(long session, long server, BigDecimal seconds) {}
 
     /** The shared lock on the row lasts for the statement, so no successor can come between the read and the mark. */
@@ -102,48 +104,53 @@ final class MySqlMarks implements SessionMarks {
 
     @Override
     public List<Long> holders(FenceTable table, long stamp) throws SQLException {
-        return sightings(table, stamp).stream().map(Sighting::session).toList();
+        return held(table, stamp).stream().map(Held::session).toList();
     }
 
-    /** KILL names a session, which may have gone back to its pool since. So the server refuses a KILL that is late. */
     @Override
     public Optional<String> end(FenceTable table, long stamp) throws SQLException {
-        for (long delay = MySqlKill.DELAY_MICROS_MIN; delay <= MySqlKill.DELAY_MICROS_MAX; delay *= 2) {
-            boolean allEnded = true;
-            for (Sighting seen : sightings(table, stamp)) {
-                try {
-                    allEnded &= MySqlKill.within(table.connection(), seen.session, seen.server, seen.seconds, delay);
-                } catch (SQLException failure) {
-                    if (failure.getErrorCode() != MySqlKill.DENIED) {
-                        throw failure;
-                    }
-                    return Optional.of(failure.getMessage() + "; " + MySqlKill.GRANT);
-                }
+        try {
+            for (Held lock : held(table, stamp)) {
+                endHolder(table.connection(), lock.name());
             }
-            if (allEnded) {
-                break;
+            return Optional.empty();
+        } catch (SQLException failure) {
+            if (failure.getErrorCode() != MySqlKill.DENIED) {
+                throw failure;
+            }
+            return Optional.of(failure.getMessage() + "; " + MySqlKill.GRANT);
+        }
+    }
+
+    /** The session may go back to its pool at any time, so each KILL follows a short look at this lock alone. */
+    private static void endHolder(Connection connection, String name) throws SQLException {
+        for (long delay = MySqlKill.DELAY_MICROS_MIN; delay <= MySqlKill.DELAY_MICROS_MAX; delay *= 2) {
+            Sighting seen = Sql.of("SELECT IS_USED_LOCK(?), @@server_id, " + MySqlKill.NOW + " FOR UPDATE", name)
+                    .rows(
+                            connection,
+                            Sql.UNTIMED,
+                            row -> new Sighting(row.getLong(1), row.getLong(2), row.getBigDecimal(3)))
+                    .get(0);
+            if (seen.session == 0 || MySqlKill.within(connection, seen.session, seen.server, seen.seconds, delay)) {
+                return;
             }
         }
-        return Optional.empty();
     }
 
     /** FOR UPDATE makes a proxy ask the primary. */
-    private static List<Sighting> sightings(FenceTable table, long stamp) throws SQLException {
-        Sql holder = Sql.of("IS_USED_LOCK(")
-                .plus(name(table, Sql.of("?", stamp), Sql.of("high.digit * " + ROOT_OF_SLOTS + " + low.digit")))
-                .plus(")");
-        return Sql.of("SELECT ")
-                .plus(holder)
-                .plus(", @@server_id, " + MySqlKill.NOW + " FROM " + DIGITS + " high, " + DIGITS + " low WHERE ")
-                .plus(holder)
-                .plus(" <> CONNECTION_ID() FOR UPDATE")
-                .rows(
-                        table.connection(),
-                        table.timeout(),
-                        row -> new Sighting(row.getLong(1), row.getLong(2), row.getBigDecimal(3)))
+    private static List<Held> held(FenceTable table, long stamp) throws SQLException {
+        String prefix = Sql.of("SELECT ")
+                .plus(name(table, Sql.of("?", stamp), Sql.of("''")))
+                .rows(table.connection(), Sql.UNTIMED, row -> row.getString(1))
+                .get(0);
+        String name = "CONCAT(?, high.digit * " + ROOT_OF_SLOTS + " + low.digit)";
+        return Sql.of("SELECT " + name + ", IS_USED_LOCK(" + name + ")", prefix, prefix)
+                .plus(" FROM " + DIGITS + " high, " + DIGITS + " low")
+                .plus(" WHERE IS_USED_LOCK(" + name + ") <> CONNECTION_ID() FOR UPDATE", prefix)
+                .rows(table.connection(), table.timeout(), row -> new Held(row.getString(1), row.getLong(2)))
                 .stream()
                 // The lock may have been released between the two calls.
-                .filter(seen -> seen.session > 0)
+                .filter(lock -> lock.session > 0)
                 .toList();
     }
 

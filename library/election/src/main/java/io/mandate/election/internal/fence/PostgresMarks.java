@@ -111,6 +111,15 @@ final class PostgresMarks implements SessionMarks {
                 .get(0);
     }
 
+    /** The driver's own question could be answered by a standby behind Pgpool-II, whose level differs. */
+    @Override
+    public String replaceIsolation(Connection connection, String level) throws SQLException {
+        return Sql.of(SELECT + "was, set_config('default_transaction_isolation', ?, false)", level)
+                .plus(" FROM (SELECT current_setting('default_transaction_isolation') AS was OFFSET 0) level")
+                .rows(connection, Sql.UNTIMED, row -> row.getString(1))
+                .get(0);
+    }
+
     @Override
     public List<Long> holders(FenceTable table, long stamp) throws SQLException {
         return Sql.of(SELECT + "pid")

@@ -147,8 +147,9 @@ public final class SessionFence {
         if (!OwnSessions.require(table.connection(), more)) {
             return null;
         }
+        SQLException lack = null;
         for (int round = 0; round < ROUNDS_MAX; round++) {
-            boolean hasTables = true;
+            lack = null;
             try {
                 SessionMark mark = marks.markIf(table, isAdmitting(table));
                 if (mark != null) {
@@ -156,18 +157,17 @@ public final class SessionFence {
                     return mark;
                 }
             } catch (SQLException failure) {
-                // MySQL does not tell a user without rights on a table whether it exists.
-                if (!SqlFailures.isNotAllowed(failure) && !isOfMySql(table.connection(), failure, NO_DATABASE)) {
+                if (!lacksTableOrRight(table.connection(), failure)) {
                     throw failure;
                 }
-                hasTables = false;
+                lack = failure;
             }
             if (marks.isReplica(table.connection())) {
                 return null;
             }
-            takeOver(marks, table, home, hasTables);
+            takeOver(marks, table, home, lack == null);
         }
-        throw table.changedMeanwhile(null);
+        throw lack == null ? table.changedMeanwhile(null) : withRemedy(table, lack);
     }
 
     /** A session that must not commit, or cannot read the fence, gets its mark while another session reads. */
@@ -205,6 +205,8 @@ public final class SessionFence {
         if (wasReadOnly) {
             connection.setReadOnly(false);
         }
+        // Racing threads would fail each other at a higher level, and Pgpool-II closes a connection for that.
+        String isolation = marks.replaceIsolation(connection, "read committed");
         try {
             if (!hasTables && settings.createsTables()) {
                 new TableCreation(lending(connection), home).run();
@@ -217,10 +219,9 @@ public final class SessionFence {
             }
             new SessionTakeOver(marks, term, settings.endsSessions()).run(table);
         } catch (SQLException failure) {
-            throw SqlFailures.isOutage(failure) || SqlFailures.isTimeout(failure)
-                    ? failure
-                    : withRemedy(table, failure);
+            throw lacksTableOrRight(connection, failure) ? withRemedy(table, failure) : failure;
         }
+        marks.replaceIsolation(connection, isolation);
         if (wasReadOnly) {
             connection.setReadOnly(true);
         }
@@ -290,6 +291,11 @@ public final class SessionFence {
 
     private FenceTable table(Connection connection, String name) throws SQLException {
         return new FenceTable(connection, Dialect.of(connection), name, resource, settings.timeout());
+    }
+
+    /** MySQL does not tell a user without rights on a table whether it exists. */
+    private static boolean lacksTableOrRight(Connection connection, SQLException failure) throws SQLException {
+        return SqlFailures.isNotAllowed(failure) || isOfMySql(connection, failure, NO_DATABASE);
     }
 
     private static boolean isOfMySql(Connection connection, SQLException failure, int error) throws SQLException {

@@ -53,6 +53,11 @@ interface SessionMarks {
         return true;
     }
 
+    /** Sets the session's isolation level where single statements can fail by it, and returns the level before. */
+    default String replaceIsolation(Connection connection, String level) throws SQLException {
+        return level;
+    }
+
     /** Returns the ids of the other sessions whose marks have this stamp. */
     List<Long> holders(FenceTable table, long stamp) throws SQLException;
 
