@@ -127,7 +127,8 @@ final class Instance implements AutoCloseable {
                 "made",
                 rows(
                         "main",
-                        "count(*) AS columns FROM information_schema.columns WHERE table_name = 'made' AND table_schema = "
+                        "count(*) AS columns FROM information_schema.columns WHERE table_name = 'made'"
+                                + " AND table_schema = "
                                 + (isPostgres ? "'public'" : "DATABASE()")));
         return tables;
     }

@@ -21,13 +21,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class GuardedConnection {
     /** Calls that give no way to run a statement. */
-    private static final Set<String> PASSIVE =
-            Set.of(("abort beginRequest clearWarnings commit endRequest getAutoCommit"
-                            + " getCatalog getClientInfo getHoldability getNetworkTimeout getSchema getTransactionIsolation"
-                            + " getWarnings isClosed isReadOnly isValid isWrapperFor rollback setAutoCommit setCatalog"
-                            + " setClientInfo setHoldability setNetworkTimeout setReadOnly setSchema setTransactionIsolation"
-                            + " toString")
-                    .split(" ", -1));
+    private static final Set<String> PASSIVE = Set.of("""
+            abort beginRequest clearWarnings commit endRequest getAutoCommit getCatalog getClientInfo getHoldability
+            getNetworkTimeout getSchema getTransactionIsolation getWarnings isClosed isReadOnly isValid isWrapperFor
+            rollback setAutoCommit setCatalog setClientInfo setHoldability setNetworkTimeout setReadOnly setSchema
+            setTransactionIsolation toString""".split("\\s", -1));
 
     final Connection proxy;
 

@@ -22,16 +22,16 @@ import org.slf4j.LoggerFactory;
  * would end it under them (invariant E15). Thread-safe.
  */
 final class MarkedSession {
-    private static final Logger LOG = LoggerFactory.getLogger(SessionGuard.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MarkedSession.class);
 
     private static final CallerWarning MARK_LOST = new CallerWarning(
-            SessionGuard.class,
+            MarkedSession.class,
             "job-has-lost-its-mark",
             "until the connection was closed, a replaced leader could have committed on it",
             "do not release all locks of the session, as by DISCARD ALL, and do not let the driver reconnect");
 
     private static final CallerWarning SCHEMA_CHANGED = new CallerWarning(
-            SessionGuard.class,
+            MarkedSession.class,
             "job-leaves-another-schema",
             "the next user of the connection passes the fence of that schema, which a successor may not have raised",
             "name one schema for the guard's tables (mandate.guard.schema), or reset the schema before the close");

@@ -232,7 +232,8 @@ public final class SessionFence {
                 "the guard cannot write its table " + table.name() + ": " + SqlFailures.summary(failure)
                         + ". Create the guard's tables in this database or schema, as by the migration in"
                         + " META-INF/mandate/sql, and grant SELECT, INSERT and UPDATE on them; or name a schema that"
-                        + " has them (mandate.guard.schema); or leave this data source out, by Unguarded.run or mandate.jobs.unguarded-data-sources",
+                        + " has them (mandate.guard.schema); or leave this data source out, by"
+                        + " Unguarded.run or mandate.jobs.unguarded-data-sources",
                 failure.getSQLState(),
                 failure);
     }

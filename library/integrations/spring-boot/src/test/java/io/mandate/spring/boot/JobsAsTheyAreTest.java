@@ -25,6 +25,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -314,6 +315,34 @@ class JobsAsTheyAreTest {
 
         assertThat(invoices(app)).containsExactly("one");
         assertThat(log).contains("scheduler-lock-not-guarded method=" + Locked.class.getName() + ".inTransaction");
+    }
+
+    static class ShedLocksProvider {
+        @Bean
+        LockProvider provider(DataSource dataSource) {
+            return new JdbcTemplateLockProvider(dataSource);
+        }
+    }
+
+    @Test
+    void aProviderOfShedLockIsLoggedAtTheStart(CapturedOutput log) {
+        withShedLock(GUARDED, ShedLocksProvider.class);
+
+        assertThat(log).contains("scheduler-lock-not-guarded provider=" + JdbcTemplateLockProvider.class.getName());
+    }
+
+    @Test
+    void aRunThatFailsAfterItsLockHasEndedIsLogged(CapturedOutput log) {
+        Locked locked = withShedLock(GUARDED).getBean(Locked.class);
+        RuntimeException lost = new IllegalStateException("the connection is lost");
+
+        assertThatThrownBy(() -> locked.run(term -> {
+                    Instances.supersede(term);
+                    throw lost;
+                }))
+                .isSameAs(lost);
+
+        assertThat(log).contains("scheduler-lock-run-failed-late election=shedlock/bill");
     }
 
     /** The usual way to send read-only transactions to a replica. */

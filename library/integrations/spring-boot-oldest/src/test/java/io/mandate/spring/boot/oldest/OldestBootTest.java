@@ -123,8 +123,7 @@ class OldestBootTest {
 
     @Test
     void thePropertyGuardsAJobAsItIs() {
-        try (ConfigurableApplicationContext context =
-                start("mandate.jobs.guarded=true")) {
+        try (ConfigurableApplicationContext context = start("mandate.jobs.guarded=true")) {
             String fences = "SELECT resource FROM mandate_fence";
 
             assertThat(context.getBean(JdbcTemplate.class).queryForList(fences, String.class))

@@ -3,6 +3,7 @@ package io.mandate.spring.boot.autoconfigure;
 import io.mandate.election.Term;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.CallerWarning;
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.shedlock.MandateLockProvider;
 import io.mandate.spring.boot.MandateConfigurationException;
 import io.mandate.spring.boot.internal.AsyncCalls;
@@ -13,9 +14,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import net.javacrumbs.shedlock.core.LockProvider;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
@@ -38,6 +42,9 @@ import org.springframework.util.ClassUtils;
 final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInitializingSingleton {
     static final String ANNOTATION = "net.javacrumbs.shedlock.spring.annotation.SchedulerLock";
 
+    private static final Logger LOG = LoggerFactory.getLogger(GuardedSchedulerLocks.class);
+
+    private static final String SHEDLOCKS_PROVIDERS = "net.javacrumbs.shedlock.provider.";
     private static final String SHEDLOCKS_ADVISORS = "net.javacrumbs.shedlock.spring.aop";
 
     private static final boolean HAS_PROVIDER = ClassUtils.isPresent(
@@ -75,12 +82,24 @@ final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInitializin
                     IN_TRANSACTION.log(place);
                 }
             }
-            return term.isEmpty()
-                    ? call.proceed()
-                    : beans.getBean(SessionGuards.class)
-                            .guard()
-                            .callWithinLock(term.get(), () -> AsyncCalls.proceed(call))
-                            .orElse(null);
+            return term.isEmpty() ? call.proceed() : proceedIn(term.get(), call);
+        }
+
+        private @Nullable Object proceedIn(Term term, MethodInvocation call) throws Exception {
+            SessionGuard guard = beans.getBean(SessionGuards.class).guard();
+            try {
+                return guard.callWithinLock(term, () -> AsyncCalls.proceed(call))
+                        .orElse(null);
+            } catch (Exception failure) {
+                // A session that the next holder has ended looks like any lost connection.
+                if (term.remaining().isZero()) {
+                    LOG.warn(
+                            "scheduler-lock-run-failed-late election={} token={}",
+                            LogText.word(term.election()),
+                            term.token());
+                }
+                throw failure;
+            }
         }
     }
 
@@ -146,10 +165,19 @@ final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInitializin
         try {
             if (hasLockedMethod) {
                 beans.getBean(SessionGuards.class).check();
+                warnOfOtherProviders();
             }
         } catch (IllegalArgumentException refused) {
             throw new MandateConfigurationException(
                     refused, "Correct that, or remove " + SessionGuarding.ALL_JOBS + ".");
         }
+    }
+
+    /** A nightly job would warn only at night. A provider of another class may wrap Mandate's, so its runs tell. */
+    private void warnOfOtherProviders() {
+        beans.getBeanProvider(LockProvider.class).stream()
+                .map(provider -> provider.getClass().getName())
+                .filter(type -> !HAS_PROVIDER || type.startsWith(SHEDLOCKS_PROVIDERS))
+                .forEach(type -> OTHER_PROVIDER.log("provider=" + type));
     }
 }
