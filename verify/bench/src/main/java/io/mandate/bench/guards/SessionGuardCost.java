@@ -27,7 +27,11 @@ import javax.sql.DataSource;
  */
 public final class SessionGuardCost {
     private static final int BLOCKS = 10;
-    private static final int BORROWINGS_PER_BLOCK = 200_000;
+
+    /** A borrowing takes so little time that the machine's speed changes between long blocks. */
+    private static final int BLOCKS_OF_REQUESTS = 200;
+
+    private static final int BORROWINGS_PER_BLOCK = 10_000;
 
     private SessionGuardCost() {}
 
@@ -107,7 +111,7 @@ public final class SessionGuardCost {
                     return onRequestThread(watched);
                 }
             };
-            for (int turn = -4; turn < 2 * BLOCKS; turn++) {
+            for (int turn = -BLOCKS_OF_REQUESTS; turn < 2 * BLOCKS_OF_REQUESTS; turn++) {
                 boolean jobRuns = isSecondSide(turn);
                 double micros = jobRuns ? SessionGuard.on().call(term, besideJob) : onRequestThread(watched);
                 double unwatched = onRequestThread(pool);
