@@ -22,9 +22,9 @@ import javax.tools.ToolProvider;
 /**
  * Compiles the Java blocks of pages. The use of a deprecated API is a fault too.
  *
- * <p>A block with a {@code main} method is a whole program, and is compiled exactly as it is printed. All other blocks
- * are fragments: either statements, or declarations of types and methods. The fragments of a page are compiled
- * together:
+ * <p>A block with a {@code main} method or a package is a whole file, and is compiled exactly as it is printed. All
+ * other blocks are fragments: either statements, or declarations of types and methods. The fragments of a page are
+ * compiled together:
  *
  * <ul>
  *   <li>An import holds for the whole page, also one in a comment. Only the common packages of the JDK need none.
@@ -77,7 +77,7 @@ final class Snippets {
         List<Passage> blocks = page.blocks("java"::equals).toList();
         List<Passage> fragments = new ArrayList<>();
         for (Passage block : blocks) {
-            if (block.text().contains("static void main(")) {
+            if (block.text().contains("static void main(") || block.text().startsWith("package ")) {
                 newSource(block).add(block, block.text().replaceFirst("(?m)^package .*;", ""));
             } else {
                 fragments.add(block);

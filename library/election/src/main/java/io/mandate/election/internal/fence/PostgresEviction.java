@@ -50,7 +50,7 @@ final class PostgresEviction {
         if (isWanted && !isOffered) {
             String cause = switch (server.route()) {
                 case FAILS_OVER -> "Pgpool-II would take an ended session for a shutdown, and detach the primary";
-                case UNKNOWN -> "the connection does not unwrap to PostgreSQL's driver, which can check for Pgpool-II";
+                case UNKNOWN -> PostgresServer.ROUTE_UNKNOWN;
                 case UNAFFECTED -> "this role may not take advisory locks, or not read pg_locks";
             };
             Eviction.warnOnce(table, cause, Eviction.WAITING_REMEDY + "the guard's idleTransactionTimeout");

@@ -137,7 +137,7 @@ final class PostgresMarks implements SessionMarks {
                 PostgresServer.of(connection, table.timeout()).route();
         connection.setAutoCommit(true);
         if (route == PostgresServer.Route.UNKNOWN) {
-            return Optional.of("the connection does not unwrap to PostgreSQL's driver, which can check for Pgpool-II");
+            return Optional.of(PostgresServer.ROUTE_UNKNOWN);
         }
         if (route == PostgresServer.Route.FAILS_OVER
                 || table.of(PostgresServer.PGPOOL_ROW).read("") != null) {

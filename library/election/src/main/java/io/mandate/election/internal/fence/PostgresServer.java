@@ -27,6 +27,10 @@ record PostgresServer(boolean isPostgres, boolean showsLocks, Route route, TagBu
      */
     static final String PGPOOL_ROW = " pgpool";
 
+    /** Why no session is ended on the route {@link Route#UNKNOWN}. */
+    static final String ROUTE_UNKNOWN =
+            "the connection does not unwrap to PostgreSQL's driver, which can check for Pgpool-II";
+
     /** How a proxy between the application and the server reacts when a session is terminated. */
     enum Route {
         UNAFFECTED,

@@ -25,7 +25,7 @@ final class MovedNames {
     static final String REGISTRY = "locks";
 
     /** The annotation is referenced by name, because ShedLock is an optional dependency. */
-    private static final String SCHEDULER_LOCK = "net.javacrumbs.shedlock.spring.annotation.SchedulerLock";
+    private static final String SCHEDULER_LOCK = GuardedSchedulerLocks.ANNOTATION;
 
     private static final String SHEDLOCK = "shedlock";
 
