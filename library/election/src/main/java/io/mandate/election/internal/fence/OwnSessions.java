@@ -1,6 +1,7 @@
 package io.mandate.election.internal.fence;
 
 import io.mandate.election.internal.sql.AutoCommit;
+import io.mandate.election.internal.sql.Dialect;
 import io.mandate.election.internal.sql.DriverInternals;
 import io.mandate.election.internal.sql.MySqlSession;
 import io.mandate.election.internal.sql.Recent;
@@ -23,6 +24,19 @@ final class OwnSessions {
 
     private OwnSessions() {}
 
+    /** @throws SQLFeatureNotSupportedException if the product has no way to mark sessions */
+    static SessionMarks marksOf(Connection connection) throws SQLException {
+        return switch (Dialect.of(connection)) {
+            case POSTGRESQL -> new PostgresMarks();
+            case MYSQL -> new MySqlMarks();
+            case H2 -> new H2Marks();
+            default ->
+                throw new SQLFeatureNotSupportedException("it is "
+                        + connection.getMetaData().getDatabaseProductName()
+                        + ", and sessions can be marked only on PostgreSQL, MySQL, MariaDB and H2");
+        };
+    }
+
     static boolean havePassed(Connection connection) throws SQLException {
         return PASSED.get(MySqlSession.url(connection)) != null;
     }
@@ -37,7 +51,7 @@ final class OwnSessions {
         if (havePassed(connection)) {
             return true;
         }
-        SessionMarks marks = SessionMarks.of(connection);
+        SessionMarks marks = marksOf(connection);
         if (marks.isReplica(connection)) {
             return false;
         }

@@ -2,7 +2,6 @@ package io.mandate.election.internal.fence;
 
 import io.mandate.election.Term;
 import io.mandate.election.guard.Fence;
-import io.mandate.election.guard.Guard;
 import io.mandate.election.internal.Proxies;
 import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.sql.AutoCommit;
@@ -17,7 +16,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.Objects;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -68,8 +66,6 @@ public final class SessionFence {
         SCHEMA_CHANGED
     }
 
-    private static final String PREFIX = "sessions/";
-
     /** A further round is needed only if the row changes between the take-over and the mark. */
     private static final int ROUNDS_MAX = 4;
 
@@ -86,14 +82,8 @@ public final class SessionFence {
     public SessionFence(Term term, Settings settings) {
         this.term = term;
         this.settings = settings;
-        this.resource = resourceOf(term.election());
+        this.resource = SessionTakeOver.resourceOf(term.election());
         this.schema = new GuardSchema(settings.schema());
-    }
-
-    static String resourceOf(String election) {
-        return PREFIX.length() + election.length() <= Guard.NAME_CHARS_MAX
-                ? PREFIX + election
-                : PREFIX + "#" + HexFormat.of().formatHex(Eviction.hash(election));
     }
 
     /**
@@ -123,7 +113,7 @@ public final class SessionFence {
      * @throws SQLFeatureNotSupportedException with the reason, if the database's sessions cannot be fenced
      */
     public @Nullable SessionMark mark(Connection connection, Connections more) throws SQLException {
-        SessionMarks marks = SessionMarks.of(connection);
+        SessionMarks marks = OwnSessions.marksOf(connection);
         if (!isInTransaction(connection)) {
             try (AutoCommit idle = AutoCommit.on(connection)) {
                 return markIdle(marks, table(idle.connection(), schema), schema, more);
@@ -240,7 +230,7 @@ public final class SessionFence {
 
     /** Removes the mark of a session that is in no transaction, or in one that goes on without the guard. */
     public Release unmark(Connection connection, SessionMark mark) throws SQLException {
-        SessionMarks marks = SessionMarks.of(connection);
+        SessionMarks marks = OwnSessions.marksOf(connection);
         SessionMarks.Removal removal;
         if (marks.unmarksInTransaction() && !connection.getAutoCommit() && !isInTransaction(connection)) {
             try (AutoCommit idle = AutoCommit.on(connection)) {
@@ -259,7 +249,7 @@ public final class SessionFence {
 
     /** Removes the mark of a session that another thread may be using, whose settings must therefore stay. */
     public void unmarkInPool(Connection physical, SessionMark mark) throws SQLException {
-        SessionMarks.of(physical).unmark(physical, mark);
+        OwnSessions.marksOf(physical).unmark(physical, mark);
     }
 
     /** Whether the fence is still as it was when it admitted a mark, so that no successor has looked for that mark. */

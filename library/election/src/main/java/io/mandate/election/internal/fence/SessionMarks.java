@@ -1,10 +1,8 @@
 package io.mandate.election.internal.fence;
 
-import io.mandate.election.internal.sql.Dialect;
 import io.mandate.election.internal.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -17,18 +15,6 @@ import org.jspecify.annotations.Nullable;
 interface SessionMarks {
     /** What the removal of a mark has found: whether the session still had it, and the session's current schema. */
     record Removal(boolean wasMarked, String schema) {}
-
-    static SessionMarks of(Connection connection) throws SQLException {
-        return switch (Dialect.of(connection)) {
-            case POSTGRESQL -> new PostgresMarks();
-            case MYSQL -> new MySqlMarks();
-            case H2 -> new H2Marks();
-            default ->
-                throw new SQLFeatureNotSupportedException("it is "
-                        + connection.getMetaData().getDatabaseProductName()
-                        + ", and sessions can be marked only on PostgreSQL, MySQL, MariaDB and H2");
-        };
-    }
 
     /**
      * Marks the session if the fence's row meets a condition, and still does once the mark can be seen. Otherwise

@@ -3,6 +3,7 @@ package io.mandate.election.internal.fence;
 import io.mandate.election.Term;
 import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.Fence;
+import io.mandate.election.guard.Guard;
 import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.sql.GuardLog;
@@ -13,6 +14,7 @@ import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +30,8 @@ import org.slf4j.Logger;
  */
 final class SessionTakeOver {
     private static final Logger LOG = GuardLog.of("SessionFence");
+
+    private static final String PREFIX = "sessions/";
 
     /** A round fails only if another thread or term has changed the row. */
     private static final int ROUNDS_MAX = 32;
@@ -48,6 +52,13 @@ final class SessionTakeOver {
         this.endsSessions = endsSessions;
     }
 
+    /** Returns the name of an election's row. */
+    static String resourceOf(String election) {
+        return PREFIX.length() + election.length() <= Guard.NAME_CHARS_MAX
+                ? PREFIX + election
+                : PREFIX + "#" + HexFormat.of().formatHex(Eviction.hash(election));
+    }
+
     /**
      * @param table the term's fence, on a connection with auto-commit
      * @throws io.mandate.election.guard.GuardException as {@link Fence#admit} does
@@ -57,7 +68,7 @@ final class SessionTakeOver {
         requireAdmitted(table, table.read(LATEST));
         TermOrigin origin = TermAccess.stateOf(term).origin();
         for (String former : formerNames(origin)) {
-            take(table.of(SessionFence.resourceOf(former)), new Fence(former, origin.since(), origin.writer()));
+            take(table.of(resourceOf(former)), new Fence(former, origin.since(), origin.writer()));
         }
         take(table, Fence.of(term));
     }
