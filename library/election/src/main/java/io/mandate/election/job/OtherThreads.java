@@ -120,6 +120,9 @@ final class OtherThreads {
         Parent parent = PARENT.get();
         if (parent != null && parent.stack.isEmpty()) {
             return null;
+        } else if (TermSessions.isActive()) {
+            // The thread is known to work for another job.
+            return handed;
         } else if (handed != null || (RUNS.isEmpty() && REFUSED.isEmpty() && parent == null)) {
             return handed;
         }
