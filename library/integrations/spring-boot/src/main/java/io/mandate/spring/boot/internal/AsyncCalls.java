@@ -57,15 +57,13 @@ public final class AsyncCalls {
     }
 
     /** Adds a task decorator to an executor that takes one. A {@code @GuardedJob} follows only the two usual kinds. */
-    static void decorate(Object executor) {
+    static void decorateIfKnown(Object executor) {
         if (executor instanceof ThreadPoolTaskExecutor
                 || (executor instanceof SimpleAsyncTaskExecutor && !(executor instanceof TaskScheduler))) {
-            if (!addDecorator(executor, task -> inQueue(task, GuardedRuns::handOver))) {
-                NOT_FOLLOWED.log("type=" + executor.getClass().getName());
-            }
+            decorate(executor);
         } else if (executor instanceof ConcurrentTaskExecutor) {
             Optional.ofNullable(new DirectFieldAccessor(executor).getPropertyValue("adaptedExecutor"))
-                    .ifPresent(AsyncCalls::decorate);
+                    .ifPresent(AsyncCalls::decorateIfKnown);
         } else if (executor instanceof TaskExecutorAdapter) {
             addDecorator(executor, task -> inQueue(task, SessionGuard::handOver));
         } else if (executor instanceof ThreadPoolTaskScheduler || executor instanceof SimpleAsyncTaskExecutor) {
@@ -75,6 +73,13 @@ public final class AsyncCalls {
                     task -> task instanceof RunnableScheduledFuture<?> scheduled && scheduled.isPeriodic()
                             ? task
                             : handedOver(task, SessionGuard::handOver));
+        }
+    }
+
+    /** Has an executor of the usual kinds pass on both guards. */
+    static void decorate(Object executor) {
+        if (!addDecorator(executor, task -> inQueue(task, GuardedRuns::handOver))) {
+            NOT_FOLLOWED.log("type=" + executor.getClass().getName());
         }
     }
 

@@ -59,7 +59,7 @@ public final class WatchedDataSources implements BeanPostProcessor {
     @Override
     public Object postProcessBeforeInitialization(Object bean, String name) {
         if (bean instanceof TaskExecutor && hasJob.obtain()) {
-            AsyncCalls.decorate(bean);
+            AsyncCalls.decorateIfKnown(bean);
         }
         return bean;
     }
