@@ -59,7 +59,7 @@ class TransitTest extends OnReleasedKeys {
         }
     }
 
-    /** Only the field {@code released} tells the move that it need not wait for the holder. */
+    /** Only the field "released" tells the move that it need not wait for the holder. */
     @ParameterizedTest
     @EnumSource(from = "FIFTH")
     void aMoveCopiesALockThatOnlyKeepsItsMinimumTime(Release release, @TempDir Path directory)
