@@ -39,7 +39,7 @@ class TransitTest extends OnReleasedKeys {
         endTheLeasesOfTheRelease();
         try (LocalCluster targetNode = LocalCluster.ofOne(directory)) {
             EtcdClient targetClient = targetNode.client(LocalCluster.ONLY);
-            List<KeyDump.Key> targetKeys = KeyDump.read(release.fixture("transit/target/keys.jsonl"));
+            List<KeyDump.Key> targetKeys = KeyDump.read(release.fixture("transit/destination/keys.jsonl"));
             KeyDump.load(targetKeys, targetClient);
             KeyDump.leases(targetKeys).forEach(targetClient::revoke);
             LeaseStore target = targetNode.store(LocalCluster.ONLY);

@@ -73,7 +73,8 @@ public final class TransitFixture {
                                         && !key.value().contains(FINISHED)));
             }
             save(sourceNode.client(LocalCluster.ONLY), fixture.resolve("source"));
-            save(target, fixture.resolve("target"));
+            // Git ignores a directory named "target".
+            save(target, fixture.resolve("destination"));
         }
     }
 
