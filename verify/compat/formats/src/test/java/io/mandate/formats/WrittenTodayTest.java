@@ -129,7 +129,7 @@ class WrittenTodayTest {
 
         // The candidates and histories of the movers depend on how their steps interleave.
         Predicate<String> read = key -> key.matches("mandate/origin/[=+]shedlock|shedlock/.*/lock");
-        for (String store : List.of("source", "target")) {
+        for (String store : List.of("source", "destination")) {
             assertThat(shapesOfKeys(today.resolve(store), read))
                     .as(store)
                     .isEqualTo(shapesOfKeys(Release.FIFTH.fixture("transit/" + store), read));
