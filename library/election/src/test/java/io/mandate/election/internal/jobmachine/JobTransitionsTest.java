@@ -193,6 +193,22 @@ class JobTransitionsTest {
                     "Waiting Beginning Claiming Held Retired Following",
                     "storeFailed Release"),
             new Story(
+                    "a later term that has taken the job keeps the slot from beginning",
+                    script -> script.leading("a")
+                            .edit(job -> job.heldBy("shop", 9))
+                            .second(10)
+                            .answerAll(),
+                    "Waiting Beginning Retired",
+                    "superseded EndTerm"),
+            new Story(
+                    "a job that another election has taken is left to it",
+                    script -> script.leading("a")
+                            .edit(job -> job.heldBy("other", 3))
+                            .second(10)
+                            .answerAll(),
+                    "Waiting Beginning Reading CheckingHolder Yielding",
+                    ""),
+            new Story(
                     "a later claim ends the term",
                     script -> script.leading("a")
                             .put("a/slot", "1970-01-01T00:00:10Z 9 -")
