@@ -2,7 +2,6 @@ package io.mandate.election.internal.sql;
 
 import io.mandate.election.spi.jdbc.SqlStates;
 import java.sql.SQLException;
-import java.sql.SQLRecoverableException;
 import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTimeoutException;
 import java.sql.SQLTransientConnectionException;
@@ -52,11 +51,8 @@ public final class SqlFailures {
     private static final List<String> REFUSED_STATEMENTS =
             List.of("0A", "21", "22", "25006", "3F", "42", "44", "45", "55P03", "HYT00");
 
-    /** A broken or refused connection; a server that is stopping, starting or full; the same on H2. */
-    private static final List<String> NO_SESSION = List.of("08", "57P", "53300", "90067", "90098", "90121");
-
-    /** Errors of MySQL with a general state: a lock timeout, a read-only server (2), and MariaDB's ended session. */
-    private static final Set<Integer> OUTAGES_OF_MYSQL = Set.of(1205, 1290, 1836, 1927);
+    /** Errors of MySQL with a general state: a lock timeout, and a read-only server (2). */
+    private static final Set<Integer> OUTAGES_OF_MYSQL = Set.of(1205, 1290, 1836);
 
     /** More than frameworks wrap around an SQLException; bounds the search if causes form a ring. */
     private static final int CAUSES_MAX = 16;
@@ -75,9 +71,8 @@ public final class SqlFailures {
 
     /** True if the same work can succeed when the database is back, or other transactions have ended. */
     public static boolean isOutage(Throwable failure) {
-        return hasCause(failure, state -> NO_SESSION.stream().anyMatch(state::startsWith))
+        return SqlStates.isOutage(failure)
                 || hasCause(failure, SQLTransientConnectionException.class)
-                || hasCause(failure, SQLRecoverableException.class)
                 || isConflict(failure)
                 || hasCause(failure, Set.of("55P03", "HYT00")::contains)
                 || causes(failure)

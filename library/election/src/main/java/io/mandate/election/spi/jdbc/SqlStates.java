@@ -1,8 +1,11 @@
 package io.mandate.election.spi.jdbc;
 
 import java.sql.SQLException;
+import java.sql.SQLRecoverableException;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Determines the SQLState of a failure, even for drivers that report no state or a misleading state: the drivers of SQL
@@ -22,6 +25,15 @@ public final class SqlStates {
 
     /** mssql-jdbc appends the server's "state" to S000, a number that only tells where an error was raised. */
     private static final Pattern OF_SQL_SERVER = Pattern.compile("S0\\d{3,}");
+
+    /** A broken or refused connection; a server that is stopping, starting or full; the same on H2. */
+    private static final Pattern OUTAGES = Pattern.compile("08.*|57P.*|53300|90067|90098|90121");
+
+    /** MariaDB's code for an ended session. Its state, 70100, is also that of a statement that was cancelled. */
+    private static final int CONNECTION_KILLED = 1927;
+
+    /** More than frameworks wrap around an SQLException; bounds the search if causes form a ring. */
+    private static final int CAUSES_MAX = 16;
 
     private SqlStates() {}
 
@@ -50,6 +62,26 @@ public final class SqlStates {
         }
         // MariaDB's driver throws the JDK's own exceptions, with the server's state.
         return state.equals(GENERAL) ? ofMySql(code, state) : state;
+    }
+
+    /**
+     * Returns whether the failure or one of its causes says that the database is away: there is no connection, the
+     * server is starting, stopping or full, or it has ended the session. Conflicts and lock timeouts are no outages,
+     * and a pool's timeout is one only if its state or its cause says so.
+     *
+     * @since 0.1
+     */
+    public static boolean isOutage(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .anyMatch(cause -> cause instanceof SQLException sql && tellsOfOutage(sql));
+    }
+
+    private static boolean tellsOfOutage(SQLException failure) {
+        String state = of(failure);
+        return failure instanceof SQLRecoverableException
+                || OUTAGES.matcher(state).matches()
+                || (failure.getErrorCode() == CONNECTION_KILLED && (state.equals("70100") || state.equals(GENERAL)));
     }
 
     private static String ofMySql(int code, String state) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.sql.SQLRecoverableException;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -48,11 +49,11 @@ final class SqlFailures {
     /** A server of MySQL that is read-only (3). A node of Galera that has left its cluster. */
     private static final Set<Integer> UNSOUND_CODES = Set.of(1290, 1792, 1836, 1047);
 
-    /**
-     * No connection, unless it was rejected (08004, or 08P01 from PgBouncer); PostgreSQL while it starts, shuts down or
-     * keeps a database closed.
-     */
-    private static final Pattern OUTAGES = Pattern.compile("08(?!004|P01).*|57P.*|55000");
+    /** A server that is up rejects one more login: in general, as PgBouncer, and as a PostgreSQL that is full. */
+    private static final Set<String> REJECTIONS = Set.of("08004", "08P01", "53300");
+
+    /** At a login: PostgreSQL keeps the database closed. */
+    private static final String CLOSED_DATABASE = "55000";
 
     private SqlFailures() {}
 
@@ -96,10 +97,17 @@ final class SqlFailures {
 
     /** Whether a login has failed as anybody's would have at that moment. A pool may have wrapped the failure. */
     static boolean isOutage(Throwable thrown) {
-        return thrown instanceof IOException
-                || (thrown instanceof SQLException failure
-                        && OUTAGES.matcher(state(failure)).matches())
-                || (thrown.getCause() != null && isOutage(thrown.getCause()));
+        return hasCause(thrown, IOException.class::isInstance)
+                || hasState(thrown, CLOSED_DATABASE::equals)
+                || (SqlStates.isOutage(thrown) && !hasState(thrown, REJECTIONS::contains));
+    }
+
+    private static boolean hasState(Throwable thrown, Predicate<String> matches) {
+        return hasCause(thrown, cause -> cause instanceof SQLException failure && matches.test(state(failure)));
+    }
+
+    private static boolean hasCause(Throwable thrown, Predicate<Throwable> matches) {
+        return matches.test(thrown) || (thrown.getCause() != null && hasCause(thrown.getCause(), matches));
     }
 
     static boolean isDuplicate(SQLException failure) {

@@ -42,7 +42,7 @@ class ConnectionsBesidePoolTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"57P03", "57P01", "55000", "08S01", "08001"})
+    @ValueSource(strings = {"57P03", "57P01", "55000", "08S01", "08001", "90067"})
     void aServerThatStartsOrShutsDownIsNoReasonToWarn(String state) throws SQLException {
         assertThat(warningsAfter(new SQLException(message, state))).isEmpty();
     }

@@ -5,6 +5,7 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.job.Unguarded;
 import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.election.spi.jdbc.Callers;
+import io.mandate.election.spi.jdbc.SqlStates;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -127,7 +128,9 @@ public final class SuspendedFence implements TransactionSynchronization {
         try (Statement statement = fenced.createStatement()) {
             return statement.execute("SELECT 1");
         } catch (SQLException refused) {
-            return !fenced.isClosed() && !String.valueOf(refused.getSQLState()).matches("08...|70100");
+            // MySQL may report a query whose session is being ended only as interrupted.
+            boolean interrupted = "70100".equals(refused.getSQLState());
+            return !fenced.isClosed() && !interrupted && !SqlStates.isOutage(refused);
         }
     }
 }
