@@ -3,7 +3,9 @@ package io.mandate.spring.boot.autoconfigure;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.sql.SQLException;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadata;
 import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider;
 
 /**
@@ -19,18 +21,23 @@ final class PoolsBehindProxies implements BeanPostProcessor {
         // An application's own provider may be injected by its class.
         return bean instanceof DataSourcePoolMetadataProvider provider
                         && bean.getClass().getName().startsWith("org.springframework.boot.")
-                ? (DataSourcePoolMetadataProvider) dataSource -> provider.getDataSourcePoolMetadata(pool(dataSource))
+                ? (DataSourcePoolMetadataProvider) dataSource -> ask(provider, dataSource)
                 : bean;
     }
 
-    /** A proxy may stand before the pool, and before each data source that wraps it. */
-    private static DataSource pool(DataSource dataSource) {
+    /**
+     * Returns the innermost answer. A proxy may stand before the pool, before each data source that wraps it, and
+     * before the one from which the pool takes its connections.
+     */
+    private static @Nullable DataSourcePoolMetadata ask(DataSourcePoolMetadataProvider provider, DataSource source) {
+        DataSourcePoolMetadata outer = provider.getDataSourcePoolMetadata(source);
         try {
-            return dataSource.isWrapperFor(WatchedDataSource.class)
-                    ? pool(dataSource.unwrap(WatchedDataSource.class).unwatched())
-                    : dataSource;
+            DataSourcePoolMetadata inner = outer != null && source.isWrapperFor(WatchedDataSource.class)
+                    ? ask(provider, source.unwrap(WatchedDataSource.class).unwatched())
+                    : null;
+            return inner == null ? outer : inner;
         } catch (SQLException | RuntimeException asWithoutTenant) {
-            return dataSource;
+            return outer;
         }
     }
 }
