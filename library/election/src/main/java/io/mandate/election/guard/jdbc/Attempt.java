@@ -3,11 +3,8 @@ package io.mandate.election.guard.jdbc;
 import io.mandate.election.Term;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.OutcomeUnknownException;
-import io.mandate.election.internal.fence.Fencing;
-import io.mandate.election.internal.fence.Operations;
-import io.mandate.election.internal.fence.Passage;
+import io.mandate.election.internal.fence.GuardedTransaction;
 import io.mandate.election.internal.loan.Loan;
-import io.mandate.election.internal.sql.Sql;
 import io.mandate.election.internal.sql.SqlFailures;
 import io.mandate.election.internal.sql.Transaction;
 import io.mandate.election.spi.jdbc.SqlStates;
@@ -17,9 +14,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt of a guarded write in a transaction that the guard manages: it passes the fence, runs the work and
- * commits. A temporary mark in the fence row proves that the database has not rolled the transaction back in between.
- * Confined to its thread. The outcome is classified as follows:
+ * One attempt of a guarded write in a transaction that the guard manages. It lends the connection of a
+ * {@link GuardedTransaction} to the work, and finds out whether the work has committed by itself. Confined to its
+ * thread. The outcome is classified as follows:
  *
  * <pre>
  * written       the fence still had this transaction's mark after the work, and the commit returned
@@ -30,19 +27,18 @@ import org.jspecify.annotations.Nullable;
 final class Attempt {
     /** What a write does under the fence. */
     interface Step<T extends @Nullable Object> {
-        T run(Attempt attempt, Passage passage) throws Exception;
+        T run(Attempt attempt) throws Exception;
     }
 
     private final Transaction transaction;
-    private final Fencing fence;
+    private final GuardedTransaction guarded;
     private final String resource;
     private final Term term;
     private final Loan loan;
-    private @Nullable Sql postponed;
 
-    Attempt(Transaction transaction, Fencing fence, String resource, Term term) {
+    Attempt(Transaction transaction, GuardedTransaction guarded, String resource, Term term) {
         this.transaction = transaction;
-        this.fence = fence;
+        this.guarded = guarded;
         this.resource = resource;
         this.term = term;
         this.loan = new Loan(transaction.connection());
@@ -61,22 +57,18 @@ final class Attempt {
     }
 
     /** As {@link #lend}, unless an operation with this id was done before. */
-    String lendOnce(Operations operations, Passage passage, String id, GuardedWork<Connection, String> operation)
-            throws Exception {
-        Operations.Outcome outcome =
-                operations.unlessDone(transaction.connection(), passage, id, own -> lend(operation));
-        postponed = outcome.postponed();
-        return outcome.result();
+    String lendOnce(String id, GuardedWork<Connection, String> operation) throws Exception {
+        return guarded.once(id, own -> lend(operation));
     }
 
     /** Returns if it was written. Every exception but {@link OutcomeUnknownException} says that it was not. */
     <T extends @Nullable Object> T run(Step<T> step) throws Exception {
-        Passage passage = fence.advanceAndMark(transaction, term);
+        guarded.begin(transaction);
         try {
-            T result = step.run(this, passage);
+            T result = step.run(this);
             term.requireValid(Duration.ZERO);
-            requireWhole(passage);
-            commit();
+            requireWhole();
+            guarded.commit(transaction);
             return result;
         } catch (OutcomeUnknownException unknown) {
             throw unknown;
@@ -85,29 +77,12 @@ final class Attempt {
         }
     }
 
-    private void requireWhole(Passage passage) throws SQLException {
+    private void requireWhole() throws SQLException {
         // A mark that the work has committed survives a later rollback, and so proves nothing about it.
         boolean markMayDeceive = loan.continuity().isInDoubt() && loan.hasLostAConflict();
         boolean mayHaveLostLock = loan.continuity().isInDoubt() || loan.failure() != null;
-        if (markMayDeceive || !fence.unmark(transaction.connection(), passage, postponed, mayHaveLostLock)) {
+        if (markMayDeceive || !guarded.tryConfirm(mayHaveLostLock)) {
             throw rolledBack(loan.failure());
-        }
-        term.requireValid(Duration.ZERO);
-    }
-
-    private void commit() throws SQLException {
-        try {
-            transaction.commit();
-        } catch (SQLException | RuntimeException failure) {
-            if (failure instanceof SQLException answer && SqlFailures.provesRollback(answer)) {
-                throw answer;
-            }
-            throw new OutcomeUnknownException(
-                    resource,
-                    "the connection broke during the commit, or the commit failed without proof of a rollback ("
-                            + SqlFailures.summary(failure)
-                            + "); repeat the write if it was done by once(…), else read first",
-                    failure);
         }
     }
 

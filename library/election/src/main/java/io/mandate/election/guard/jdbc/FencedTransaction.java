@@ -5,9 +5,7 @@ import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.OutcomeUnknownException;
-import io.mandate.election.internal.fence.Fencing;
-import io.mandate.election.internal.fence.Operations;
-import io.mandate.election.internal.fence.Passage;
+import io.mandate.election.internal.fence.GuardedTransaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 
@@ -28,23 +26,14 @@ import java.sql.SQLException;
  * <p>Roll the transaction back after any exception. This class is not thread-safe.
  */
 public final class FencedTransaction {
-    private final Connection connection;
+    private final GuardedTransaction transaction;
     private final Term term;
     private final String resource;
-    private final Fencing fence;
-    private final Operations operations;
-    private final Passage passage;
-    private boolean confirmed;
 
-    /** Fences the connection's transaction. */
-    FencedTransaction(Connection connection, Term term, String resource, Fencing fence, Operations operations)
-            throws SQLException {
-        this.connection = connection;
+    FencedTransaction(GuardedTransaction transaction, Term term, String resource) {
+        this.transaction = transaction;
         this.term = term;
         this.resource = resource;
-        this.fence = fence;
-        this.operations = operations;
-        this.passage = fence.enter(connection, term);
     }
 
     /**
@@ -58,11 +47,8 @@ public final class FencedTransaction {
      */
     public String once(String operationId, GuardedWork<Connection, String> operation) throws SQLException {
         Guard.requireName("operation id", operationId);
-        requireUnconfirmed();
         try {
-            return operations
-                    .unlessDone(connection, passage, operationId, operation)
-                    .result();
+            return transaction.once(operationId, operation);
         } catch (SQLException ofDatabase) {
             throw ofDatabase;
         } catch (Exception ofWork) {
@@ -81,22 +67,52 @@ public final class FencedTransaction {
      * @throws IllegalStateException if this method was called before
      */
     public void confirm() throws SQLException {
-        requireUnconfirmed();
-        confirmed = true;
-        if (connection.getAutoCommit() || !fence.unmark(connection, passage, null, true)) {
-            throw new OutcomeUnknownException(
-                    resource,
-                    "the fence was lost before the commit: the database rolled back after an error that was caught,"
-                            + " such as a deadlock, or a statement committed; roll back, and let such errors pass;"
-                            + " nothing is written then, unless a statement committed",
-                    null);
-        }
+        transaction.confirm();
     }
 
-    private void requireUnconfirmed() {
-        if (confirmed) {
-            throw new IllegalStateException("the transaction on " + resource
-                    + " was confirmed before: commit it, and call enter(…) in the next one");
-        }
+    /**
+     * Fences the connection's transaction as {@link JdbcGuard#enter} does, or passes its fence again.
+     *
+     * @since 0.1
+     */
+    public void enter(Connection connection) throws SQLException {
+        transaction.enter(connection);
+    }
+
+    /**
+     * Returns whether the transaction has a fence that is neither confirmed nor {@link #undone}.
+     *
+     * @since 0.1
+     */
+    public boolean isFenced() {
+        return transaction.isFenced();
+    }
+
+    /**
+     * Notes that the transaction was rolled back to a savepoint that is older than its fence.
+     *
+     * @since 0.1
+     */
+    public void undone() {
+        transaction.undone();
+    }
+
+    /**
+     * Does what {@link #confirm} does, and also checks the term. A fence that was {@link #undone} is passed again.
+     *
+     * @since 0.1
+     */
+    public void beforeCommit(Connection connection) throws SQLException {
+        transaction.beforeCommit(connection);
+    }
+
+    /**
+     * Call this method if the rollback has failed. It throws as {@link JdbcGuard#throwIfEvicted} does, unless the fence
+     * was confirmed, because the commit may have been sent then.
+     *
+     * @since 0.1
+     */
+    public void sessionLost(Exception failure) {
+        transaction.sessionLost(failure);
     }
 }

@@ -6,24 +6,18 @@ import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.OutcomeUnknownException;
-import io.mandate.election.internal.fence.Eviction;
-import io.mandate.election.internal.fence.FencePurge;
-import io.mandate.election.internal.fence.Fencing;
-import io.mandate.election.internal.fence.GuardSchema;
+import io.mandate.election.internal.fence.GuardAccess;
+import io.mandate.election.internal.fence.GuardedResource;
+import io.mandate.election.internal.fence.GuardedTransaction;
 import io.mandate.election.internal.fence.JdbcGuardOptions;
-import io.mandate.election.internal.fence.Operations;
-import io.mandate.election.internal.fence.TableCreation;
 import io.mandate.election.internal.loan.LentObject;
 import io.mandate.election.internal.sql.SqlFailures;
 import io.mandate.election.internal.sql.Transaction;
 import io.mandate.election.spi.retry.Backoff;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLFeatureNotSupportedException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -87,28 +81,24 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
     /** With the pauses between them about a second, in which a conflict with each of as many other writers can pass. */
     static final int TRIES_MAX = 10;
 
-    /** How often a write that has lost its session asks whether a successor has come. */
-    private static final int PROBES_MAX = 5;
-
     private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(4), Duration.ofMillis(250));
 
-    private final DataSource dataSource;
+    private final GuardedResource resource;
     private final JdbcGuardOptions options;
-    private final GuardSchema schema;
-    private final Fencing fence;
-    private final Operations operations;
     private final Writers writers = new Writers();
 
     static {
         LentObject.defineClasses();
+        GuardAccess.install(guard -> ((JdbcGuard) guard).resource);
     }
 
     JdbcGuard(DataSource dataSource, JdbcGuardOptions options) {
-        this.dataSource = dataSource;
-        this.options = options;
-        this.schema = new GuardSchema(options.schema());
-        this.fence = new Fencing(dataSource, options, schema);
-        this.operations = new Operations(options, schema);
+        this(new GuardedResource(dataSource, options));
+    }
+
+    private JdbcGuard(GuardedResource resource) {
+        this.resource = resource;
+        this.options = resource.options();
     }
 
     /** Returns a builder for a guard on this database. All candidates must use the same database. */
@@ -128,8 +118,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
      */
     public void createTables() {
         try {
-            new TableCreation(dataSource, schema).run();
-            fence.prepare();
+            resource.createTables();
         } catch (SQLException failure) {
             throw new GuardException(
                     "the tables of the guard of " + options.resource() + " could not be created: "
@@ -151,7 +140,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
      */
     @Override
     public <T extends @Nullable Object> T update(Term term, GuardedWork<Connection, T> work) {
-        return exclusively(term, (attempt, passage) -> attempt.lend(work));
+        return exclusively(term, attempt -> attempt.lend(work));
     }
 
     /**
@@ -163,7 +152,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
     @Override
     public String once(Term term, String operationId, GuardedWork<Connection, String> operation) {
         Guard.requireName("operation id", operationId);
-        return exclusively(term, (attempt, passage) -> attempt.lendOnce(operations, passage, operationId, operation));
+        return exclusively(term, attempt -> attempt.lendOnce(operationId, operation));
     }
 
     /**
@@ -189,8 +178,19 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
      * unless every {@code SQLException} in the transaction leads to a rollback.
      */
     public FencedTransaction enter(Term term, Connection connection) throws SQLException {
-        prepare(term, connection);
-        return new FencedTransaction(connection, term, options.resource(), fence, operations);
+        FencedTransaction fenced = transaction(term);
+        fenced.enter(connection);
+        return fenced;
+    }
+
+    /**
+     * Returns an object that has yet to {@linkplain FencedTransaction#enter enter} a transaction. This method is for
+     * integrations, which follow a framework's transaction from before its fence to its end.
+     *
+     * @since 0.1
+     */
+    public FencedTransaction transaction(Term term) {
+        return new FencedTransaction(resource.transaction(term), term, options.resource());
     }
 
     /**
@@ -208,8 +208,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
      */
     @Override
     public void fence(Term term, Connection connection) throws SQLException {
-        prepare(term, connection);
-        fence.advance(connection, term);
+        resource.fence(term, connection);
     }
 
     /**
@@ -223,18 +222,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
 
     /** Deletes the expired fences of all resources now. Writes start that by themselves, in the background. */
     void purge() throws SQLException {
-        new FencePurge(dataSource, options, schema).run();
-    }
-
-    private void prepare(Term term, Connection connection) throws SQLException {
-        if (connection.getAutoCommit()) {
-            throw new IllegalArgumentException(
-                    "the connection commits after every statement, which would unlock the fence of "
-                            + options.resource()
-                            + " before the write: begin a transaction, or let the guard do so by update(…)");
-        }
-        term.requireValid(Duration.ZERO);
-        limitIdleness(connection);
+        resource.purge();
     }
 
     private <T extends @Nullable Object> T exclusively(Term term, Attempt.Step<T> step) {
@@ -244,7 +232,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
                     + "connection that the work was given");
         }
         // A successor must reach the database to end a predecessor that hangs in this process.
-        long queue = fence.evicts() ? term.token() : 0;
+        long queue = resource.evicts() ? term.token() : 0;
         try {
             if (!writers.enter(queue, options.lockTimeout())) {
                 throw nothingWritten(
@@ -297,31 +285,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
      * @since 0.1
      */
     public void throwIfEvicted(Term term, Exception failure) {
-        if (!fence.evicts()) {
-            return;
-        }
-        try {
-            // The successor may still be on its way to the row, and may end the session of a probe too.
-            for (int probes = 1; probe(term) && probes < PROBES_MAX; probes++) {
-                LockSupport.parkNanos(Eviction.GRACE.toNanos());
-            }
-        } catch (GuardException | TermEndedException over) {
-            over.addSuppressed(failure);
-            throw over;
-        }
-    }
-
-    /** Throws if the fence refuses a term, and writes nothing. Returns whether it is worth asking again. */
-    private boolean probe(Term term) {
-        term.requireValid(Duration.ZERO);
-        boolean connected = false;
-        try (Transaction neverCommitted = Transaction.begin(dataSource, null)) {
-            connected = true;
-            fence.advance(neverCommitted.connection(), term);
-            return true;
-        } catch (SQLException noAnswer) {
-            return connected && !SqlFailures.isTimeout(noAnswer);
-        }
+        resource.transaction(term).sessionLost(failure);
     }
 
     private GuardException nothingWritten(String why, @Nullable Exception cause) {
@@ -329,34 +293,17 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
     }
 
     private <T extends @Nullable Object> T attempt(Term term, Attempt.Step<T> step) throws Exception {
-        Transaction transaction = Transaction.begin(dataSource, options.isolation());
+        Transaction transaction = Transaction.begin(resource.dataSource(), options.isolation());
+        GuardedTransaction guarded = resource.transaction(term);
         try (transaction) {
-            limitIdleness(transaction.connection());
-            return new Attempt(transaction, fence, options.resource(), term).run(step);
+            return new Attempt(transaction, guarded, options.resource(), term).run(step);
         } catch (GuardException | TermEndedException verdict) {
             throw verdict;
         } catch (Exception failure) {
             if (transaction.isBroken() && SqlFailures.isOfDatabase(failure)) {
-                throwIfEvicted(term, failure);
+                guarded.sessionLost(failure);
             }
             throw failure;
-        }
-    }
-
-    private void limitIdleness(Connection connection) throws SQLException {
-        Duration timeout = options.idleTransactionTimeout();
-        if (timeout == null) {
-            return;
-        }
-        String product = connection.getMetaData().getDatabaseProductName();
-        if (!product.equals("PostgreSQL")) {
-            throw new SQLFeatureNotSupportedException("the idle transaction timeout is PostgreSQL's, and this is "
-                    + product + "; omit it, and have the server end idle transactions or sessions by its own settings");
-        }
-        try (Statement statement = connection.createStatement()) {
-            // The setting ends with the transaction. Pgpool-II would send a SET to its standby too, which then idles.
-            statement.execute("/*NO LOAD BALANCE*/ SELECT set_config('idle_in_transaction_session_timeout', '"
-                    + timeout.toMillis() + "', true)");
         }
     }
 

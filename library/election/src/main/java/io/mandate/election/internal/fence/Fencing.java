@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * a stale term, and otherwise stores the term's token. This is called passing the fence. The statements come from the
  * {@link FenceLock} for the connected database. Thread-safe.
  */
-public final class Fencing {
+final class Fencing {
     /** The limit of attempts to lock the row. One fails only if another term took the row, or the snapshot is old. */
     private static final int ROUNDS_MAX = 4;
 
@@ -37,7 +37,7 @@ public final class Fencing {
     /** Null until a connection has shown which database it is. */
     private volatile @Nullable FenceLock way;
 
-    public Fencing(DataSource dataSource, JdbcGuardOptions options, GuardSchema schema) {
+    Fencing(DataSource dataSource, JdbcGuardOptions options, GuardSchema schema) {
         this.dataSource = dataSource;
         this.options = options;
         this.schema = schema;
@@ -46,13 +46,13 @@ public final class Fencing {
     }
 
     /** Whether a successor ends the transactions of its predecessors; false while the database is unknown. */
-    public boolean evicts() {
+    boolean evicts() {
         FenceLock known = way;
         return known != null && known.evicts();
     }
 
     /** Detects the database ahead of the first write, and records for the SQL functions whether Pgpool-II is in use. */
-    public void prepare() throws SQLException {
+    void prepare() throws SQLException {
         try (Transaction transaction = Transaction.begin(dataSource, null)) {
             FenceTable table = FenceTable.of(transaction.connection(), schema, options);
             way(table);
@@ -70,12 +70,12 @@ public final class Fencing {
      *     snapshot lacks a write of an earlier term
      * @throws SQLTimeoutException if another transaction kept the row for longer than the lock timeout
      */
-    public void advance(Connection connection, Term term) throws SQLException {
+    void advance(Connection connection, Term term) throws SQLException {
         passInCallers(connection, term, Marking.NONE);
     }
 
     /** As {@link #advance}, as the first statement of the guard's own transaction, which it marks. */
-    public Passage advanceAndMark(Transaction transaction, Term term) throws SQLException {
+    Passage advanceAndMark(Transaction transaction, Term term) throws SQLException {
         FenceTable table = FenceTable.of(transaction.connection(), schema, options);
         // Some pools without auto-commit lend a connection with the snapshot of its last borrower.
         boolean mayHaveSnapshot = !transaction.isNew() && way(table).mayHaveSnapshot(table.connection());
@@ -86,7 +86,7 @@ public final class Fencing {
     }
 
     /** As {@link #advance}, and marks a transaction that may have a mark already. */
-    public Passage enter(Connection connection, Term term) throws SQLException {
+    Passage enter(Connection connection, Term term) throws SQLException {
         return passInCallers(connection, term, Marking.NESTED);
     }
 
@@ -96,7 +96,7 @@ public final class Fencing {
      * @param postponed as in {@link Operations.Outcome}
      * @param mayWait false if no statement has failed or may have committed, so that the transaction has the lock
      */
-    public boolean unmark(Connection connection, Passage passage, @Nullable Sql postponed, boolean mayWait)
+    boolean unmark(Connection connection, Passage passage, @Nullable Sql postponed, boolean mayWait)
             throws SQLException {
         FenceTable table = FenceTable.of(connection, schema, options);
         Sql unmarking = table.unmarking(passage.term(), passage.mark());
@@ -120,7 +120,7 @@ public final class Fencing {
             }
             check.requireSafe(table.connection(), term);
             TermAccess.stateOf(term).admitted(table.resource());
-            return new Passage(term, written.mark(), marking == Marking.FIRST, mayHaveSnapshot);
+            return new Passage(term, written.mark(), marking == Marking.FIRST, mayHaveSnapshot, written.takes());
         } catch (SQLException failure) {
             if (table.dialect() == Dialect.MYSQL && failure.getErrorCode() == CHANGED_SINCE_SNAPSHOT) {
                 throw new SQLTransactionRollbackException(

@@ -57,6 +57,18 @@ public record JdbcGuardOptions(
         }
     }
 
+    JdbcGuardOptions withResource(String other) {
+        return new JdbcGuardOptions(
+                other,
+                schema,
+                isolation,
+                lockTimeout,
+                idleTransactionTimeout,
+                endsStaleTransactions,
+                retentionAge,
+                retentionCount);
+    }
+
     static void requireLockTimeout(Duration lockTimeout) {
         if (lockTimeout.compareTo(Duration.ofSeconds(1)) < 0
                 || lockTimeout.compareTo(LOCK_TIMEOUT_MAX) > 0

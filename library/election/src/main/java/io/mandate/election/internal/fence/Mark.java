@@ -9,7 +9,7 @@ package io.mandate.election.internal.fence;
  * lock and the changes until then. Counting versions would not do: another writer of the same term, who waited for the
  * row, reaches the same count.
  */
-public final class Mark {
+final class Mark {
     /** The version while the transaction holds the row. */
     final FenceVersion own;
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * otherwise runs the work and records its result in the same transaction. The transaction must already have locked the
  * resource's fence row. Thread-safe.
  */
-public final class Operations {
+final class Operations {
     /**
      * Counts the operations that this process records, by the hash of the resource. If the count is unchanged after the
      * work, no nested operation has run, and the table need not be read again.
@@ -32,7 +32,7 @@ public final class Operations {
      * @param postponed the INSERT that records it, if that is left to {@link Fencing#unmark} to save a request. That
      *     happens only in the guard's own transactions on PostgreSQL
      */
-    public record Outcome(String result, @Nullable Sql postponed) {}
+    record Outcome(String result, @Nullable Sql postponed) {}
 
     private record Running(Thread thread, String operationId) {}
 
@@ -44,7 +44,7 @@ public final class Operations {
 
     private volatile long tokenWithPlainReads = -1;
 
-    public Operations(JdbcGuardOptions options, GuardSchema schema) {
+    Operations(JdbcGuardOptions options, GuardSchema schema) {
         this.options = options;
         this.schema = schema;
         this.retention = Retention.declare(options.resource(), options.retentionAge(), options.retentionCount());
@@ -56,7 +56,7 @@ public final class Operations {
      *
      * @throws IllegalStateException if the operation runs within itself
      */
-    public Outcome unlessDone(
+    Outcome unlessDone(
             Connection connection, Passage passage, String operationId, GuardedWork<Connection, String> operation)
             throws Exception {
         OperationTable table = new OperationTable(

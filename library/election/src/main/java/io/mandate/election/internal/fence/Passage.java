@@ -9,5 +9,6 @@ import io.mandate.election.Term;
  * @param isGuardsOwn whether the guard has begun the transaction, and not its caller
  * @param mayHaveSnapshot whether the transaction may read from a snapshot that is older than its lock, and so miss what
  *     other transactions of its term have written
+ * @param takesOver whether the transaction has created the row, or has taken it from another term
  */
-public record Passage(Term term, Mark mark, boolean isGuardsOwn, boolean mayHaveSnapshot) {}
+record Passage(Term term, Mark mark, boolean isGuardsOwn, boolean mayHaveSnapshot, boolean takesOver) {}

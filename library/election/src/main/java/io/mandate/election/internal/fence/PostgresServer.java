@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param isPostgres false for another product that speaks its protocol
  * @param showsLocks whether the user may take advisory locks and read {@code pg_locks}
  */
-record PostgresServer(boolean isPostgres, boolean showsLocks, Route route, TagBudget budget) {
+public record PostgresServer(boolean isPostgres, boolean showsLocks, Route route, TagBudget budget) {
     /**
      * The row of the fences' table that keeps every guard and function from ending sessions. A function cannot see that
      * its caller came through Pgpool-II, and nobody can see that of another session.
@@ -53,6 +53,11 @@ record PostgresServer(boolean isPostgres, boolean showsLocks, Route route, TagBu
         }
         PostgresServer asked = ask(connection, timeout);
         return ASKED.computeIfAbsent(asked.route == Route.UNKNOWN ? ofKind : login, first -> asked);
+    }
+
+    /** Whether a transaction is in PostgreSQL itself, and may read {@code pg_locks}. */
+    public static boolean showsLocksTo(Connection connection) throws SQLException {
+        return Dialect.of(connection) == Dialect.POSTGRESQL && of(connection, Sql.UNTIMED).showsLocks;
     }
 
     /** Whether a table is in PostgreSQL itself, for whose planner some statements are shaped. */

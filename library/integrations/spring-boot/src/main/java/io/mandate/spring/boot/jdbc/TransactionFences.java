@@ -9,12 +9,10 @@ import io.mandate.spring.boot.internal.SuspendedFence;
 import io.mandate.spring.boot.internal.jpa.EarlierEntities;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -27,38 +25,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 final class TransactionFences implements TransactionSynchronization {
     /** One guard and term. */
-    private static final class Fence {
-        private final JdbcGuard guard;
-        private final JdbcTemplate jdbc;
-        private final Term term;
-        private final long number;
-
-        /** Null if fencing has failed, a rollback to a savepoint has undone it, or it was confirmed. */
-        private @Nullable FencedTransaction held;
-
-        Fence(JdbcGuard guard, JdbcTemplate jdbc, Term term, long number) {
-            this.guard = guard;
-            this.jdbc = jdbc;
-            this.term = term;
-            this.number = number;
-        }
-
-        void requireHeld() {
-            term.requireValid(Duration.ZERO);
-            jdbc.execute((ConnectionCallback<Boolean>) connection -> {
-                if (held == null) {
-                    // What the enclosing transaction wrote after the nested one failed is guarded all the same.
-                    guard.fence(term, connection);
-                } else {
-                    held.confirm();
-                    // A listener that runs before the commit, but after this, enters anew.
-                    held = null;
-                }
-                return true;
-            });
-            term.requireValid(Duration.ZERO);
-        }
-    }
+    private record Fence(JdbcGuard guard, JdbcTemplate jdbc, Term term, long number, FencedTransaction transaction) {}
 
     /** The transaction's fences, in the order in which they were entered. */
     private final List<Fence> fences = new ArrayList<>();
@@ -71,7 +38,6 @@ final class TransactionFences implements TransactionSynchronization {
     private final EarlierEntities entities = new EarlierEntities();
 
     private long entered;
-    private boolean confirmed;
 
     private TransactionFences() {}
 
@@ -93,24 +59,19 @@ final class TransactionFences implements TransactionSynchronization {
             throws SQLException {
         EarlierReads.fenced();
         for (Fence fence : fences) {
-            if (fence.guard == guard && fence.term == term) {
-                FencedTransaction held = fence.held;
-                if (held != null) {
-                    guard.fence(term, connection);
-                    return held;
-                }
-                fences.remove(fence);
-                break;
+            if (fence.guard == guard && fence.term == term && fence.transaction.isFenced()) {
+                fence.transaction.enter(connection);
+                return fence.transaction;
             }
         }
+        fences.removeIf(fence -> fence.guard == guard && fence.term == term);
         boolean isPassed = fences.stream()
                 .anyMatch(each -> each.term == term
-                        && each.held != null
+                        && each.transaction.isFenced()
                         && each.guard.resource().equals(guard.resource()));
-        Fence fence = new Fence(guard, jdbc, term, ++entered);
-        fences.add(fence);
-        FencedTransaction held = guard.enter(term, connection);
-        fence.held = held;
+        FencedTransaction held = guard.transaction(term);
+        fences.add(new Fence(guard, jdbc, term, ++entered, held));
+        held.enter(connection);
         suspension.add(term, connection);
         if (refreshesEntities && !isPassed) {
             entities.refresh(Objects.requireNonNull(jdbc.getDataSource()), connection);
@@ -128,7 +89,7 @@ final class TransactionFences implements TransactionSynchronization {
         long kept = enteredBefore.getOrDefault(savepoint, 0L);
         for (Fence fence : fences) {
             if (fence.number > kept) {
-                fence.held = null;
+                fence.transaction.undone();
             }
         }
     }
@@ -136,24 +97,26 @@ final class TransactionFences implements TransactionSynchronization {
     @Override
     public void beforeCommit(boolean readOnly) {
         for (int i = fences.size() - 1; i >= 0; i--) {
-            fences.get(i).requireHeld();
+            Fence fence = fences.get(i);
+            fence.jdbc.execute((ConnectionCallback<Boolean>) connection -> {
+                fence.transaction.beforeCommit(connection);
+                return true;
+            });
         }
-        confirmed = true;
     }
 
     /**
-     * Arranges a check for whether a successor has terminated this transaction. It is skipped once all fences are
-     * confirmed, because the commit may then have been sent. The check takes time, so it covers only one fence: that of
-     * a term which has ended, or else the oldest.
+     * Arranges a check for whether a successor has terminated this transaction. The check takes time, so it covers only
+     * one fence: that of a term which has ended, or else the oldest.
      */
     @Override
     public void afterCompletion(int status) {
-        if (status == STATUS_UNKNOWN && !fences.isEmpty() && !confirmed) {
+        if (status == STATUS_UNKNOWN && !fences.isEmpty()) {
             Fence ended = fences.stream()
                     .filter(each -> each.term.remaining().isZero())
                     .findFirst()
                     .orElse(fences.get(0));
-            LostSessions.suspect(failure -> ended.guard.throwIfEvicted(ended.term, failure));
+            LostSessions.suspect(ended.transaction::sessionLost);
         }
     }
 }
