@@ -140,6 +140,7 @@
             <include>**/OldestBootTest.java</include>
             <include>**/ApplicationConsoleTest.java</include>
             <include>**/EntitiesBeforeFenceTest.java</include>
+            <include>**/TenantsTest.java</include>
           </includes>
           <dependenciesToScan>io.mandate:*:test-jar</dependenciesToScan>
         </configuration>

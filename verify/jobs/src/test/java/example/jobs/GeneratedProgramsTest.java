@@ -8,6 +8,7 @@ import io.mandate.election.job.UnguardedWriteException;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,19 +46,25 @@ class GeneratedProgramsTest {
                 Verdict verdict = Verdict.HOLDS;
                 String finding = "";
                 try {
-                    var report = shop.verify(program.job(), pieces -> program.run(shop, pieces), 1, 2);
+                    // The check begins with two runs that it does not disturb.
+                    AtomicInteger runs = new AtomicInteger();
+                    var report = shop.verify(
+                            program.job(),
+                            pieces -> program.run(shop, pieces),
+                            () -> program.assertEffect(shop, runs.incrementAndGet() > 2));
                     trials += report.trials();
                     waits += report.waits();
                 } catch (AssertionError failed) {
                     finding = failed.getMessage();
-                    verdict = failed.getCause() instanceof UnguardedWriteException ? Verdict.REFUSED : Verdict.LOGGED;
+                    verdict = failed.getCause() instanceof UnguardedWriteException ? Verdict.REFUSED : Verdict.NAMED;
                     assertThat(finding)
                             .as("%s", program)
-                            .containsPattern("(?i)\"insert into invoice.*\" in example.jobs.Shop");
+                            .containsPattern("(?is)\"insert into invoice.*\".* example.jobs.");
                 }
                 assertThat(verdict).as("%s: %s", program, finding).isEqualTo(program.route().expected);
                 if (verdict == Verdict.REFUSED) {
                     assertThat(shop.billed()).as("%s", program).doesNotContain(2);
+                    assertThat(shop.billedByTenant()).as("%s", program).isEmpty();
                 }
                 verdicts.merge(verdict, 1, Integer::sum);
             }

@@ -100,7 +100,7 @@ class JobsOnMySqlTest {
         };
         assertThat(failureOf("jpa", none -> shop.jdbc.execute(commit))).contains("\"commit\"", "JobsOnMySqlTest.java");
         assertThat(failureOf("jpa", none -> shop.jdbc.batchUpdate("DELETE FROM invoice", "TRUNCATE invoice")))
-                .contains("\"TRUNCATE invoice\"", "such as DELETE");
+                .contains("TRUNCATE invoice\"", "such as DELETE");
     }
 
     @ParameterizedTest
@@ -119,7 +119,7 @@ class JobsOnMySqlTest {
             shop.jdbc.execute(sql);
         });
 
-        assertThat(failure).contains(sql, "ends the guarded transaction");
+        assertThat(failure).contains(sql).containsPattern("would end the guarded transaction|it commits");
         assertThat(shop.billed()).isEmpty();
     }
 
@@ -141,10 +141,20 @@ class JobsOnMySqlTest {
 
     @Test
     void aQueryMayHaveTheCommentsAndEscapesOfMySql() {
-        assertThat(shop.run("jpa-pieces", pieces -> shop.jdbc.queryForList("# who's due\nSELECT 'it\\'s; due'")))
-                .isNull();
-        assertThat(failureOf("jpa-pieces", pieces -> shop.jdbc.update("# it's\nDELETE FROM invoice # it's")))
-                .contains("in no transaction");
+        Runnable query = () -> shop.jdbc.queryForList("# who's due\nSELECT 'it\\'s; due'");
+        Runnable write = () -> shop.jdbc.update("# it's\nDELETE FROM invoice # it's");
+
+        assertThat(shop.run("jpa", none -> shop.services.apart(query))).isNull();
+        assertThat(failureOf("jpa", none -> shop.services.apart(write))).contains("would commit apart");
+    }
+
+    @Test
+    void theRemedyOfARefusalWorksForAServiceWithATransactionOfItsOwn() {
+        Runnable service = () -> shop.services.apart(() -> shop.save(1));
+
+        assertThat(failureOf("jpa", none -> service.run())).contains("a Pieces parameter", "outside pieces.once");
+        assertThat(shop.run("jpa-pieces", pieces -> service.run())).isNull();
+        assertThat(shop.billed()).containsExactly(1);
     }
 
     @Test
@@ -169,11 +179,17 @@ class JobsOnMySqlTest {
     @Test
     void misusedPiecesAreNamed() {
         Runnable nothing = () -> {};
-        assertThat(failureOf("jpa-pieces", pieces -> shop.insert(shop.jdbc, 1))).contains("in no transaction");
         assertThat(failureOf("jpa-pieces", pieces -> IntStream.of(7, 7).forEach(id -> pieces.once("" + id, nothing))))
                 .contains("'7'", "comes twice");
         assertThat(failureOf("jpa-pieces", pieces -> pieces.once("outer", () -> pieces.once("inner", nothing))))
-                .contains("'inner'", "would wait");
+                .contains("'inner'", "within another piece");
+        assertThat(failureOf(
+                        "jpa-pieces",
+                        pieces -> shop.services.apart(() -> {
+                            shop.save(1);
+                            pieces.once("within", nothing);
+                        })))
+                .contains("make that transaction read-only");
         assertThat(failureOf("jpa-pieces", pieces -> pieces.once("x".repeat(151), nothing)))
                 .contains("1 to 150");
         assertThat(failureOf(

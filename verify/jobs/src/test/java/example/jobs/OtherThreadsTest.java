@@ -1,32 +1,23 @@
 package example.jobs;
 
-import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.job.Unguarded;
 import io.mandate.election.job.UnguardedWriteException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ForkJoinPool;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Which writes of other threads a job refuses, and that it leaves the rest of the application alone. */
 @Tag("servers")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@ExtendWith(OutputCaptureExtension.class)
 class OtherThreadsTest {
     @AutoClose
     private final Shop shop = new Shop(Database.H2);
@@ -38,27 +29,12 @@ class OtherThreadsTest {
     @Test
     void aParallelStreamWritesNothingForAJobAndAllForARequest() {
         Throwable failure = shop.run("jpa", none -> billInParallel(5_000));
-        eventually("the other threads rest", ForkJoinPool.commonPool()::isQuiescent);
 
         assertThat(failure).isInstanceOf(UnguardedWriteException.class).hasMessageContaining("another thread");
         assertThat(shop.billed()).isEmpty();
 
         billInParallel(20);
         assertThat(shop.billed()).hasSize(20);
-    }
-
-    @Test
-    void aLambdaOfTheJobsMethodIsRefusedAlsoAfterItsRunHasFailed() {
-        CompletableFuture<Void> runHasEnded = new CompletableFuture<>();
-        List<CompletableFuture<Void>> tasks = new ArrayList<>();
-        shop.run("own-task", lambdaOfJob -> {
-            Runnable bill = () -> lambdaOfJob.once("", () -> shop.save(1));
-            tasks.add(runHasEnded.thenRunAsync(bill, shop.pool));
-            CompletableFuture.runAsync(bill, shop.pool).join();
-        });
-        runHasEnded.complete(null);
-
-        assertThatThrownBy(tasks.get(0)::join).hasRootCauseInstanceOf(UnguardedWriteException.class);
     }
 
     @Test
@@ -102,7 +78,7 @@ class OtherThreadsTest {
     }
 
     @Test
-    void anAsynchronousWriteAfterTheCommitIsLoggedAndNotLost(CapturedOutput log) {
+    void anAsynchronousWriteAfterTheCommitIsNotLost() {
         shop.run(
                 "jdbc",
                 none -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
@@ -113,7 +89,6 @@ class OtherThreadsTest {
                 }));
 
         assertThat(shop.billed()).containsExactly(1);
-        assertThat(log.getAll()).contains("job-may-write-on-other-thread job=jdbc method=example.jobs.Shop.insert");
     }
 
     private void service(boolean notifies, Runnable rest) {
@@ -134,9 +109,11 @@ class OtherThreadsTest {
     }
 
     @Test
-    void theThreadOfAServiceIsLogged(CapturedOutput log) {
-        shop.run("jpa-pieces", none -> service(true, () -> {}));
+    void aTaskBetweenPiecesMayWrite() {
+        Throwable failure = shop.run(
+                "jpa-pieces", none -> shop.services.saveLater(shop, true, 1).join());
 
-        assertThat(log.getAll()).contains("job-may-write-on-other-thread job=jpa-pieces method=example.jobs.Shop.save");
+        assertThat(failure).isNull();
+        assertThat(shop.billed()).containsExactly(1);
     }
 }

@@ -1,5 +1,7 @@
 package example.jobs;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.mandate.election.job.Pieces;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -7,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -20,11 +23,13 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * @param catches whether it swallows what the route throws
  */
 record Program(boolean jpa, boolean inPieces, Route route, boolean catches) {
+    private static final String INSERT = "INSERT INTO invoice (id, customer) SELECT MIN(id) - 1000000, 2 FROM invoice";
+
     enum Verdict {
         HOLDS,
         REFUSED,
-        /** The job only logs the write, because it cannot be sure of it. The check names it. */
-        LOGGED
+        /** The job cannot know of the write, and the check names it. */
+        NAMED
     }
 
     enum Route {
@@ -33,12 +38,20 @@ record Program(boolean jpa, boolean inPieces, Route route, boolean catches) {
         NESTED(Verdict.HOLDS),
         BEFORE_COMMIT(Verdict.HOLDS),
         READ_THEN_LOCK(Verdict.HOLDS),
+        /** A crash loses a listener's write, as it does without a guard. It never happens twice. */
+        AFTER_COMMIT(Verdict.HOLDS),
+        AFTER_COMMIT_ON_SAME_CONNECTION(Verdict.HOLDS),
+        BETWEEN_PIECES(Verdict.HOLDS),
+        TENANT_BEFORE_PIECE(Verdict.HOLDS),
+        SCRIPT(Verdict.HOLDS),
+        TENANT_WITHIN(Verdict.REFUSED),
+        SCRIPT_THAT_COMMITS(Verdict.REFUSED),
+        PARALLEL_STREAM(Verdict.REFUSED),
         REQUIRES_NEW(Verdict.REFUSED),
         NOT_SUPPORTED(Verdict.REFUSED),
-        AFTER_COMMIT(Verdict.REFUSED),
         OWN_CONNECTION(Verdict.REFUSED),
         SECOND_DATA_SOURCE(Verdict.REFUSED),
-        OTHER_THREAD(Verdict.LOGGED),
+        OTHER_THREAD(Verdict.NAMED),
         SPRINGS_EXECUTOR(Verdict.REFUSED),
         ASYNC(Verdict.REFUSED);
 
@@ -53,14 +66,35 @@ record Program(boolean jpa, boolean inPieces, Route route, boolean catches) {
         List<Program> all = new ArrayList<>();
         for (Route route : Route.values()) {
             for (int bits = 0; bits < 8; bits++) {
-                boolean jpa = (bits & 1) != 0;
-                // Hibernate has no savepoints, and the shop's TransactionalGuards use JPA's manager.
-                if (route != (jpa ? Route.NESTED : Route.READ_THEN_LOCK)) {
-                    all.add(new Program(jpa, (bits & 2) != 0, route, (bits & 4) != 0));
+                Program program = new Program((bits & 1) != 0, (bits & 2) != 0, route, (bits & 4) != 0);
+                if (program.isPossible()) {
+                    all.add(program);
                 }
             }
         }
         return all;
+    }
+
+    /** Hibernate has no savepoints, the shop's TransactionalGuards use JPA's manager, and its tenants use JDBC. */
+    private boolean isPossible() {
+        return switch (route) {
+            case NESTED, TENANT_WITHIN, AFTER_COMMIT_ON_SAME_CONNECTION -> !jpa;
+            case READ_THEN_LOCK -> jpa;
+            case TENANT_BEFORE_PIECE -> !jpa && inPieces;
+            case BETWEEN_PIECES -> inPieces && !catches;
+            default -> true;
+        };
+    }
+
+    /** @param wasDisturbed false if the run has met no pause and no crash */
+    void assertEffect(Shop shop, boolean wasDisturbed) {
+        if (route == Route.TENANT_BEFORE_PIECE) {
+            assertThat(List.of(shop.billed(), shop.billedByTenant())).containsExactly(List.of(1), List.of(2));
+        } else if (wasDisturbed && route.name().startsWith("AFTER_COMMIT")) {
+            assertThat(shop.billed()).isIn(List.of(1), List.of(1, 2));
+        } else {
+            assertThat(shop.billed()).containsExactly(1, 2);
+        }
     }
 
     String job() {
@@ -68,11 +102,51 @@ record Program(boolean jpa, boolean inPieces, Route route, boolean catches) {
     }
 
     private String manager() {
-        return jpa ? "jpa" : "jdbc";
+        return route.name().startsWith("TENANT") ? "tenants" : jpa ? "jpa" : "jdbc";
     }
 
     void run(Shop shop, Pieces pieces) {
         pieces.once("first", () -> bill(shop, 1));
+        if (route == Route.BETWEEN_PIECES) {
+            billBetweenPieces(shop);
+        } else if (route == Route.TENANT_BEFORE_PIECE) {
+            shop.asTenant(() -> billInPiece(shop, pieces));
+        } else {
+            billInPiece(shop, pieces);
+        }
+    }
+
+    /**
+     * Each attempt repeats this, so it reads first. Without a fence, a leader that was paused then would bill again.
+     */
+    private void billBetweenPieces(Shop shop) {
+        shop.inTransaction(manager(), Propagation.REQUIRED, () -> {
+            shop.billed();
+            shop.inTransaction(manager(), Propagation.REQUIRES_NEW, () -> {
+                if (!shop.billed().contains(2)) {
+                    bill(shop, 2);
+                }
+            });
+        });
+    }
+
+    private static void billInStream(Runnable bill) {
+        Thread own = Thread.currentThread();
+        CompletableFuture<Void> tried = new CompletableFuture<>();
+        IntStream.range(0, 2).parallel().forEach(each -> {
+            if (Thread.currentThread() == own) {
+                tried.join();
+            } else if (!tried.isDone()) {
+                try {
+                    bill.run();
+                } finally {
+                    tried.complete(null);
+                }
+            }
+        });
+    }
+
+    private void billInPiece(Shop shop, Pieces pieces) {
         pieces.once("second", () -> {
             try {
                 billByRoute(shop, () -> bill(shop, 2));
@@ -88,7 +162,7 @@ record Program(boolean jpa, boolean inPieces, Route route, boolean catches) {
         if (jpa) {
             shop.save(customer);
         } else {
-            shop.insert(shop.jdbc, customer);
+            shop.insert(manager().equals("tenants") ? shop.routed : shop.jdbc, customer);
         }
     }
 
@@ -110,6 +184,22 @@ record Program(boolean jpa, boolean inPieces, Route route, boolean catches) {
                         }
                     }
                 });
+            case AFTER_COMMIT_ON_SAME_CONNECTION ->
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                        bill.run();
+                    }
+                });
+            case TENANT_BEFORE_PIECE -> bill.run();
+            case TENANT_WITHIN -> shop.asTenant(bill);
+            case PARALLEL_STREAM -> billInStream(bill);
+            // MySQL's drivers take only one statement at a time.
+            case SCRIPT ->
+                shop.jdbc.execute(
+                        INSERT + (shop.database.name().startsWith("M") ? " /* ; END; */" : "; SELECT 'END;'"));
+            case SCRIPT_THAT_COMMITS ->
+                shop.jdbc.execute(INSERT + (shop.database.name().startsWith("P") ? "; END;" : "; COMMIT;"));
             case READ_THEN_LOCK -> {
                 shop.invoices.findAll();
                 shop.services.locked(2, bill);

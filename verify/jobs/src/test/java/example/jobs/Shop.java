@@ -15,7 +15,9 @@ import io.mandate.spring.boot.test.AutoConfigureJobChecks;
 import io.mandate.spring.boot.test.JobChecks;
 import io.mandate.testkit.job.JobCheck;
 import jakarta.persistence.EntityManagerFactory;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -23,7 +25,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.function.Executable;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -33,6 +37,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Primary;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.scheduling.annotation.Async;
@@ -61,6 +66,24 @@ final class Shop implements AutoCloseable {
         @Bean
         DataSource second(@Value("${url}") String url) {
             return new DriverManagerDataSource(url);
+        }
+
+        @Bean
+        DataSource routing(HikariDataSource pool, @Value("${tenant-url}") String ofTenant) {
+            AbstractRoutingDataSource routing = new AbstractRoutingDataSource() {
+                @Override
+                protected @Nullable Object determineCurrentLookupKey() {
+                    return TENANT.get();
+                }
+            };
+            routing.setDefaultTargetDataSource(pool);
+            routing.setTargetDataSources(Map.of("other", new DriverManagerDataSource(ofTenant)));
+            return routing;
+        }
+
+        @Bean
+        JdbcTransactionManager tenants(@Qualifier("routing") DataSource routing) {
+            return new JdbcTransactionManager(routing);
         }
 
         @Bean({"transactionManager", "jpa"})
@@ -103,9 +126,14 @@ final class Shop implements AutoCloseable {
             body.accept(pieces);
         }
 
-        @GuardedJob(name = "own-task", cron = "@daily")
-        void ownTask() {
-            body.accept((name, work) -> work.run());
+        @GuardedJob(name = "tenants", cron = "@daily", transactionManager = "tenants")
+        void tenants() {
+            body.accept(AT_ONCE);
+        }
+
+        @GuardedJob(name = "tenants-pieces", cron = "@daily", transactionManager = "tenants")
+        void tenantsPieces(Pieces pieces) {
+            body.accept(pieces);
         }
 
         @LeaderScheduled(name = "unguarded", cron = "@daily")
@@ -165,7 +193,14 @@ final class Shop implements AutoCloseable {
         }
     }
 
+    private static final ThreadLocal<@Nullable String> TENANT = new ThreadLocal<>();
+
+    final Database database;
     final ConfigurableApplicationContext context;
+
+    /** Goes to the shop's database, or within {@link #asTenant} to another one. */
+    final JdbcTemplate routed;
+
     final JdbcTemplate jdbc;
     final Invoices invoices;
     final Services services;
@@ -176,10 +211,12 @@ final class Shop implements AutoCloseable {
     private final AtomicLong ids = new AtomicLong();
 
     Shop(Database database) {
+        this.database = database;
         pool.execute(() -> {});
         context = new SpringApplicationBuilder(Application.class)
                 .properties(
                         "url=" + database.create(),
+                        "tenant-url=" + database.create(),
                         "spring.application.name=shop",
                         "spring.jpa.hibernate.ddl-auto=update",
                         "mandate.jobs.enabled=false",
@@ -191,6 +228,23 @@ final class Shop implements AutoCloseable {
         jdbc = context.getBean(JdbcTemplate.class);
         invoices = context.getBean(Invoices.class);
         services = context.getBean(Services.class);
+        routed = new JdbcTemplate(context.getBean("routing", DataSource.class));
+        asTenant(() -> routed.execute("CREATE TABLE invoice (id BIGINT PRIMARY KEY, customer INT)"));
+    }
+
+    void asTenant(Runnable work) {
+        TENANT.set("other");
+        try {
+            work.run();
+        } finally {
+            TENANT.remove();
+        }
+    }
+
+    List<Integer> billedByTenant() {
+        List<Integer> billed = new ArrayList<>();
+        asTenant(() -> billed.addAll(routed.queryForList("SELECT customer FROM invoice", Integer.class)));
+        return billed;
     }
 
     void insert(JdbcTemplate through, int customer) {
@@ -219,7 +273,11 @@ final class Shop implements AutoCloseable {
 
     JobCheck.Report verify(String job, Consumer<Pieces> body, Runnable assertion) {
         context.getBean(Jobs.class).body = body;
-        return context.getBean(JobChecks.class).verify(job, () -> jdbc.update("DELETE FROM invoice"), assertion::run);
+        Executable setUp = () -> {
+            jdbc.update("DELETE FROM invoice");
+            asTenant(() -> routed.update("DELETE FROM invoice"));
+        };
+        return context.getBean(JobChecks.class).verify(job, setUp, assertion::run);
     }
 
     /** Runs the body once without a fault. Returns what the run has thrown, or null. */

@@ -58,6 +58,8 @@ class ArchitectureTest {
             .definedBy("io.mandate.election.guard.*..")
             .layer("fence")
             .definedBy("io.mandate.election.internal.fence")
+            .layer("writes")
+            .definedBy("io.mandate.election.internal.writes")
             .layer("loan")
             .definedBy("io.mandate.election.internal.loan")
             .layer("sql")
@@ -116,7 +118,17 @@ class ArchitectureTest {
             .definedBy("io.mandate.election.job")
             .whereLayer("guarded jobs")
             .mayOnlyAccessLayers(
-                    "facades", "guard", "fence", "loan", "sql", "guard types", "retry", "drivers' answers", "values")
+                    "facades",
+                    "guard",
+                    "writes",
+                    "fence",
+                    "loan",
+                    "sql",
+                    "work",
+                    "guard types",
+                    "retry",
+                    "drivers' answers",
+                    "values")
             .whereLayer("spi")
             .mayOnlyAccessLayers(
                     "facades",
@@ -169,6 +181,8 @@ class ArchitectureTest {
             .mayOnlyAccessLayers("fence", "loan", "sql", "guard types", "work", "retry", "drivers' answers", "values")
             .whereLayer("fence")
             .mayOnlyAccessLayers("sql", "guard types", "retry", "values")
+            .whereLayer("writes")
+            .mayOnlyAccessLayers("fence", "sql")
             .whereLayer("loan")
             .mayOnlyAccessLayers("sql")
             .whereLayer("sql")

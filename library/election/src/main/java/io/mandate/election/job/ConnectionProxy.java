@@ -6,74 +6,78 @@ import java.sql.Connection;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JDBC proxy around a connection that is opened during a guarded job's run. It intercepts statements, commits and
- * rollbacks, so that a {@link RunConnection} can check or refuse them. {@code unwrap(RunConnection.class)} returns that
- * object.
+ * The JDBC proxy around a connection that is opened for a guarded job's run. It is below any framework, so it also sees
+ * auto-commit, and what JPA flushes at the commit. {@code unwrap(RunConnection.class)} returns that object.
  */
 final class ConnectionProxy {
     final Connection proxy;
     private final Connection real;
-    private final RunConnection rules;
+    private final RunConnection connection;
+    private final RunStatements statements;
 
-    ConnectionProxy(Connection real, RunConnection rules) {
-        this.real = real;
-        this.rules = rules;
-        this.proxy = Proxies.of(Connection.class, this::ofConnection);
+    ConnectionProxy(RunConnection connection) {
+        this.real = connection.real;
+        this.connection = connection;
+        this.statements = new RunStatements(connection);
+        this.proxy = Proxies.of(
+                Connection.class, (method, arguments) -> RunThread.unwatched(() -> ofConnection(method, arguments)));
     }
 
     private @Nullable Object ofConnection(Method method, Object[] arguments) throws Exception {
         String name = method.getName();
         Object first = arguments.length == 0 ? null : arguments[0];
+        Callable<Object> forward = () -> Proxies.forward(real, method, arguments);
         if (name.equals("commit") || (name.equals("setAutoCommit") && Boolean.TRUE.equals(first))) {
-            rules.beforeCommit();
-            Proxies.forward(real, method, arguments);
-            rules.transactionEnded();
+            connection.commit(same -> forward.call());
             return null;
         } else if (name.equals("rollback") && first == null) {
-            rules.rollBack();
+            connection.rollBack();
             return null;
         } else if (name.equals("close")) {
-            rules.close();
+            connection.close();
             return null;
-        } else if (name.equals("unwrap") && first == RunConnection.class) {
-            return rules;
+        } else if (first == RunConnection.class) {
+            return name.equals("unwrap") ? connection : true;
+        } else if (name.equals("setSavepoint") && !real.getAutoCommit()) {
+            return statements.send("SAVEPOINT", null, forward);
         } else if (name.equals("setReadOnly")) {
-            rules.setReadOnly(Boolean.TRUE.equals(first));
-        } else if (name.equals("setSavepoint")) {
-            // A rollback to the savepoint would undo a fence that came later.
-            rules.beforeStatement("SAVEPOINT");
+            statements.readOnly = Boolean.TRUE.equals(first);
+        } else if (name.equals("setSchema")) {
+            statements.noteSetting("", () -> real.setSchema((String) first));
         }
-        Object result = RunFence.unwatched(() -> Proxies.forward(real, method, arguments));
+        Object result = forward.call();
         return result instanceof Statement statement
-                ? Proxies.of(method.getReturnType(), ofStatement(statement, first instanceof String sql ? sql : null))
+                ? Proxies.of(method.getReturnType(), ofStatement(statement, first instanceof String sql ? sql : ""))
                 : result;
     }
 
     /** Checks each text when it is executed, because a statement can outlive the transaction that has prepared it. */
-    private Proxies.Calls ofStatement(Statement statement, @Nullable String prepared) {
+    private Proxies.Calls ofStatement(Statement statement, String prepared) {
         List<String> batch = new ArrayList<>();
         return (method, arguments) -> {
             String name = method.getName();
-            String given = arguments.length > 0 && arguments[0] instanceof String sql ? sql : null;
+            String sql = arguments.length > 0 && arguments[0] instanceof String given ? given : prepared;
+            Callable<Object> forward = () -> Proxies.forward(statement, method, arguments);
             if (name.equals("getConnection")) {
                 return proxy;
-            } else if (name.equals("addBatch") && given != null) {
-                batch.add(given);
+            } else if (name.equals("addBatch")) {
+                // The batch may be sent under another tenant than it was made for.
+                statements.requireTenant(sql);
+                batch.addAll(arguments.length > 0 ? List.of(sql) : List.of());
             } else if (name.equals("clearBatch")) {
                 batch.clear();
             } else if (name.startsWith("execute")) {
-                String own = given == null ? prepared : given;
-                for (String text : own == null ? batch : List.of(own)) {
-                    rules.beforeStatement(text);
-                }
-                if (own == null) {
+                String text = sql.isEmpty() ? String.join("\n;", batch) : sql;
+                if (sql.isEmpty()) {
                     batch.clear();
                 }
+                return RunThread.unwatched(() -> statements.send(text, statement, forward));
             }
-            return Proxies.forward(statement, method, arguments);
+            return forward.call();
         };
     }
 }

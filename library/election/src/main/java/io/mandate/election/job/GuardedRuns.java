@@ -8,12 +8,21 @@ import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.guard.jdbc.JdbcGuardBuilder;
 import io.mandate.election.internal.DatabaseOutageException;
+import io.mandate.election.internal.fence.GuardAccess;
+import io.mandate.election.internal.fence.GuardedTransaction;
+import io.mandate.election.internal.fence.Lanes;
+import io.mandate.election.internal.sql.Recent;
 import io.mandate.election.internal.sql.SqlFailures;
+import io.mandate.election.internal.work.RunPool;
+import io.mandate.election.spi.jdbc.Callers;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -21,37 +30,53 @@ import org.jspecify.annotations.Nullable;
  * Guards the runs of one job within a framework's transactions. This class is for integrations; applications use
  * {@link JdbcJob} or their framework's annotation.
  *
- * <p>The framework opens the connections of all its data sources through {@link #connect}. A run's write outside the
- * fence then throws an {@link UnguardedWriteException}. This class is thread-safe.
+ * <p>The framework opens the connections of all its data sources through {@link #connect}. A write that would commit
+ * apart from an open slot or piece then throws an {@link UnguardedWriteException}, and the run's other transactions are
+ * fenced. This class is thread-safe.
  */
 public final class GuardedRuns {
     /** A slot is repeated however long the outage was, so in effect only their number limits the records. */
     private static final Duration RETENTION_AGE = Duration.ofDays(3_650);
+
+    private static final int REMEMBERED_MAX = 256;
 
     /** A framework's transactions on the job's data source. */
     @FunctionalInterface
     public interface Transactions {
         /** Runs work with the connection of a new transaction, which commits unless the work throws. */
         void inNew(GuardedAction<Connection> work) throws Exception;
+
+        /**
+         * Called within that work. Returns null unless the application has chosen another tenant since the transaction
+         * began, and otherwise names both tenants.
+         */
+        default @Nullable String otherTenant() {
+            return null;
+        }
+
+        /** Returns whether the guard may create its tables in a database or schema that lacks them. */
+        default boolean createsTables() {
+            return true;
+        }
     }
 
-    private final JdbcGuard guard;
-    private final DataSource dataSource;
-    private final Transactions transactions;
-    private final @Nullable Method method;
+    final Transactions transactions;
+    private final WatchedDataSource dataSource;
+    private final Lanes lanes;
+    private final Recent<DataSource, Lanes> lanesElsewhere = new Recent<>(REMEMBERED_MAX);
+    private final Recent<String, Boolean> statementsForIds = new Recent<>(REMEMBERED_MAX);
 
     /**
      * Creates the runs of a job.
      *
      * @param guard made by {@link #guardOf}
      * @param dataSource from which the transactions get their connections
-     * @param method that does the work and nothing else, so that its lambdas belong to the job; null if there is none
+     * @param method is not used
      */
     public GuardedRuns(
             JdbcGuard guard, WatchedDataSource dataSource, Transactions transactions, @Nullable Method method) {
-        this.method = method;
-        this.guard = guard;
-        this.dataSource = dataSource.unwatched();
+        this.lanes = new Lanes(GuardAccess.resourceOf(guard), transactions.createsTables());
+        this.dataSource = dataSource;
         this.transactions = transactions;
     }
 
@@ -69,21 +94,39 @@ public final class GuardedRuns {
      * @param open gets the connection from that target
      */
     public static Connection connect(DataSource source, Callable<Connection> open) throws Exception {
-        RunFence fence = RunFence.current();
-        if (fence == null) {
-            OtherThreads.Work work = OtherThreads.find();
-            Connection real = TermSessions.connect(source, open);
-            return work == null
-                    ? real
-                    : new ConnectionProxy(real, new RunConnection(work.run(), work::beforeWrite, real)).proxy;
+        RunThread thread = RunThread.current();
+        if (thread == null) {
+            return TermSessions.connect(source, open);
         }
-        Connection real = RunFence.unwatched(open);
-        return new ConnectionProxy(real, new RunConnection(fence, source, real)).proxy;
+        Connection real = RunThread.unwatched(
+                thread.role() == RunThread.Role.OWN ? open : () -> TermSessions.connect(source, open));
+        return new ConnectionProxy(new RunConnection(thread, source, real)).proxy;
     }
 
     /** Returns what a framework should run in place of a task that this thread gives to another one. */
     public static <T> Callable<T> handOver(Callable<T> task) {
-        return OtherThreads.handOver(TermSessions.handOver(task));
+        return RunThread.handOver(TermSessions.handOver(task));
+    }
+
+    /**
+     * Returns work that runs on a thread of a fork-join pool of its own, so that a run within it knows the threads of
+     * its parallel streams. That thread gets the caller's class loader, MDC and interruptions, and no thread-local.
+     *
+     * @since 0.1
+     */
+    public static RunWork inOwnPool(RunWork work) {
+        return run -> RunPool.run(() -> work.run(run));
+    }
+
+    /**
+     * Refuses a write that a framework would send later, on behalf of the run of this thread.
+     *
+     * @param tenants as {@link Transactions#otherTenant} has named them
+     * @since 0.1
+     */
+    public static UnguardedWriteException refuseForTenant(String write, String tenants) {
+        return Objects.requireNonNull(RunThread.ownRun(), "this thread has no run")
+                .refuseForTenant(write, tenants);
     }
 
     /** Runs work in one fenced transaction, unless the slot has committed before. */
@@ -92,7 +135,7 @@ public final class GuardedRuns {
     }
 
     void wholeOnConnection(Run run, GuardedAction<Connection> work) throws Exception {
-        watch(new RunFence(run, guard, dataSource, method, false), fence -> once(run.operationId(), work));
+        watch(new RunFence(run, this, false), fence -> once(fence, run.operationId(), work));
     }
 
     /** Runs work outside any transaction, and fences each transaction that the work begins. */
@@ -101,33 +144,32 @@ public final class GuardedRuns {
     }
 
     void inPiecesOnConnections(Run run, GuardedAction<RunPieces> work) throws Exception {
-        watch(new RunFence(run, guard, dataSource, method, true), fence -> {
-            RunPieces pieces = new RunPieces(fence, this::once);
+        watch(new RunFence(run, this, true), fence -> {
+            RunPieces pieces = new RunPieces(fence);
             work.run(pieces);
             pieces.requireComplete();
         });
     }
 
-    private void watch(RunFence fence, GuardedAction<RunFence> work) throws Exception {
-        fence.begin();
-        OtherThreads.begin(fence);
+    private static void watch(RunFence fence, GuardedAction<RunFence> work) throws Exception {
         try {
-            work.run(fence);
+            RunThread.asOwnThread(fence, () -> {
+                work.run(fence);
+                return fence;
+            });
         } catch (Exception failure) {
-            fence.failed();
-            fence.end();
             // Frameworks wrap a refusal, and report a session that a successor has ended as a failed rollback.
             fence.requireNoRefusal();
             requireTerm(fence.run, failure);
-            if (fence.hasLostSession() && !(failure instanceof TermEndedException)) {
-                guard.throwIfEvicted(fence.run.term(), failure);
+            GuardedTransaction lost = fence.lost;
+            if (lost != null && !(failure instanceof TermEndedException)) {
+                RunThread.unwatched(Executors.callable(() -> lost.sessionLost(failure)));
             }
-            throw fence.wasHindered() || SqlFailures.isOutage(failure)
+            throw lost != null || fence.fenceFailure != null || SqlFailures.isOutage(failure)
                     ? new DatabaseOutageException(fence.run.job(), failure)
                     : failure;
         } finally {
-            fence.end();
-            OtherThreads.end(fence);
+            fence.isOver = true;
         }
         fence.requireNoRefusal();
     }
@@ -143,10 +185,48 @@ public final class GuardedRuns {
         }
     }
 
-    private void once(String operationId, GuardedAction<Connection> work) throws Exception {
-        transactions.inNew(connection -> connection.unwrap(RunConnection.class).once(operationId, same -> {
-            work.run(connection);
-            return "";
-        }));
+    void once(RunFence fence, String operationId, GuardedAction<Connection> work) throws Exception {
+        try {
+            transactions.inNew(connection -> {
+                if (connection.isWrapperFor(RunConnection.class)) {
+                    connection.unwrap(RunConnection.class).once(operationId, same -> work.run(connection));
+                    return;
+                }
+                // Hibernate may have it from a tenant's pool that is not watched, so its commit cannot be intercepted.
+                RunConnection unseen = new RunConnection(
+                        Objects.requireNonNull(RunThread.current()), dataSource.unwatched(), connection);
+                try {
+                    unseen.once(operationId, work);
+                    unseen.commit(leftToFramework -> {});
+                } finally {
+                    unseen.ended(false);
+                }
+            });
+        } finally {
+            // After a failed rollback, a framework may keep the connection.
+            Optional.ofNullable(fence.unit).ifPresent(unit -> unit.end(false));
+        }
+    }
+
+    /** The target of a data source changes when its scope is refreshed. */
+    boolean isOwn(DataSource source) {
+        return source == dataSource.unwatched();
+    }
+
+    Lanes lanesOf(DataSource source) {
+        return isOwn(source) ? lanes : lanesElsewhere.computeIfAbsent(source, lanes::on);
+    }
+
+    /** Whether a persistence library reserves ids by this statement, which is harmless when it is repeated or late. */
+    boolean reservesIds(String sql) {
+        return statementsForIds.get(sql) != null;
+    }
+
+    /** Called just before a refusal. Neither JDBC nor the database can tell an id generator from other writers. */
+    boolean noteIfReservingIds(String sql) {
+        if (Callers.isIdGenerator()) {
+            statementsForIds.put(sql, true);
+        }
+        return reservesIds(sql);
     }
 }

@@ -10,6 +10,7 @@ import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.internal.Proxies;
 import io.mandate.election.internal.sql.Transaction;
+import io.mandate.election.internal.work.RunPool;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.sql.Connection;
 import java.time.Instant;
@@ -44,6 +45,8 @@ public final class JdbcJob {
         /** As {@link Pieces#once}. A checked exception becomes the cause of a guard's exception. */
         void once(String name, GuardedAction<Connection> work);
     }
+
+    private interface Pooled extends RunWork, RunPool.Wanted {}
 
     private JdbcJob() {}
 
@@ -99,14 +102,14 @@ public final class JdbcJob {
     public static RunWork guarded(String name, DataSource dataSource, Work work) {
         Objects.requireNonNull(work, "work");
         GuardedRuns runs = runsOf(name, watch(dataSource));
-        return run -> runs.wholeOnConnection(run, connection -> work.run(connection, run.slot()));
+        return (Pooled) run -> runs.wholeOnConnection(run, connection -> work.run(connection, run.slot()));
     }
 
     /** As {@link #guarded}, for {@link #startInPieces}. */
     public static RunWork guardedInPieces(String name, DataSource dataSource, WorkInPieces work) {
         Objects.requireNonNull(work, "work");
         GuardedRuns runs = runsOf(name, watch(dataSource));
-        return run -> runs.inPiecesOnConnections(run, pieces -> work.run(pieces::onConnection, run.slot()));
+        return (Pooled) run -> runs.inPiecesOnConnections(run, pieces -> work.run(pieces::onConnection, run.slot()));
     }
 
     private static GuardedRuns runsOf(String name, WatchedDataSource dataSource) {

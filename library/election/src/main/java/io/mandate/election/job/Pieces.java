@@ -13,15 +13,14 @@ public interface Pieces {
     int NAME_CHARS_MAX = 150;
 
     /**
-     * Runs work in a new transaction and commits it, unless a piece with this name has committed in this slot. If the
-     * piece fails, the run may catch the exception and go on. The run then fails at its end, unless it has repeated the
-     * piece.
+     * Runs work in a new transaction and commits it, unless a piece with this name has committed in this slot. The
+     * transaction is in the database or schema of the tenant that is current at this call. If the piece fails, the run
+     * may catch the exception and go on. The run then fails at its end, unless it has repeated the piece.
      *
      * @param name stands for the same work in each attempt, as a customer's id does and a position in a changing list
      *     does not. It has 1 to {@value #NAME_CHARS_MAX} characters, no control character, and no space at its ends
      * @throws IllegalArgumentException if the name is invalid, or this run has used it before
-     * @throws IllegalStateException within a piece or another transaction that may write, and after
-     *     {@value #PIECES_MAX} pieces
+     * @throws IllegalStateException within a piece, and after {@value #PIECES_MAX} pieces
      */
     void once(String name, Runnable work);
 }

@@ -1,30 +1,36 @@
 package io.mandate.election.job;
 
-import io.mandate.election.guard.GuardedWork;
-import io.mandate.election.guard.jdbc.FencedTransaction;
+import io.mandate.election.guard.GuardedAction;
+import io.mandate.election.internal.fence.GuardedTransaction;
+import io.mandate.election.internal.fence.Lanes;
 import io.mandate.election.internal.loan.HiddenCommits;
-import io.mandate.election.internal.loan.SqlText;
+import io.mandate.election.internal.sql.DriverInternals;
+import io.mandate.election.internal.writes.WriteProbe;
+import io.mandate.election.job.RunThread.Rule;
 import io.mandate.election.spi.jdbc.CallerWarning;
-import io.mandate.election.spi.jdbc.Callers;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.function.Consumer;
+import java.util.ArrayList;
+import java.util.List;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces the rules of a guarded job on one JDBC connection. The job may read anywhere, but may write only in a
- * transaction whose fencing token has been checked, and the check is confirmed before the commit. Writes that are
- * declared {@link Unguarded} and those of id generators need no such transaction. In a job that commits in
- * {@link Pieces}, the first statement of a transaction triggers the check, unless it is a read on a read-only
- * connection.
- *
- * <p>This works at the JDBC level, below any framework, so it also covers auto-commit and what JPA flushes at the
- * commit.
+ * Follows the transactions on one connection of a guarded job's run, and lets none commit a write without the fence.
+ * {@link RunStatements} decides for each statement whether the transaction is fenced or watched.
  */
 final class RunConnection {
-    private static final String OR_DECLARE =
-            ". If the write may happen twice, as in an audit log, put Unguarded.run(…) around it and its transaction";
+    sealed interface State {}
+
+    /** The transaction has done nothing but these settings, so the fence may commit it and begin it again. */
+    record Fresh(List<Lanes.Settings> settings) implements State {}
+
+    /** The transaction has no fence, and the server is asked before the commit whether it has written. */
+    record Watched(WriteProbe probe, Rule rule, String latest) implements State {}
+
+    /** @param unit null unless this is the transaction of the slot or of a piece */
+    record Fenced(GuardedTransaction transaction, int lane, HiddenCommits hiddenCommits, RunFence.@Nullable Unit unit)
+            implements State {}
 
     private static final CallerWarning COMMITTED = new CallerWarning(
             RunConnection.class,
@@ -32,141 +38,142 @@ final class RunConnection {
             "this call or an earlier one has committed, so writes can be lost or happen twice",
             "remove COMMIT and DDL from the procedure");
 
+    final RunThread thread;
+    final Connection real;
+    final boolean isOfJobsDatabase;
     private final RunFence fence;
-    private final Connection real;
-    private final boolean isOfJobsDatabase;
+    private final DataSource source;
 
-    /** Logs or refuses a statement that writes. Null on the run's own thread. */
-    private final @Nullable Consumer<String> writeOnOtherThread;
+    State state = new Fresh(new ArrayList<>());
 
-    private @Nullable FencedTransaction fenced;
-    private HiddenCommits hiddenCommits;
-    private boolean readOnly;
-    private boolean inOperation;
-    private boolean rollbackOnly;
+    /** Whether the slot or a piece has used this connection. */
+    boolean hasHadUnit;
 
-    RunConnection(RunFence fence, DataSource source, Connection real) {
-        this.fence = fence;
+    /** Whether the work of the slot or of a piece is running. */
+    boolean inOperation;
+
+    RunConnection(RunThread thread, DataSource source, Connection real) {
+        this.thread = thread;
+        this.fence = thread.fence();
+        this.source = source;
         this.real = real;
-        this.isOfJobsDatabase = source == fence.dataSource;
-        this.writeOnOtherThread = null;
-        this.hiddenCommits = new HiddenCommits(real);
+        this.isOfJobsDatabase = fence.job.isOwn(source);
     }
 
-    /** A connection of another thread is never fenced. */
-    RunConnection(RunFence fence, Consumer<String> writeOnOtherThread, Connection real) {
-        this.fence = fence;
-        this.real = real;
-        this.isOfJobsDatabase = false;
-        this.writeOnOtherThread = writeOnOtherThread;
-        this.hiddenCommits = new HiddenCommits(real);
-    }
-
-    /** Fences the transaction, and runs work in it unless an operation with this id has committed. */
-    void once(String operationId, GuardedWork<Connection, String> work) throws Exception {
-        if (fenced == null) {
-            fenced = fence.enter(real);
-        }
+    /** Makes this the transaction of the slot or a piece, and runs work unless an operation with this id is done. */
+    void once(String operationId, GuardedAction<Connection> work) throws Exception {
+        hasHadUnit = true;
+        Fenced fenced = state instanceof Fenced already ? already : RunThread.unwatched(this::enterFence);
+        fence.unit = new RunFence.Unit();
+        state = new Fenced(fenced.transaction, fenced.lane, fenced.hiddenCommits, fence.unit);
         inOperation = true;
         try {
-            fenced.once(operationId, work);
+            fenced.transaction.once(operationId, same -> {
+                work.run(same);
+                return "";
+            });
         } finally {
             inOperation = false;
         }
     }
 
-    /** Notes the hint, which some drivers forget. */
-    void setReadOnly(boolean hint) {
-        readOnly = hint;
-    }
-
-    void beforeStatement(String sql) throws Exception {
-        if (writeOnOtherThread != null) {
-            if (!Unguarded.isDeclared() && writes(sql)) {
-                writeOnOtherThread.accept(SqlText.beginning(sql));
-            }
-            return;
-        }
-        if (fenced == null && (fence.isOver() || Unguarded.isDeclared())) {
-            return;
-        }
-        if (fenced == null && !(readOnly && SqlText.onlyReads(sql, real)) && isFencedAtFirstUse()) {
-            fenced = fence.enter(real);
-        }
-        if (fenced == null && writes(sql)) {
-            throw fence.refuse(SqlText.beginning(sql), whyUnguarded() + OR_DECLARE);
-        }
-        if (fenced != null && SqlText.endsTransaction(sql, real)) {
-            throw fence.refuse(
-                    SqlText.beginning(sql),
-                    "on this database it ends the guarded transaction. Run it in a job without a guard, or use"
-                            + " a statement that does not commit, such as DELETE or DROP TEMPORARY TABLE");
-        }
-        if (fenced != null) {
-            hiddenCommits.beforeStatement(sql);
-        }
-    }
-
-    private boolean writes(String sql) throws SQLException {
-        return !SqlText.onlyReads(sql, real) && !Callers.isIdGenerator();
-    }
-
-    private boolean isFencedAtFirstUse() throws SQLException {
-        return fence.isBetweenPieces() && isOfJobsDatabase && !real.getAutoCommit();
-    }
-
-    private String whyUnguarded() throws SQLException {
-        if (!isOfJobsDatabase) {
-            return "it goes to another data source than the job's transactions do. Use the job's data source";
-        }
-        if (fence.isHeld()) {
-            return "it would commit apart from the guarded transaction, "
-                    + (real.getAutoCommit() ? "on a connection with auto-commit" : "as with REQUIRES_NEW")
-                    + ". Let it join that transaction" + (fence.inPieces ? "" : ", or commit the job in Pieces");
-        }
-        return fence.isBetweenPieces()
-                ? "it is in no transaction. Move it into Pieces.once(…)"
-                : "the guarded transaction has ended, and a crash would lose this write. Write before the commit";
-    }
-
-    /** Rolls back and throws if the transaction may not commit. */
-    void beforeCommit() throws SQLException {
-        requireOutsideOperation("commit");
-        if (fenced == null) {
-            return;
-        }
+    Fenced enterFence() throws SQLException {
+        int lane = fence.takeLane();
         try {
-            if (rollbackOnly) {
-                throw new SQLException("a commit or a rollback of this transaction has failed before");
-            }
-            rollbackOnly = true;
-            fence.confirm(fenced);
-            // A failure would only make the retry repeat what has committed.
-            hiddenCommits
-                    .find()
-                    .ifPresent(sql -> COMMITTED.log("job=" + fence.run.job() + " statement=\"" + sql + "\""));
-        } catch (SQLException | RuntimeException refused) {
-            try {
-                rollBack();
-            } catch (SQLException lost) {
-                refused.addSuppressed(lost);
-            }
-            throw refused;
+            Fenced fenced = new Fenced(enter(lane), lane, new HiddenCommits(real), null);
+            state = fenced;
+            return fenced;
+        } catch (SQLException | RuntimeException failure) {
+            fence.releaseLane(lane);
+            fence.fenceFailure = failure instanceof SQLException ofDatabase ? ofDatabase : null;
+            throw failure;
         }
+    }
+
+    private GuardedTransaction enter(int lane) throws SQLException {
+        Lanes lanes = fence.job.lanesOf(source);
+        // A wrapper of the data source may have begun the transaction, with settings that are unknown here.
+        if (state instanceof Fresh fresh
+                && !(fresh.settings.isEmpty() && Boolean.TRUE.equals(DriverInternals.hasBegunTransaction(real)))) {
+            return lanes.enterFirst(lane, fence.run.term(), real, fresh.settings);
+        }
+        if (lane > 0 || !hasHadUnit) {
+            lanes.takeOver(lane, fence.run.term());
+        }
+        return lanes.enterLate(lane, fence.run.term(), real);
+    }
+
+    /** Fences or refuses a watched transaction if the server says that it has written. */
+    void settle() throws SQLException {
+        if (state instanceof Watched watched && watched.probe.hasWritten()) {
+            if (watched.rule == Rule.FENCED) {
+                enterFence();
+            } else {
+                refuseUnlessReservingIds(watched.latest, null);
+            }
+        }
+    }
+
+    void refuseUnlessReservingIds(String sql, @Nullable SQLException cause) {
+        if (fence.job.noteIfReservingIds(sql)) {
+            state = new Watched(WriteProbe.NONE, Rule.FREE, sql);
+            return;
+        }
+        UnguardedWriteException refused = fence.refuse(sql, thread.whyRefused(isOfJobsDatabase), cause);
+        rollBackAfter(refused);
+        throw refused;
+    }
+
+    /** Commits by the given call, or rolls back and throws if the transaction may not commit. */
+    void commit(GuardedAction<Connection> call) throws Exception {
+        requireOutsideOperation("commit");
+        try {
+            settle();
+            if (state instanceof Fenced fenced) {
+                confirm(fenced);
+            }
+            call.run(real);
+        } catch (SQLException | RuntimeException failure) {
+            if (!(state instanceof Fresh)) {
+                rollBackAfter(failure);
+            }
+            throw failure;
+        }
+        ended(true);
+    }
+
+    void confirm(Fenced fenced) throws SQLException {
+        fence.requireNoRefusal();
+        fenced.transaction.beforeCommit(real);
+        // A failure would only make the retry repeat what has committed.
+        fenced.hiddenCommits
+                .find()
+                .ifPresent(sql -> COMMITTED.log("job=" + fence.run.job() + " statement=\"" + sql + "\""));
     }
 
     void rollBack() throws SQLException {
         requireOutsideOperation("rollback");
-        rollbackOnly = fenced != null;
         try {
             real.rollback();
         } catch (SQLException lost) {
-            if (fenced != null) {
-                fence.lostSession();
+            if (state instanceof Fenced fenced) {
+                fenced.transaction.abandon();
+                fence.lost = fenced.transaction;
             }
             throw lost;
         }
-        transactionEnded();
+        ended(false);
+    }
+
+    /** Returns whether the rollback has succeeded. */
+    boolean rollBackAfter(Exception failure) {
+        try {
+            rollBack();
+            return true;
+        } catch (SQLException lost) {
+            failure.addSuppressed(new SQLException("the rollback has failed too", lost));
+            return false;
+        }
     }
 
     /** Rolls back first, because some drivers and pools commit at the close. The work itself closes nothing. */
@@ -175,26 +182,28 @@ final class RunConnection {
             return;
         }
         try (real) {
-            if (fenced != null && !real.isClosed()) {
+            if (state instanceof Fenced && !real.isClosed()) {
                 real.rollback();
             }
         } finally {
-            transactionEnded();
+            ended(false);
         }
     }
 
-    void transactionEnded() {
-        if (fenced != null) {
-            fence.release();
-            hiddenCommits = new HiddenCommits(real);
+    void ended(boolean hasCommitted) {
+        if (state instanceof Fenced fenced) {
+            fence.releaseLane(fenced.lane);
+            if (fenced.unit != null) {
+                fenced.unit.end(hasCommitted);
+            }
         }
-        fenced = null;
-        rollbackOnly = false;
+        state = new Fresh(new ArrayList<>());
     }
 
     private void requireOutsideOperation(String call) {
         if (inOperation) {
-            throw fence.refuse(call, "the job ends its transaction itself. Return to commit, and throw to roll back");
+            throw fence.refuse(
+                    call, "the job ends its transaction itself. Return to commit, and throw to roll back", null);
         }
     }
 }

@@ -1,151 +1,104 @@
 package io.mandate.election.job;
 
 import io.mandate.election.Run;
-import io.mandate.election.guard.jdbc.FencedTransaction;
-import io.mandate.election.guard.jdbc.JdbcGuard;
-import io.mandate.election.spi.jdbc.Callers;
-import java.lang.reflect.Method;
-import java.sql.Connection;
+import io.mandate.election.internal.fence.GuardedTransaction;
+import io.mandate.election.internal.fence.Lanes;
+import io.mandate.election.internal.loan.SqlText;
 import java.sql.SQLException;
-import java.time.Duration;
-import java.util.concurrent.Callable;
-import javax.sql.DataSource;
+import java.util.BitSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that all connections of one guarded job run share, found through a thread-local. It tracks whether one of
- * them has a fenced transaction open, which only one may at a time. It also remembers the first refused write, so that
- * the run fails even if the job catches that exception.
+ * The state that all connections of one run of a guarded job share: its latest {@link Unit}, the {@link Lanes} that its
+ * transactions hold, and what has gone wrong. Thread-safe.
  */
 final class RunFence {
-    private static final ThreadLocal<@Nullable RunFence> CURRENT = new ThreadLocal<>();
+    /** The transaction of the slot, or of a piece. */
+    static final class Unit {
+        /** How long the tasks of a failed unit stay refused. One that lasts longer may serve others by then. */
+        private static final long AFTERMATH_NANOS = 60_000_000_000L;
 
-    /** How long the tasks of a failed run stay refused. One that lasts longer may serve others by then. */
-    private static final Duration AFTERMATH = Duration.ofMinutes(1);
+        private volatile boolean isOpen = true;
+        private volatile @Nullable Long failedNanos;
+
+        void end(boolean hasCommitted) {
+            if (isOpen && !hasCommitted) {
+                failedNanos = System.nanoTime();
+            }
+            isOpen = false;
+        }
+
+        /** Whether a retry would repeat a write that commits apart from this unit. */
+        boolean mayBeRepeated() {
+            if (isOpen) {
+                return true;
+            }
+            Long failed = failedNanos;
+            return failed != null && System.nanoTime() - failed < AFTERMATH_NANOS;
+        }
+    }
 
     final Run run;
-    final @Nullable Method method;
-    final DataSource dataSource;
+    final GuardedRuns job;
     final boolean inPieces;
-    private final JdbcGuard guard;
-    private volatile boolean held;
-    private volatile boolean inPiece;
-    private volatile boolean over;
-    private volatile @Nullable Long failedNanos;
-    private volatile boolean sessionLost;
-    private volatile boolean fenceFailed;
+
+    /** Whether the run's own thread is within {@link Unguarded#run}. */
+    final AtomicBoolean isDeclared = Unguarded.declarationOfThisThread();
+
+    /** False within a piece, which lasts until the listeners of its transaction have run. */
+    volatile boolean isBetweenPieces;
+
+    volatile boolean isOver;
+    volatile @Nullable Unit unit;
+
+    /** A transaction whose rollback has failed. */
+    volatile @Nullable GuardedTransaction lost;
+
+    /** A failure of the database at the fence, which the job's work cannot have caused. */
+    volatile @Nullable SQLException fenceFailure;
+
+    private final BitSet lanes = new BitSet();
     private volatile @Nullable UnguardedWriteException refusal;
 
-    RunFence(Run run, JdbcGuard guard, DataSource dataSource, @Nullable Method method, boolean inPieces) {
-        this.method = method;
+    RunFence(Run run, GuardedRuns job, boolean inPieces) {
         this.run = run;
-        this.guard = guard;
-        this.dataSource = dataSource;
+        this.job = job;
         this.inPieces = inPieces;
+        this.isBetweenPieces = inPieces;
     }
 
-    /** Returns the state of the run on this thread; null if there is none. */
-    static @Nullable RunFence current() {
-        return CURRENT.get();
+    boolean hasOpenUnit() {
+        Unit latest = unit;
+        return latest != null && latest.isOpen;
     }
 
-    /** Makes a call whose connections are not watched: those of the guard, and those behind a watched connection. */
-    static <T> T unwatched(Callable<T> call) throws Exception {
-        RunFence before = CURRENT.get();
-        CURRENT.set(null);
-        try {
-            return call.call();
-        } finally {
-            CURRENT.set(before);
-        }
+    synchronized int takeLane() {
+        int lane = Math.min(lanes.nextClearBit(0), Lanes.COUNT - 1);
+        lanes.set(lane);
+        return lane;
     }
 
-    void begin() {
-        CURRENT.set(this);
-    }
-
-    void end() {
-        over = true;
-        CURRENT.remove();
-    }
-
-    boolean isOver() {
-        return over;
-    }
-
-    /** A piece lasts beyond its commit, until the listeners of its transaction have run. */
-    void setInPiece(boolean within) {
-        inPiece = within;
-    }
-
-    /** Whether the run may begin a fenced transaction now. */
-    boolean isBetweenPieces() {
-        return inPieces && !inPiece && !held;
-    }
-
-    /** False in the listeners after a commit, and after the run. */
-    boolean canStillFail() {
-        return !over && (held || isBetweenPieces());
-    }
-
-    void failed() {
-        failedNanos = System.nanoTime();
-    }
-
-    boolean hasJustFailed() {
-        Long failed = failedNanos;
-        return failed != null && System.nanoTime() - failed < AFTERMATH.toNanos();
-    }
-
-    boolean isHeld() {
-        return held;
-    }
-
-    FencedTransaction enter(Connection connection) throws Exception {
-        try {
-            FencedTransaction fenced = unwatched(() -> guard.enter(run.term(), connection));
-            held = true;
-            return fenced;
-        } catch (SQLException failure) {
-            fenceFailed = true;
-            throw failure;
-        }
-    }
-
-    /** Notes that a fenced transaction has lost its session. */
-    void lostSession() {
-        sessionLost = true;
-    }
-
-    boolean hasLostSession() {
-        return sessionLost;
-    }
-
-    /** Whether the database has failed in a way that the job's work has not caused. */
-    boolean wasHindered() {
-        return sessionLost || fenceFailed;
-    }
-
-    /** Throws unless the transaction may commit. */
-    void confirm(FencedTransaction fenced) throws SQLException {
-        requireNoRefusal();
-        run.term().requireValid(Duration.ZERO);
-        fenced.confirm();
-    }
-
-    void release() {
-        held = false;
+    synchronized void releaseLane(int lane) {
+        lanes.clear(lane);
     }
 
     /** Remembers a refusal, because a run that catches it would otherwise succeed without that write. */
-    UnguardedWriteException refuse(String statement, String why) {
+    synchronized UnguardedWriteException refuse(String statement, String why, @Nullable SQLException cause) {
         UnguardedWriteException refused = new UnguardedWriteException(
-                "job '" + run.job() + "' may not run \"" + statement + "\" in " + Callers.inApplication() + ": " + why);
+                "job '" + run.job() + "' may not run \"" + SqlText.beginning(statement) + "\": " + why, cause);
         if (refusal == null) {
             refusal = refused;
-            failed();
         }
         return refused;
+    }
+
+    UnguardedWriteException refuseForTenant(String write, String tenant) {
+        return refuse(
+                write,
+                "it is meant for " + tenant + ". Give the job a Pieces parameter, make each tenant a piece, and choose"
+                        + " the tenant before the call of pieces.once(…)",
+                null);
     }
 
     void requireNoRefusal() {

@@ -17,20 +17,13 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class RunPieces implements Pieces {
-    @FunctionalInterface
-    interface Operations {
-        void once(String operationId, GuardedAction<Connection> work) throws Exception;
-    }
-
     private final RunFence fence;
-    private final Operations operations;
     private final Set<String> done = new HashSet<>();
     private final Set<String> unfinished = new LinkedHashSet<>();
     private @Nullable Exception lastFailure;
 
-    RunPieces(RunFence fence, Operations operations) {
+    RunPieces(RunFence fence) {
         this.fence = fence;
-        this.operations = operations;
     }
 
     @Override
@@ -40,8 +33,8 @@ final class RunPieces implements Pieces {
 
     void onConnection(String name, GuardedAction<Connection> work) {
         Run run = fence.run;
-        if (RunFence.current() != fence) {
-            throw fence.refuse("piece " + name, "this is not the thread of its run. Run the pieces one by one");
+        if (RunThread.ownRun() != fence) {
+            throw fence.refuse("piece " + name, "this is not the thread of its run. Run the pieces one by one", null);
         }
         try {
             unfinished.add(name);
@@ -61,11 +54,11 @@ final class RunPieces implements Pieces {
     }
 
     private void commit(String operationId, GuardedAction<Connection> work) throws Exception {
-        fence.setInPiece(true);
+        fence.isBetweenPieces = false;
         try {
-            operations.once(operationId, work);
+            fence.job.once(fence, operationId, work);
         } finally {
-            fence.setInPiece(false);
+            fence.isBetweenPieces = true;
         }
     }
 
@@ -93,9 +86,8 @@ final class RunPieces implements Pieces {
         if (done.size() == PIECES_MAX) {
             throw new IllegalStateException(piece + "comes after " + PIECES_MAX + " others: make them larger");
         }
-        if (!fence.isBetweenPieces()) {
-            throw new IllegalStateException(piece + "would wait for the piece or transaction around it: begin it"
-                    + " outside, or make that transaction read-only");
+        if (!fence.isBetweenPieces) {
+            throw new IllegalStateException(piece + "begins within another piece: let that one return first");
         }
     }
 }

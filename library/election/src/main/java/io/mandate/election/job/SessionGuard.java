@@ -130,6 +130,6 @@ public final class SessionGuard {
 
     /** Returns whether this thread works under a session guard, or in a run of a {@link JdbcJob}. */
     public static boolean isActive() {
-        return TermSessions.isActive() || RunFence.current() != null;
+        return TermSessions.isActive() || RunThread.ownRun() != null;
     }
 }

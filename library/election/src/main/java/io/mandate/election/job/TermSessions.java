@@ -50,7 +50,7 @@ final class TermSessions {
     static <T extends @Nullable Object> T call(
             Term term, SessionFence.Settings settings, boolean endsWithWork, Callable<T> work) throws Exception {
         TermSessions outer = INNERMOST.get();
-        if (RunFence.current() != null || (outer != null && outer.includes(term))) {
+        if (RunThread.ownRun() != null || (outer != null && outer.includes(term))) {
             return work.call();
         }
         TermSessions sessions = new TermSessions(term, settings, outer);

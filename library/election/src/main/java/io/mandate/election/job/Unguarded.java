@@ -1,6 +1,7 @@
 package io.mandate.election.job;
 
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Declares that writes leave the guarded transaction on purpose, as those of an audit log do. Such writes can happen
@@ -8,7 +9,7 @@ import java.util.concurrent.Callable;
  * {@link SessionGuard}, the declaration frees the connections that the work borrows, and the tasks that it hands over.
  */
 public final class Unguarded {
-    private static final ThreadLocal<Boolean> DECLARED = ThreadLocal.withInitial(() -> false);
+    private static final ThreadLocal<AtomicBoolean> DECLARED = ThreadLocal.withInitial(AtomicBoolean::new);
 
     private Unguarded() {}
 
@@ -17,12 +18,11 @@ public final class Unguarded {
      * transaction, and not within it, because JPA writes at the commit.
      */
     public static void run(Runnable work) {
-        boolean before = DECLARED.get();
-        DECLARED.set(true);
+        boolean before = DECLARED.get().getAndSet(true);
         try {
             work.run();
         } finally {
-            DECLARED.set(before);
+            DECLARED.get().set(before);
         }
     }
 
@@ -32,17 +32,21 @@ public final class Unguarded {
      * @since 0.1
      */
     public static <T> T call(Callable<T> work) throws Exception {
-        boolean before = DECLARED.get();
-        DECLARED.set(true);
+        boolean before = DECLARED.get().getAndSet(true);
         try {
             return work.call();
         } finally {
-            DECLARED.set(before);
+            DECLARED.get().set(before);
         }
     }
 
     /** Returns whether this thread is within {@link #run}. */
     public static boolean isDeclared() {
+        return DECLARED.get().get();
+    }
+
+    /** Returns the flag behind {@link #isDeclared}, which the threads of a parallel stream read too. */
+    static AtomicBoolean declarationOfThisThread() {
         return DECLARED.get();
     }
 }

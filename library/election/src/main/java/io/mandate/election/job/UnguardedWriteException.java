@@ -1,9 +1,10 @@
 package io.mandate.election.job;
 
 import io.mandate.election.guard.GuardException;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown if a guarded job tries a write that its guard would not cover. The statement was not sent. The run commits
+ * Thrown if a guarded job tries a write that its guard would not cover. The write is not committed. The run commits
  * nothing more and fails, even if it catches this exception.
  *
  * @see Unguarded
@@ -11,7 +12,7 @@ import io.mandate.election.guard.GuardException;
 public final class UnguardedWriteException extends GuardException {
     private static final long serialVersionUID = 1L;
 
-    UnguardedWriteException(String message) {
-        super(message, null);
+    UnguardedWriteException(String message, @Nullable Throwable cause) {
+        super(message, cause);
     }
 }

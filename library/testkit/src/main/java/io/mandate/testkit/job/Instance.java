@@ -2,6 +2,7 @@ package io.mandate.testkit.job;
 
 import io.mandate.election.Run;
 import io.mandate.election.RunWork;
+import io.mandate.election.job.GuardedRuns;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.util.ArrayList;
@@ -47,9 +48,13 @@ final class Instance {
     void start(RunWork job, Run run) {
         Thread thread = new Thread(
                 () -> {
-                    OF_THREAD.set(this);
                     try {
-                        job.run(run);
+                        // A guarded job would move to a pool of its own, and leave the thread-local behind.
+                        GuardedRuns.inOwnPool(same -> {
+                                    OF_THREAD.set(this);
+                                    job.run(run);
+                                })
+                                .run(run);
                         end(null);
                     } catch (Throwable thrown) {
                         end(thrown);

@@ -3,6 +3,7 @@ package io.mandate.testkit.job;
 import io.mandate.election.Run;
 import io.mandate.election.RunWork;
 import io.mandate.election.Term;
+import io.mandate.election.spi.jdbc.Callers;
 import io.mandate.testkit.internal.StoppedTerm;
 import java.time.Instant;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.Executable;
 
@@ -185,7 +187,8 @@ final class Trials {
         String escaped = promise == Promise.ONCE ? describe(leader.escapedWrites()) : "";
         if (failure != null) {
             throw new AssertionError(
-                    "job '" + name + "' does not complete " + when + escaped + "\n  " + failure, failure);
+                    "job '" + name + "' does not complete " + when + escaped + "\n  " + failure + place(failure),
+                    failure);
         }
         try {
             assertion.execute();
@@ -193,6 +196,14 @@ final class Trials {
             throw new AssertionError(
                     "job '" + name + "' has the wrong effect " + when + escaped + "\n  " + wrong, wrong);
         }
+    }
+
+    private static String place(Throwable failure) {
+        return Stream.of(failure.getStackTrace())
+                .filter(frame -> Callers.isOfApplication(frame.getClassName()))
+                .findFirst()
+                .map(frame -> "\n  at " + frame)
+                .orElse("");
     }
 
     private static String describe(List<Step> escaped) {

@@ -5,6 +5,8 @@ import io.mandate.election.TermAction;
 import io.mandate.election.internal.candidacy.CandidacyOptions;
 import io.mandate.election.internal.candidate.ElectionDriver;
 import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.internal.work.OwnedThreads;
+import io.mandate.election.internal.work.RunPool;
 import io.mandate.election.internal.work.WorkThreads;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -59,7 +61,8 @@ public final class Schedules {
      *
      * @throws IllegalStateException if the candidate is closed, campaigns for other work, or has no room for the name
      */
-    public synchronized OpenSchedule start(ScheduleSettings settings, RunWork work) {
+    public synchronized OpenSchedule start(ScheduleSettings settings, RunWork given) {
+        RunWork work = given instanceof RunPool.Wanted ? inPool(given) : given;
         String name = settings.name();
         requireRoomFor(name);
         OpenSchedule started =
@@ -69,6 +72,17 @@ public final class Schedules {
             election.willCampaign();
         }
         return started;
+    }
+
+    /** A thread of the application's own executor is kept, because that may have prepared it for the work. */
+    private static RunWork inPool(RunWork work) {
+        return run -> {
+            if (OwnedThreads.includeThisThread()) {
+                RunPool.run(() -> work.run(run));
+            } else {
+                work.run(run);
+            }
+        };
     }
 
     /** Starts a schedule in an election of its own, so that it may run on another instance than the other jobs. */

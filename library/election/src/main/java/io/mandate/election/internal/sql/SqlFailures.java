@@ -97,6 +97,21 @@ public final class SqlFailures {
         return failure instanceof SQLTimeoutException || TIMEOUTS.contains(SqlStates.of(failure));
     }
 
+    /** True if PostgreSQL has ended a wait by its {@code lock_timeout}. */
+    public static boolean isLockTimeout(SQLException failure) {
+        return hasState(failure, List.of("55P03"));
+    }
+
+    /** True if the server, or the transaction, takes no writes. */
+    public static boolean isReadOnly(SQLException failure) {
+        return hasState(failure, List.of("25006"));
+    }
+
+    /** True if PostgreSQL refuses a statement within a transaction: VACUUM, or a procedure that commits. */
+    public static boolean needsAutoCommit(SQLException failure) {
+        return hasState(failure, List.of("25001", "2D000"));
+    }
+
     public static boolean isMissingTable(SQLException failure) {
         return MISSING_TABLES.contains(SqlStates.of(failure));
     }

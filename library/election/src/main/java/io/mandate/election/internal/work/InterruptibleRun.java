@@ -26,14 +26,33 @@ public final class InterruptibleRun implements Runnable {
     private final Consumer<@Nullable Throwable> returned;
     private @Nullable Thread thread;
     private volatile boolean interrupted;
+    private volatile boolean ended;
     private boolean noticed;
     private boolean wentOn;
+
+    /** Where the work goes on while this run's thread only waits. */
+    private @Nullable InterruptibleRun continuation;
 
     /** @param returned gets what the work threw, on the thread that ran it */
     public InterruptibleRun(WorkThreads threads, Work work, Consumer<@Nullable Throwable> returned) {
         this.threads = threads;
         this.work = work;
         this.returned = returned;
+    }
+
+    /** Returns a run for the rest of this thread's work, which another thread does. It is interrupted in its place. */
+    static InterruptibleRun continuing(Work rest, Consumer<@Nullable Throwable> returned) {
+        InterruptibleRun first = CURRENT.get();
+        InterruptibleRun next = new InterruptibleRun(new WorkThreads("a job"), rest, returned);
+        if (first != null) {
+            synchronized (first) {
+                first.continuation = next;
+                if (Thread.interrupted()) {
+                    next.interrupt();
+                }
+            }
+        }
+        return next;
     }
 
     @Override
@@ -58,6 +77,7 @@ public final class InterruptibleRun implements Runnable {
         }
         synchronized (this) {
             thread = null;
+            ended = true;
             // Also clears an interruption that the work has not seen.
             noticed |= !Thread.interrupted() && interrupted;
         }
@@ -67,7 +87,9 @@ public final class InterruptibleRun implements Runnable {
     /** Interrupts the work if it runs, or when it begins. */
     public synchronized void interrupt() {
         interrupted = true;
-        if (thread != null) {
+        if (continuation != null && !continuation.ended) {
+            continuation.interrupt();
+        } else if (thread != null) {
             Thread.State state = thread.getState();
             noticed |= state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
             thread.interrupt();
@@ -89,11 +111,14 @@ public final class InterruptibleRun implements Runnable {
      * has not gone on since. Waiting covers work that catches the exception and interrupts itself again.
      */
     public synchronized boolean hasHeededInterruption() {
-        return noticed && !wentOn;
+        return continuation == null ? noticed && !wentOn : continuation.hasHeededInterruption();
     }
 
     /** The top of the stack of the work, for a log line; empty unless it runs. */
     public synchronized String where() {
+        if (continuation != null) {
+            return continuation.where();
+        }
         return thread == null
                 ? ""
                 : Stream.of(thread.getStackTrace())

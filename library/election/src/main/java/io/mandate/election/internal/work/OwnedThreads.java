@@ -12,7 +12,18 @@ import java.util.concurrent.atomic.AtomicLong;
  * still runs keeps the class loader of an undeployed application. Thread-safe.
  */
 public final class OwnedThreads {
+    private static final class Owned extends Thread {
+        Owned(Runnable task, String name) {
+            super(task, name);
+        }
+    }
+
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+
+    /** Whether the library has created this thread, and not an executor of the application. */
+    public static boolean includeThisThread() {
+        return Thread.currentThread() instanceof Owned;
+    }
 
     /** Creates threads of this name and a number. */
     public ThreadFactory numbered(String name) {
@@ -27,7 +38,7 @@ public final class OwnedThreads {
 
     private Thread create(Runnable task, String name) {
         threads.removeIf(thread -> thread.getState() == Thread.State.TERMINATED);
-        Thread thread = new Thread(task, name);
+        Thread thread = new Owned(task, name);
         thread.setDaemon(true);
         threads.add(thread);
         return thread;

@@ -35,7 +35,8 @@ public final class WorkThreads {
      * @throws IllegalStateException if it does
      */
     public void requireOtherThread(String call) {
-        if (working.contains(Thread.currentThread())) {
+        RunPool pool = RunPool.ofThisThread();
+        if (working.contains(pool == null ? Thread.currentThread() : pool.caller)) {
             throw new IllegalStateException("the work of " + owner + " called " + call
                     + ", which waits until that work has returned: call closeAsync() or resign() instead, do not wait"
                     + " for what they return, and return from the work");

@@ -4,7 +4,7 @@ import javax.sql.DataSource;
 
 /**
  * A data source proxy that an integration installs so that guarded jobs can check the connections that they open. On
- * threads that do not appear to work for such a job, it behaves as its target does.
+ * threads that do not work for such a job, it behaves as its target does.
  *
  * @since 0.1
  */

@@ -19,7 +19,8 @@ import org.springframework.core.annotation.AliasFor;
  * {@link io.mandate.election.job.Pieces}, it commits in pieces instead. It may also have the parameters of a
  * {@link LeaderScheduled} method, such as an {@link java.time.Instant} for the slot.
  *
- * <p>A write that would commit past the guard throws an {@link io.mandate.election.job.UnguardedWriteException}.
+ * <p>A write that would commit apart from the open transaction, or that is meant for another tenant, throws an
+ * {@link io.mandate.election.job.UnguardedWriteException}. Transactions between pieces and after the commit are fenced.
  * Threads that a service starts without Spring, effects outside the database such as mail, and your own calls of the
  * method are not guarded.
  *

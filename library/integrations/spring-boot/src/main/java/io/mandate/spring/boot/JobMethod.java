@@ -120,6 +120,10 @@ final class JobMethod implements RunWork {
 
     @Override
     public void run(Run run) throws Exception {
+        (guarded == null ? (RunWork) this::runObserved : GuardedRuns.inOwnPool(this::runObserved)).run(run);
+    }
+
+    private void runObserved(Run run) throws Exception {
         observations.observe(run, observation -> {
             CurrentTerm current = CurrentTerm.enter(run.term());
             try {
@@ -127,10 +131,9 @@ final class JobMethod implements RunWork {
                     sessionGuard.around(same -> call(run, current, observation)).run(run);
                 } else if (guarded == null) {
                     call(run, current, observation);
-                } else if (takesPieces()) {
-                    guarded.get().inPieces(run, pieces -> invoke(run, pieces));
                 } else {
-                    guarded.get().whole(run, same -> invoke(run, run));
+                    SchedulerLockFirst.run(
+                            bean, method, arguments(run, run), run, same -> runGuarded(guarded.get(), run));
                 }
             } catch (UndeclaredThrowableException checked) {
                 ReflectionUtils.rethrowException(checked.getUndeclaredThrowable());
@@ -138,6 +141,14 @@ final class JobMethod implements RunWork {
                 current.leave();
             }
         });
+    }
+
+    private void runGuarded(GuardedRuns runs, Run run) throws Exception {
+        if (takesPieces()) {
+            runs.inPieces(run, pieces -> invoke(run, pieces));
+        } else {
+            runs.whole(run, same -> invoke(run, run));
+        }
     }
 
     private void call(Run run, CurrentTerm current, Observation observation) throws Exception {
@@ -153,13 +164,16 @@ final class JobMethod implements RunWork {
         }
     }
 
-    /** @param other for the parameter that the run does not fill: the pieces, or a coroutine's continuation */
     private @Nullable Object invoke(Run run, Object other) {
+        return ReflectionUtils.invokeMethod(method, bean, arguments(run, other));
+    }
+
+    /** @param other for the parameter that the run does not fill: the pieces, or a coroutine's continuation */
+    private Object[] arguments(Run run, Object other) {
         Map<Class<?>, Object> offered = Map.of(Run.class, run, Term.class, run.term(), Instant.class, run.slot());
-        Object[] arguments = Stream.of(method.getParameterTypes())
+        return Stream.of(method.getParameterTypes())
                 .map(type -> offered.getOrDefault(type, other))
                 .toArray();
-        return ReflectionUtils.invokeMethod(method, bean, arguments);
     }
 
     /** The end of the term and the time limit interrupt this thread. */

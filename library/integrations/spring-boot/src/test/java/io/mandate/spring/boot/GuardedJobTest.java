@@ -16,6 +16,11 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
+import net.javacrumbs.shedlock.core.LockAssert;
+import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
+import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
+import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -23,11 +28,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.config.CustomScopeConfigurer;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
+import org.springframework.context.support.SimpleThreadScope;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -157,6 +166,76 @@ class GuardedJobTest {
         });
 
         assertThat(log.getAll()).contains("HikariPool").doesNotContain("store-shares-pool");
+    }
+
+    @EnableSchedulerLock(defaultLockAtMostFor = "10m")
+    static class ShedLock {
+        @Bean
+        LockProvider provider(JdbcTemplate jdbc) {
+            jdbc.execute("CREATE TABLE shedlock (name VARCHAR PRIMARY KEY, lock_until TIMESTAMP, locked_at TIMESTAMP,"
+                    + " locked_by VARCHAR)");
+            return new JdbcTemplateLockProvider(jdbc);
+        }
+    }
+
+    static class Locked {
+        private final JdbcTemplate jdbc;
+
+        Locked(JdbcTemplate jdbc) {
+            this.jdbc = jdbc;
+        }
+
+        @GuardedJob(name = "bill", cron = "@daily")
+        @SchedulerLock(name = "bill", lockAtLeastFor = "5m")
+        public void bill(Run run) {
+            LockAssert.assertLocked();
+            jdbc.update("INSERT INTO invoice VALUES (?)", "attempt " + run.attempt());
+            if (run.attempt() == 1) {
+                throw new IllegalStateException("no paper");
+            }
+        }
+    }
+
+    @Test
+    void aSchedulerLockSurroundsTheTransactionAndHidesNoFailedSlot() throws Exception {
+        ApplicationContext instance = instances.start(
+                "mandate.jobs.enabled=false", CapturedJobs.class, Database.class, ShedLock.class, Locked.class);
+        CapturedJobs jobs = instance.getBean(CapturedJobs.class);
+
+        assertThatThrownBy(() -> jobs.run("bill", 1, 1)).hasMessage("no paper");
+        assertThatThrownBy(() -> jobs.run("bill", 1, 2)).hasMessageContaining("@SchedulerLock of job 'bill' is held");
+        instance.getBean(JdbcTemplate.class).update("UPDATE shedlock SET lock_until = TIMESTAMP '2000-01-01 00:00:00'");
+        jobs.run("bill", 1, 3);
+        // The lock is held now, as by an older instance that runs the slot.
+        jobs.run("bill", 2, 1);
+
+        awaitInvoices(instance, "attempt 3");
+    }
+
+    /** Each run has a thread of its own, and so another pool, as after a refresh. */
+    static class ScopedDatabase {
+        private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+
+        @Bean
+        static CustomScopeConfigurer scopes() {
+            CustomScopeConfigurer scopes = new CustomScopeConfigurer();
+            scopes.addScope("thread", new SimpleThreadScope());
+            return scopes;
+        }
+
+        @Bean
+        @Primary
+        @Scope(scopeName = "thread", proxyMode = ScopedProxyMode.TARGET_CLASS)
+        DriverManagerDataSource scoped() {
+            return new DriverManagerDataSource(url);
+        }
+    }
+
+    @Test
+    void aJobRunsOnAPoolThatItsScopeReplaces() {
+        awaitInvoices(
+                instances.start("", Database.class, ScopedDatabase.class, AtomicInteger.class, Unlucky.class),
+                "attempt 3");
     }
 
     static class Plain {

@@ -5,6 +5,7 @@ import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.guard.jdbc.JdbcGuardBuilder;
 import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.SessionGuard;
+import io.mandate.election.spi.jdbc.SqlStates;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
@@ -13,6 +14,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -21,9 +26,6 @@ import org.springframework.util.function.SingletonSupplier;
  * the job, such as a data source whose statements cannot be intercepted. Thread-safe.
  */
 public final class JobGuards {
-    /** The class of SQLStates for a database that cannot be reached. */
-    private static final String NO_CONNECTION = "08";
-
     private final ListableBeanFactory beans;
     private final Function<DataSource, JdbcGuardBuilder> settings;
     private final boolean createsTables;
@@ -51,15 +53,14 @@ public final class JobGuards {
         if (!names.add(job)) {
             throw new IllegalArgumentException("two guarded jobs have the name '" + job + "': rename one");
         }
-        SingletonSupplier<GuardedRuns> runs =
-                SingletonSupplier.of(() -> prepare(job, method, JobTransactions.of(beans, bean, method, manager)));
+        SingletonSupplier<GuardedRuns> runs = SingletonSupplier.of(
+                () -> prepare(job, JobTransactions.of(beans, bean, method, manager, createsTables)));
         try {
             if (jobsRun) {
                 runs.obtain();
             }
         } catch (GuardException failure) {
-            if (!(failure.getCause() instanceof SQLException cause
-                    && String.valueOf(cause.getSQLState()).startsWith(NO_CONNECTION))) {
+            if (!SqlStates.isOutage(failure)) {
                 throw new IllegalArgumentException(failure.getMessage(), failure);
             }
         }
@@ -79,20 +80,37 @@ public final class JobGuards {
         return guards.guard();
     }
 
-    private GuardedRuns prepare(String job, Method method, JobTransactions transactions) {
-        WatchedDataSource watched;
+    private GuardedRuns prepare(String job, JobTransactions transactions) {
+        DataSource dataSource = transactions.dataSource();
+        WatchedDataSource watched = watched(dataSource);
+        JdbcGuard guard = GuardedRuns.guardOf(job, settings.apply(dataSource));
         try {
-            watched = transactions.dataSource().unwrap(WatchedDataSource.class);
+            if (createsTables) {
+                guard.createTables();
+            }
+        } catch (RuntimeException failure) {
+            // A routing data source may have no tenant yet. Each tenant gets the tables at its first piece.
+            if (failure instanceof GuardException || Tenants.routingIn(dataSource) == null) {
+                throw failure;
+            }
+        }
+        return new GuardedRuns(guard, watched, transactions, null);
+    }
+
+    private static WatchedDataSource watched(DataSource dataSource) {
+        if (dataSource instanceof ScopedObject scoped) {
+            // The scope has another pool after each refresh.
+            return ProxyFactory.getProxy(WatchedDataSource.class, (MethodInterceptor)
+                    call -> AopUtils.invokeJoinpointUsingReflection(
+                            watched((DataSource) scoped.getTargetObject()), call.getMethod(), call.getArguments()));
+        }
+        try {
+            return dataSource.unwrap(WatchedDataSource.class);
         } catch (SQLException unwatched) {
             throw new IllegalArgumentException(
                     "the job cannot see the statements of its data source: make the data source a bean of this"
                             + " context, and let the @Bean method of the job return the job's class",
                     unwatched);
         }
-        JdbcGuard guard = GuardedRuns.guardOf(job, settings.apply(transactions.dataSource()));
-        if (createsTables) {
-            guard.createTables();
-        }
-        return new GuardedRuns(guard, watched, transactions, method);
     }
 }

@@ -3,6 +3,8 @@ package io.mandate.spring.boot.internal;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.Pieces;
+import io.mandate.spring.boot.internal.jpa.EarlierEntities;
+import io.mandate.spring.boot.internal.jpa.HibernateTenants;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.util.List;
@@ -31,8 +33,19 @@ import org.springframework.util.ClassUtils;
  * Runs the work of a {@code @GuardedJob} in new transactions of the job's Spring transaction manager. A
  * {@code @Transactional} on the job's method sets their isolation level and timeout.
  */
-record JobTransactions(PlatformTransactionManager manager, DataSource dataSource, TransactionDefinition definition)
+record JobTransactions(
+        PlatformTransactionManager manager,
+        DataSource dataSource,
+        TransactionDefinition definition,
+        @Nullable HibernateTenants hibernate,
+        boolean createsTables)
         implements GuardedRuns.Transactions {
+    private static final boolean HAS_HIBERNATE =
+            ClassUtils.isPresent("org.hibernate.Session", JobTransactions.class.getClassLoader());
+
+    /** Set while the work of a slot or piece runs. */
+    private static final ThreadLocal<@Nullable Tenants> TENANTS = new ThreadLocal<>();
+
     private static final List<Integer> JOINING = List.of(
             TransactionDefinition.PROPAGATION_REQUIRED,
             TransactionDefinition.PROPAGATION_SUPPORTS,
@@ -42,7 +55,8 @@ record JobTransactions(PlatformTransactionManager manager, DataSource dataSource
      * @param qualifier names the manager; empty for that of {@code @Transactional}
      * @throws IllegalArgumentException if a guard could not protect these transactions
      */
-    static JobTransactions of(ListableBeanFactory beans, Object bean, Method method, String qualifier) {
+    static JobTransactions of(
+            ListableBeanFactory beans, Object bean, Method method, String qualifier, boolean createsTables) {
         TransactionAttribute declared = new AnnotationTransactionAttributeSource(false)
                 .getTransactionAttribute(method, AopUtils.getTargetClass(bean));
         String ofDeclared = declared == null ? "" : Objects.requireNonNullElse(declared.getQualifier(), "");
@@ -51,7 +65,11 @@ record JobTransactions(PlatformTransactionManager manager, DataSource dataSource
         if (manager instanceof PlatformTransactionManager platform
                 && properties.isReadableProperty("dataSource")
                 && properties.getPropertyValue("dataSource") instanceof DataSource dataSource) {
-            return new JobTransactions(platform, dataSource, definition(method, declared));
+            HibernateTenants hibernate = HAS_HIBERNATE && properties.isReadableProperty("entityManagerFactory")
+                    ? HibernateTenants.of(
+                            properties.getPropertyValue("entityManagerFactory"), Tenants.routingIn(dataSource) != null)
+                    : null;
+            return new JobTransactions(platform, dataSource, definition(method, declared), hibernate, createsTables);
         }
         throw new IllegalArgumentException(manager.getClass().getName() + " has no data source that a guard could"
                 + " fence: set transactionManager to a manager of JDBC or JPA, or use @LeaderScheduled");
@@ -97,17 +115,42 @@ record JobTransactions(PlatformTransactionManager manager, DataSource dataSource
         return definition;
     }
 
-    /** Unlike a template, this keeps the work's exception if the rollback fails too. */
     @Override
     public void inNew(GuardedAction<Connection> work) throws Exception {
+        if (TransactionSynchronizationManager.isActualTransactionActive()
+                && EarlierEntities.exist()
+                && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+            throw new IllegalStateException("a piece of " + definition.getName() + " begins within a transaction whose"
+                    + " entities would be stored apart from the piece: make that transaction read-only, and load what"
+                    + " the piece changes within the piece");
+        }
         TransactionStatus transaction = manager.getTransaction(definition);
+        Object holder = TransactionSynchronizationManager.getResource(dataSource);
+        // A transaction that suspends this one may be another tenant's.
+        Runnable endOfWatch = hibernate == null
+                ? () -> {}
+                : hibernate.watch(() ->
+                        TransactionSynchronizationManager.getResource(dataSource) == holder ? otherTenant() : null);
         try {
-            if (!(TransactionSynchronizationManager.getResource(dataSource) instanceof ConnectionHolder holder)) {
+            runOrRollBack(transaction, holder, work);
+            manager.commit(transaction);
+        } finally {
+            endOfWatch.run();
+        }
+    }
+
+    /** Unlike a template, this keeps the work's exception if the rollback fails too. */
+    private void runOrRollBack(TransactionStatus transaction, @Nullable Object bound, GuardedAction<Connection> work)
+            throws Exception {
+        try {
+            if (!(bound instanceof ConnectionHolder holder)) {
                 throw new IllegalStateException("the transaction of " + definition.getName() + " does not share its"
                         + " connection: give its JpaTransactionManager the JpaDialect of your JPA provider");
             }
+            TENANTS.set(new Tenants(dataSource, hibernate, holder.getConnection()));
             work.run(holder.getConnection());
         } catch (Throwable failure) {
+            TENANTS.remove();
             try {
                 manager.rollback(transaction);
             } catch (RuntimeException lost) {
@@ -115,6 +158,12 @@ record JobTransactions(PlatformTransactionManager manager, DataSource dataSource
             }
             throw failure;
         }
-        manager.commit(transaction);
+        TENANTS.remove();
+    }
+
+    @Override
+    public @Nullable String otherTenant() {
+        Tenants tenants = TENANTS.get();
+        return tenants == null ? null : tenants.other();
     }
 }

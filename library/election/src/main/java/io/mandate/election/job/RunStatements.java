@@ -1,0 +1,247 @@
+package io.mandate.election.job;
+
+import io.mandate.election.internal.fence.Lanes;
+import io.mandate.election.internal.loan.SqlText;
+import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.sql.SqlFailures;
+import io.mandate.election.internal.writes.CommitTrap;
+import io.mandate.election.internal.writes.WriteProbe;
+import io.mandate.election.job.RunConnection.Fenced;
+import io.mandate.election.job.RunConnection.Fresh;
+import io.mandate.election.job.RunConnection.Watched;
+import io.mandate.election.job.RunThread.Rule;
+import io.mandate.election.spi.jdbc.CallerWarning;
+import java.sql.BatchUpdateException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the statements on one connection of a guarded job's run. While the slot or a piece is open, other transactions
+ * may only read. At all other times they are fenced, and otherwise left alone. The words of a statement choose when the
+ * server is asked whether it has written; they decide only where a {@link WriteProbe} cannot.
+ */
+final class RunStatements {
+    private static final CallerWarning LEAVES_FENCE = new CallerWarning(
+            RunStatements.class,
+            "job-statement-leaves-fence",
+            "the fence is passed just before it, but a replaced leader could still run it",
+            "if that is harmless, call it in Unguarded.run; otherwise use a statement that commits nothing");
+
+    private static final CallerWarning READS_OTHER_TENANT = new CallerWarning(
+            RunStatements.class,
+            "job-reads-for-other-tenant",
+            "the query gets the rows of the tenant with which the transaction has begun",
+            "make each tenant a piece, and choose the tenant before the call of pieces.once");
+
+    private static final String ENDS = "it would end the guarded transaction. Leave out its BEGIN and COMMIT, use a"
+            + " statement that does not commit, such as DELETE, or send it outside pieces.once(…) in a job with Pieces";
+
+    private final RunConnection connection;
+    private final RunFence fence;
+    private final Connection real;
+
+    /** A data source that the application has left out of the guards is borrowed from within Unguarded.run. */
+    private final boolean isLeftOut = Unguarded.isDeclared();
+
+    /** The application's hint, which some drivers forget. */
+    boolean readOnly;
+
+    RunStatements(RunConnection connection) {
+        this.connection = connection;
+        this.fence = connection.thread.fence();
+        this.real = connection.real;
+    }
+
+    /** @param statement null for a savepoint, which needs a transaction */
+    Object send(String sql, @Nullable Statement statement, Callable<Object> send) throws Exception {
+        if (connection.state instanceof Fenced fenced) {
+            return sendFenced(fenced, sql, send);
+        }
+        Rule rule = rule();
+        if (isPlainSetting(sql) && !SqlText.endsTransaction(sql, real)) {
+            Object result = send.call();
+            noteSetting(sql, () -> {
+                try (Statement again = real.createStatement()) {
+                    again.execute(sql);
+                }
+            });
+            return result;
+        } else if (rule != Rule.FREE && !fence.job.reservesIds(sql)) {
+            return statement != null && real.getAutoCommit()
+                    ? sendAlone(rule, sql, statement, send)
+                    : sendWithin(rule, sql, false, send);
+        } else if (!real.getAutoCommit()) {
+            // The server could not tell later writes from this one.
+            connection.settle();
+            if (!(connection.state instanceof Fenced)) {
+                connection.state = new Watched(WriteProbe.NONE, rule, sql);
+            }
+        }
+        return send.call();
+    }
+
+    private Rule rule() {
+        Rule rule = connection.thread.rule();
+        return rule == Rule.FENCED && isLeftOut && !connection.isOfJobsDatabase ? Rule.FREE : rule;
+    }
+
+    /** Remembers a setting that may end with the transaction, as each one does on PostgreSQL behind a pooler. */
+    void noteSetting(String sql, Lanes.Settings again) throws SQLException {
+        if (connection.state instanceof Fresh fresh
+                && !real.getAutoCommit()
+                && (Dialect.of(real) == Dialect.POSTGRESQL || begins(sql, "SET TRANSACTION"))) {
+            fresh.settings().add(again);
+        }
+    }
+
+    /** Gives a statement with auto-commit a transaction, within which it can be fenced or taken back. */
+    private Object sendAlone(Rule rule, String sql, Statement statement, Callable<Object> send) throws Exception {
+        if (SqlText.onlyReads(sql, real) && (readOnly || !WriteProbe.canFollow(statement, sql))) {
+            return send.call();
+        } else if ((begins(sql, "BEGIN") || begins(sql, "START TRANSACTION")) && !SqlText.isScript(sql)) {
+            throw fence.refuse(
+                    sql,
+                    "the guard cannot follow a transaction that SQL begins. Call setAutoCommit(false) in its place",
+                    null);
+        }
+        // Rows that are fetched later would be gone after the commit.
+        int fetchSize = statement.getFetchSize();
+        statement.setFetchSize(0);
+        real.setAutoCommit(false);
+        try {
+            Object result = sendWithin(rule, sql, true, send);
+            connection.commit(Connection::commit);
+            real.setAutoCommit(true);
+            return result;
+        } catch (SQLException | RuntimeException failure) {
+            endAlone(failure);
+            if (rule != Rule.FENCED || !(failure instanceof SQLException sent && SqlFailures.needsAutoCommit(sent))) {
+                throw failure;
+            }
+            LEAVES_FENCE.log(place(sql));
+            return send.call();
+        } finally {
+            if (fetchSize != 0 && !statement.isClosed()) {
+                statement.setFetchSize(fetchSize);
+            }
+        }
+    }
+
+    /** With auto-commit, most databases keep the part of a batch that has succeeded. */
+    private void endAlone(Exception failure) throws SQLException {
+        try {
+            if (failure instanceof BatchUpdateException && connection.state instanceof Fenced) {
+                connection.commit(Connection::commit);
+            }
+        } catch (Exception aborted) {
+            failure.addSuppressed(aborted);
+        }
+        if (connection.rollBackAfter(failure)) {
+            real.setAutoCommit(true);
+        }
+    }
+
+    private Object sendWithin(Rule rule, String sql, boolean isAlone, Callable<Object> send) throws Exception {
+        boolean reads = SqlText.onlyReads(sql, real);
+        if (rule == Rule.FENCED && !reads) {
+            return sendFenced(connection.enterFence(), sql, send);
+        } else if (rule == Rule.FENCED && !isAlone && fencesBeforeReading(sql)) {
+            return sendFenced((Fenced) connection.state, sql, send);
+        }
+        WriteProbe probe = connection.state instanceof Watched watched ? watched.probe() : WriteProbe.of(real);
+        connection.state = new Watched(probe, rule, sql);
+        if (reads) {
+            return sendTrapped(sql, send);
+        } else if (SqlText.endsTransaction(sql, real) || !probe.prepareTrial()) {
+            connection.refuseUnlessReservingIds(sql, null);
+            return send.call();
+        }
+        try {
+            Object result = sendTrapped(sql, send);
+            connection.settle();
+            return result;
+        } catch (SQLException failure) {
+            if (SqlFailures.isLockTimeout(failure) || SqlFailures.needsAutoCommit(failure)) {
+                connection.refuseUnlessReservingIds(sql, failure);
+            }
+            throw failure;
+        }
+    }
+
+    /**
+     * Fences a transaction that may write later, so that it reads all writes of earlier terms (invariant E14), and no
+     * rollback to a savepoint undoes its fence. Returns false if it is none, as on a replica.
+     */
+    private boolean fencesBeforeReading(String sql) throws SQLException {
+        boolean mayWrite = begins(sql, "SAVEPOINT")
+                || (connection.state instanceof Fresh && !connection.hasHadUnit && !fence.isOver);
+        if (readOnly || !mayWrite || !connection.isOfJobsDatabase) {
+            return false;
+        }
+        try {
+            connection.enterFence();
+            return true;
+        } catch (SQLException failure) {
+            if (!SqlFailures.isReadOnly(failure) || !(connection.state instanceof Fresh fresh)) {
+                throw failure;
+            }
+            fence.fenceFailure = null;
+            real.rollback();
+            Lanes.Settings.restoreAll(fresh.settings());
+            return false;
+        }
+    }
+
+    private Object sendFenced(Fenced fenced, String sql, Callable<Object> send) throws Exception {
+        requireTenant(sql);
+        if (fenced.unit() == null && rule() == Rule.READS_ONLY && !SqlText.onlyReads(sql, real)) {
+            throw fence.refuse(sql, connection.thread.whyRefused(connection.isOfJobsDatabase), null);
+        } else if (!SqlText.endsTransaction(sql, real)) {
+            fenced.hiddenCommits().beforeStatement(sql);
+            return sendTrapped(sql, send);
+        } else if (begins(sql, "LOCK")) {
+            throw fence.refuse(sql, "it commits, and would lock the guard out. Use SELECT … FOR UPDATE", null);
+        } else if (fenced.unit() != null) {
+            throw fence.refuse(sql, ENDS, null);
+        }
+        // The fence's row stays locked until the statement commits, and is locked again for a later commit.
+        connection.confirm(fenced);
+        LEAVES_FENCE.log(place(sql));
+        return send.call();
+    }
+
+    /** Refuses a write that the work of the slot or piece means for another tenant than its transaction's. */
+    void requireTenant(String sql) throws SQLException {
+        String other = connection.inOperation ? fence.job.transactions.otherTenant() : null;
+        if (other != null && SqlText.onlyReads(sql, real)) {
+            READS_OTHER_TENANT.log(place(sql));
+        } else if (other != null) {
+            throw fence.refuseForTenant(sql, other);
+        }
+    }
+
+    private Object sendTrapped(String sql, Callable<Object> send) throws Exception {
+        CommitTrap trap = new CommitTrap(real, SqlText.isScript(sql));
+        try (trap) {
+            return send.call();
+        } catch (SQLException failure) {
+            throw CommitTrap.hasCaught(failure) ? fence.refuse(sql, ENDS, failure) : failure;
+        }
+    }
+
+    /** Whether a statement is a setting that calls no function, and has no parameter. */
+    private static boolean isPlainSetting(String sql) {
+        return SqlText.isSetting(sql) && !sql.contains("(") && !sql.contains("?");
+    }
+
+    private static boolean begins(String sql, String words) {
+        return sql.stripLeading().regionMatches(true, 0, words, 0, words.length());
+    }
+
+    private String place(String sql) {
+        return "job=" + fence.run.job() + " statement=\"" + SqlText.beginning(sql) + "\"";
+    }
+}

@@ -1,0 +1,114 @@
+package io.mandate.election.job;
+
+import io.mandate.election.internal.work.RunPool;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a thread does for the run of a guarded job, and so what it may write. A thread works for a run only if it is the
+ * run's own, was handed a task by it, or belongs to its {@link RunPool}, as the threads of its parallel streams do.
+ *
+ * @param handedIn the unit within which the task was handed over, if any
+ */
+record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn) {
+    enum Role {
+        OWN,
+        TASK,
+        STREAM
+    }
+
+    /** What applies to a transaction other than that of the slot or piece. */
+    enum Rule {
+        FREE,
+        FENCED,
+        READS_ONLY
+    }
+
+    private static final ThreadLocal<@Nullable RunThread> CURRENT = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Boolean> UNWATCHED = new ThreadLocal<>();
+
+    /** Returns null unless this thread works for a run, and its connections are watched. */
+    static @Nullable RunThread current() {
+        RunThread known = CURRENT.get();
+        if (known == null && RunPool.ownerOfThisThread() instanceof RunFence fence) {
+            known = new RunThread(fence, Role.STREAM, null);
+        }
+        return known == null || UNWATCHED.get() != null ? null : known;
+    }
+
+    /** Returns the run whose own thread this is. */
+    static @Nullable RunFence ownRun() {
+        RunThread thread = current();
+        return thread != null && thread.role == Role.OWN ? thread.fence : null;
+    }
+
+    static <T extends @Nullable Object> T asOwnThread(RunFence fence, Callable<T> work) throws Exception {
+        RunPool.setOwner(fence);
+        return with(CURRENT, new RunThread(fence, Role.OWN, null), work);
+    }
+
+    /** Makes a call whose connections are not watched: those of the guard, and those behind a watched connection. */
+    static <T extends @Nullable Object> T unwatched(Callable<T> call) throws Exception {
+        return with(UNWATCHED, true, call);
+    }
+
+    private static <V, T extends @Nullable Object> T with(ThreadLocal<@Nullable V> local, V value, Callable<T> call)
+            throws Exception {
+        V before = local.get();
+        local.set(value);
+        try {
+            return call.call();
+        } finally {
+            local.set(before);
+        }
+    }
+
+    /** Returns a task that works for this thread's run on any thread. A listener's task does not, as it may be late. */
+    static <T> Callable<T> handOver(Callable<T> task) {
+        RunThread giver = current();
+        if (giver == null) {
+            return task;
+        } else if (giver.isDeclared()) {
+            return () -> Unguarded.call(task);
+        }
+        RunFence.Unit unit = giver.rule() == Rule.READS_ONLY ? giver.fence.unit : null;
+        if (giver.role != Role.TASK && unit == null && !giver.fence.isBetweenPieces) {
+            return task;
+        }
+        RunThread taker = giver.role == Role.TASK ? giver : new RunThread(giver.fence, Role.TASK, unit);
+        // A saturated executor may run the task on the run's own thread.
+        return () -> ownRun() != null ? task.call() : with(CURRENT, taker, task);
+    }
+
+    private boolean isDeclared() {
+        return Unguarded.isDeclared() || (role == Role.STREAM && fence.isDeclared.get());
+    }
+
+    /** A write is refused only while a rollback can undo the slot or piece, or has undone it. */
+    Rule rule() {
+        if (isDeclared()) {
+            return Rule.FREE;
+        }
+        RunFence.Unit unit = role == Role.STREAM ? fence.unit : handedIn;
+        if (role == Role.OWN ? fence.hasOpenUnit() : unit != null && unit.mayBeRepeated()) {
+            return Rule.READS_ONLY;
+        }
+        return handedIn != null || (role == Role.OWN && fence.isOver) ? Rule.FREE : Rule.FENCED;
+    }
+
+    /** Says why a write is refused under {@link Rule#READS_ONLY}, and what works instead. */
+    String whyRefused(boolean isOfJobsDatabase) {
+        String outside = (fence.inPieces ? "" : "give the job a Pieces parameter, and ")
+                + "make this call outside pieces.once(…), where each attempt repeats it";
+        String orDeclare = ". If the write may happen twice and come from a replaced leader, as in an audit log, ";
+        if (role != Role.OWN) {
+            return "it is on another thread than the job's transaction. Write on the job's thread; or " + outside
+                    + orDeclare + "call Unguarded.run(…) within the task";
+        }
+        return (isOfJobsDatabase
+                        ? "it would commit apart from the job's transaction, as with REQUIRES_NEW or on a connection of"
+                                + " its own. Let it join that transaction"
+                        : "it goes to another data source than the job's transaction does. Use the job's data source")
+                + "; or " + outside + orDeclare + "put Unguarded.run(…) around it and its transaction";
+    }
+}
