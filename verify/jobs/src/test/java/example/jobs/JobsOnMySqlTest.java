@@ -137,6 +137,13 @@ class JobsOnMySqlTest {
                 .isNull();
 
         assertThat(log.getAll()).containsOnlyOnce("job-has-committed-early").contains("CALL committing()");
+
+        assertThat(shop.run("jdbc", none -> {
+                    shop.jdbc.execute("CALL committing()");
+                    throw new IllegalStateException("no paper");
+                }))
+                .hasMessage("no paper");
+        assertThat(log.getAll()).contains("job-has-committed-early job=jdbc ");
     }
 
     @Test

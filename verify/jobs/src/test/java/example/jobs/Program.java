@@ -23,8 +23,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * @param catches whether it swallows what the route throws
  */
 record Program(boolean jpa, boolean inPieces, Route route, boolean catches) {
-    private static final String INSERT = "INSERT INTO invoice (id, customer) SELECT MIN(id) - 1000000, 2 FROM invoice";
-
     enum Verdict {
         HOLDS,
         REFUSED,
@@ -196,10 +194,11 @@ record Program(boolean jpa, boolean inPieces, Route route, boolean catches) {
             case PARALLEL_STREAM -> billInStream(bill);
             // MySQL's drivers take only one statement at a time.
             case SCRIPT ->
-                shop.jdbc.execute(
-                        INSERT + (shop.database.name().startsWith("M") ? " /* ; END; */" : "; SELECT 'END;'"));
+                shop.jdbc.execute(shop.textThatBills(2)
+                        + (shop.database.name().startsWith("M") ? " /* ; END; */" : "; SELECT 'END;'"));
             case SCRIPT_THAT_COMMITS ->
-                shop.jdbc.execute(INSERT + (shop.database.name().startsWith("P") ? "; END;" : "; COMMIT;"));
+                shop.jdbc.execute(
+                        shop.textThatBills(2) + (shop.database.name().startsWith("P") ? "; END;" : "; COMMIT;"));
             case READ_THEN_LOCK -> {
                 shop.invoices.findAll();
                 shop.services.locked(2, bill);

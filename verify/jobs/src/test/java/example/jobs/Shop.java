@@ -251,6 +251,10 @@ final class Shop implements AutoCloseable {
         through.update("INSERT INTO invoice (id, customer) VALUES (?, ?)", ids.decrementAndGet(), customer);
     }
 
+    String textThatBills(int customer) {
+        return "INSERT INTO invoice (id, customer) VALUES (" + ids.decrementAndGet() + ", " + customer + ")";
+    }
+
     void save(int customer) {
         invoices.save(Invoice.to(customer));
     }

@@ -245,7 +245,7 @@ abstract class RunContract {
         inPieces(
                 1,
                 pieces -> inTransaction(
-                        pool, connection -> run(connection, "SET search_path = tenant", insert(1, "tenant"))));
+                        pool, connection -> run(connection, "SET LOCAL search_path = tenant", insert(1, "tenant"))));
 
         assertThat(rig.admin("SELECT author FROM tenant.invoice")).containsExactly("tenant");
         assertThat(rig.admin("SELECT resource FROM tenant.mandate_fence")).containsExactly("job/bill");
@@ -262,6 +262,65 @@ abstract class RunContract {
         });
 
         assertThat(rig.authors()).startsWith("kept").hasSize(isPostgres() ? 2 : 1);
+    }
+
+    @Test
+    void aPieceMayMoveToAnotherSchemaAndTheJobMayResetItsSession() throws Exception {
+        String tenant = "tenant_" + Long.toHexString(System.nanoTime());
+        rig.admin("CREATE SCHEMA " + tenant, "CREATE TABLE " + tenant + ".invoice (id INT, author VARCHAR(20))");
+        String move = (isPostgres() ? "SET LOCAL search_path = " : "USE ") + tenant;
+        List<String> homes = run(pool, isMySql() ? "SELECT DATABASE()" : "SELECT CURRENT_SCHEMA");
+
+        inPiece(connection -> run(connection, move, insert(1, "tenant")));
+
+        assertThat(rig.admin("SELECT author FROM " + tenant + ".invoice")).containsExactly("tenant");
+        assertThat(rig.admin("SELECT count(*) FROM mandate_operation")).containsExactly("1");
+        if (database == Database.POSTGRESQL) {
+            succeed(insert(1, "successor"));
+            inPieces(
+                    1,
+                    pieces -> assertThat(run(
+                                    pool, "SET search_path = " + tenant, "RESET search_path", "SELECT CURRENT_SCHEMA"))
+                            .isEqualTo(homes));
+        }
+    }
+
+    @Test
+    void betweenPiecesSqlMayBeginAndEndATransaction() throws Exception {
+        inPieces(1, pieces -> {
+            run(pool, "BEGIN", insert(1, "undone"), "ROLLBACK", insert(2, "alone"));
+            run(pool, "BEGIN", insert(3, "together"), "COMMIT", insert(4, "alone"));
+        });
+        succeed(insert(5, "successor"));
+
+        assertThatThrownBy(() -> inPieces(1, pieces -> run(pool, "BEGIN", insert(6, "stale"), "COMMIT")))
+                .isInstanceOf(StaleTokenException.class);
+        assertThat(rig.authors()).containsExactly("alone", "together", "alone", "successor");
+    }
+
+    private void updateByResultSet(String author) throws SQLException {
+        try (Connection connection = pool.getConnection();
+                Statement statement =
+                        connection.createStatement(ResultSet.TYPE_FORWARD_ONLY, ResultSet.CONCUR_UPDATABLE)) {
+            for (ResultSet row = statement.executeQuery("SELECT id, author FROM invoice"); row.next(); ) {
+                row.updateString(2, author);
+                row.updateRow();
+            }
+        }
+    }
+
+    @Test
+    void aResultSetThatUpdatesItsRowsIsTreatedAsAStatement() throws Exception {
+        rig.admin(insert(1, "old"), insert(2, "old"));
+
+        inPieces(1, pieces -> updateByResultSet("between"));
+        assertThatThrownBy(() -> inPiece(connection -> updateByResultSet("apart")))
+                .isInstanceOf(UnguardedWriteException.class);
+        succeed("SELECT 1");
+        assertThatThrownBy(() -> inPieces(1, pieces -> updateByResultSet("stale")))
+                .isInstanceOf(StaleTokenException.class);
+
+        assertThat(rig.authors()).containsExactly("between", "between");
     }
 
     private List<String> writes() {

@@ -3,6 +3,8 @@ package io.mandate.election.job;
 import io.mandate.election.internal.Proxies;
 import java.lang.reflect.Method;
 import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +49,10 @@ final class ConnectionProxy {
         } else if (name.equals("setReadOnly")) {
             statements.readOnly = Boolean.TRUE.equals(first);
         } else if (name.equals("setSchema")) {
+            connection.beforeSetting();
             statements.noteSetting("", () -> real.setSchema((String) first));
+        } else if (name.equals("setCatalog")) {
+            connection.beforeSetting();
         }
         Object result = forward.call();
         return result instanceof Statement statement
@@ -75,9 +80,22 @@ final class ConnectionProxy {
                 if (sql.isEmpty()) {
                     batch.clear();
                 }
-                return RunThread.unwatched(() -> statements.send(text, statement, forward));
+                return watched(RunThread.unwatched(() -> statements.send(text, statement, forward)), statement);
             }
-            return forward.call();
+            return watched(forward.call(), statement);
         };
+    }
+
+    /** A result set that can be updated sends statements of its own. All others stay as they are. */
+    private @Nullable Object watched(@Nullable Object result, Statement statement) throws SQLException {
+        if (!(result instanceof ResultSet rows && statement.getResultSetConcurrency() == ResultSet.CONCUR_UPDATABLE)) {
+            return result;
+        }
+        return Proxies.like(rows, ResultSet.class, (method, arguments) -> {
+            Callable<Object> forward = () -> Proxies.forward(rows, method, arguments);
+            return method.getName().matches("(insert|update|delete)Row")
+                    ? RunThread.unwatched(() -> statements.send("ResultSet." + method.getName(), statement, forward))
+                    : forward.call();
+        });
     }
 }

@@ -1,6 +1,7 @@
 package io.mandate.election.job;
 
 import io.mandate.election.guard.GuardedAction;
+import io.mandate.election.internal.fence.FenceHome;
 import io.mandate.election.internal.fence.GuardedTransaction;
 import io.mandate.election.internal.fence.Lanes;
 import io.mandate.election.internal.loan.HiddenCommits;
@@ -29,14 +30,19 @@ final class RunConnection {
     record Watched(WriteProbe probe, Rule rule, String latest) implements State {}
 
     /** @param unit null unless this is the transaction of the slot or of a piece */
-    record Fenced(GuardedTransaction transaction, int lane, HiddenCommits hiddenCommits, RunFence.@Nullable Unit unit)
+    record Fenced(
+            GuardedTransaction transaction,
+            int lane,
+            FenceHome home,
+            HiddenCommits hiddenCommits,
+            RunFence.@Nullable Unit unit)
             implements State {}
 
     private static final CallerWarning COMMITTED = new CallerWarning(
             RunConnection.class,
             "job-has-committed-early",
-            "this call or an earlier one has committed, so writes can be lost or happen twice",
-            "remove COMMIT and DDL from the procedure");
+            "a call within the job's transaction has committed, so writes can be lost or happen twice",
+            "remove COMMIT and DDL from its procedures and prepared texts");
 
     final RunThread thread;
     final Connection real;
@@ -65,13 +71,15 @@ final class RunConnection {
         hasHadUnit = true;
         Fenced fenced = state instanceof Fenced already ? already : RunThread.unwatched(this::enterFence);
         fence.unit = new RunFence.Unit();
-        state = new Fenced(fenced.transaction, fenced.lane, fenced.hiddenCommits, fence.unit);
+        state = new Fenced(fenced.transaction, fenced.lane, fenced.home, fenced.hiddenCommits, fence.unit);
         inOperation = true;
         try {
             fenced.transaction.once(operationId, same -> {
                 work.run(same);
+                fenced.home.enter();
                 return "";
             });
+            fenced.home.leave();
         } finally {
             inOperation = false;
         }
@@ -80,7 +88,7 @@ final class RunConnection {
     Fenced enterFence() throws SQLException {
         int lane = fence.takeLane();
         try {
-            Fenced fenced = new Fenced(enter(lane), lane, new HiddenCommits(real), null);
+            Fenced fenced = new Fenced(enter(lane), lane, new FenceHome(real), new HiddenCommits(real), null);
             state = fenced;
             return fenced;
         } catch (SQLException | RuntimeException failure) {
@@ -101,6 +109,13 @@ final class RunConnection {
             lanes.takeOver(lane, fence.run.term());
         }
         return lanes.enterLate(lane, fence.run.term(), real);
+    }
+
+    /** To be called before anything that may change the connection's schema. */
+    void beforeSetting() throws SQLException {
+        if (state instanceof Fenced fenced) {
+            fenced.home.remember();
+        }
     }
 
     /** Fences or refuses a watched transaction if the server says that it has written. */
@@ -144,7 +159,9 @@ final class RunConnection {
 
     void confirm(Fenced fenced) throws SQLException {
         fence.requireNoRefusal();
+        fenced.home.enter();
         fenced.transaction.beforeCommit(real);
+        fenced.home.leave();
         // A failure would only make the retry repeat what has committed.
         fenced.hiddenCommits
                 .find()
@@ -161,6 +178,9 @@ final class RunConnection {
                 fence.lost = fenced.transaction;
             }
             throw lost;
+        }
+        if (state instanceof Fenced fenced && fenced.unit != null && fenced.transaction.hasCommittedEarly()) {
+            COMMITTED.log("job=" + fence.run.job());
         }
         ended(false);
     }

@@ -96,8 +96,8 @@ final class RunFence {
     UnguardedWriteException refuseForTenant(String write, String tenant) {
         return refuse(
                 write,
-                "it is meant for " + tenant + ". Give the job a Pieces parameter, make each tenant a piece, and choose"
-                        + " the tenant before the call of pieces.once(…)",
+                "it is meant for " + tenant + ". " + (inPieces ? "Make" : "Give the job a Pieces parameter, make")
+                        + " each tenant a piece, and choose the tenant before the call of pieces.once(…)",
                 null);
     }
 

@@ -39,6 +39,8 @@ final class RunStatements {
     private static final String ENDS = "it would end the guarded transaction. Leave out its BEGIN and COMMIT, use a"
             + " statement that does not commit, such as DELETE, or send it outside pieces.once(…) in a job with Pieces";
 
+    private static final String[] BEGINNINGS = {"BEGIN", "START TRANSACTION"};
+
     private final RunConnection connection;
     private final RunFence fence;
     private final Connection real;
@@ -49,6 +51,9 @@ final class RunStatements {
     /** The application's hint, which some drivers forget. */
     boolean readOnly;
 
+    /** Whether auto-commit is off only because a statement has begun a transaction. */
+    private boolean hasBegunBySql;
+
     RunStatements(RunConnection connection) {
         this.connection = connection;
         this.fence = connection.thread.fence();
@@ -57,19 +62,25 @@ final class RunStatements {
 
     /** @param statement null for a savepoint, which needs a transaction */
     Object send(String sql, @Nullable Statement statement, Callable<Object> send) throws Exception {
+        hasBegunBySql = hasBegunBySql && !real.getAutoCommit();
+        if (hasBegunBySql && !SqlText.isScript(sql) && SqlText.endsTransaction(sql, real)) {
+            endAsSqlAsks(SqlText.begins(sql, "ROLLBACK", "ABORT"));
+            if (SqlText.begins(sql, "ROLLBACK", "ABORT", "COMMIT", "END")) {
+                return send.call();
+            }
+        }
         if (connection.state instanceof Fenced fenced) {
             return sendFenced(fenced, sql, send);
         }
         Rule rule = rule();
-        if (isPlainSetting(sql) && !SqlText.endsTransaction(sql, real)) {
-            Object result = send.call();
-            noteSetting(sql, () -> {
-                try (Statement again = real.createStatement()) {
-                    again.execute(sql);
-                }
-            });
-            return result;
-        } else if (rule != Rule.FREE && !fence.job.reservesIds(sql)) {
+        boolean isFree = rule == Rule.FREE || fence.job.reservesIds(sql);
+        if (!isFree && real.getAutoCommit() && SqlText.begins(sql, BEGINNINGS) && !SqlText.isScript(sql)) {
+            real.setAutoCommit(false);
+            hasBegunBySql = true;
+            return sendSetting(sql, send);
+        } else if (isPlainSetting(sql)) {
+            return sendSetting(sql, send);
+        } else if (!isFree) {
             return statement != null && real.getAutoCommit()
                     ? sendAlone(rule, sql, statement, send)
                     : sendWithin(rule, sql, false, send);
@@ -83,6 +94,26 @@ final class RunStatements {
         return send.call();
     }
 
+    private void endAsSqlAsks(boolean rollsBack) throws Exception {
+        hasBegunBySql = false;
+        if (rollsBack) {
+            connection.rollBack();
+        } else {
+            connection.commit(Connection::commit);
+        }
+        real.setAutoCommit(true);
+    }
+
+    private Object sendSetting(String sql, Callable<Object> send) throws Exception {
+        Object result = send.call();
+        noteSetting(sql, () -> {
+            try (Statement again = real.createStatement()) {
+                again.execute(sql);
+            }
+        });
+        return result;
+    }
+
     private Rule rule() {
         Rule rule = connection.thread.rule();
         return rule == Rule.FENCED && isLeftOut && !connection.isOfJobsDatabase ? Rule.FREE : rule;
@@ -92,7 +123,8 @@ final class RunStatements {
     void noteSetting(String sql, Lanes.Settings again) throws SQLException {
         if (connection.state instanceof Fresh fresh
                 && !real.getAutoCommit()
-                && (Dialect.of(real) == Dialect.POSTGRESQL || begins(sql, "SET TRANSACTION"))) {
+                && (Dialect.of(real) == Dialect.POSTGRESQL
+                        || SqlText.begins(sql, "SET TRANSACTION", "START", "BEGIN"))) {
             fresh.settings().add(again);
         }
     }
@@ -101,11 +133,6 @@ final class RunStatements {
     private Object sendAlone(Rule rule, String sql, Statement statement, Callable<Object> send) throws Exception {
         if (SqlText.onlyReads(sql, real) && (readOnly || !WriteProbe.canFollow(statement, sql))) {
             return send.call();
-        } else if ((begins(sql, "BEGIN") || begins(sql, "START TRANSACTION")) && !SqlText.isScript(sql)) {
-            throw fence.refuse(
-                    sql,
-                    "the guard cannot follow a transaction that SQL begins. Call setAutoCommit(false) in its place",
-                    null);
         }
         // Rows that are fetched later would be gone after the commit.
         int fetchSize = statement.getFetchSize();
@@ -145,7 +172,7 @@ final class RunStatements {
     }
 
     private Object sendWithin(Rule rule, String sql, boolean isAlone, Callable<Object> send) throws Exception {
-        boolean reads = SqlText.onlyReads(sql, real);
+        boolean reads = SqlText.onlyReads(sql, real) && !(SqlText.isScript(sql) && SqlText.endsTransaction(sql, real));
         if (rule == Rule.FENCED && !reads) {
             return sendFenced(connection.enterFence(), sql, send);
         } else if (rule == Rule.FENCED && !isAlone && fencesBeforeReading(sql)) {
@@ -176,7 +203,7 @@ final class RunStatements {
      * rollback to a savepoint undoes its fence. Returns false if it is none, as on a replica.
      */
     private boolean fencesBeforeReading(String sql) throws SQLException {
-        boolean mayWrite = begins(sql, "SAVEPOINT")
+        boolean mayWrite = SqlText.begins(sql, "SAVEPOINT")
                 || (connection.state instanceof Fresh && !connection.hasHadUnit && !fence.isOver);
         if (readOnly || !mayWrite || !connection.isOfJobsDatabase) {
             return false;
@@ -197,20 +224,30 @@ final class RunStatements {
 
     private Object sendFenced(Fenced fenced, String sql, Callable<Object> send) throws Exception {
         requireTenant(sql);
+        if (SqlText.begins(sql, "SET", "RESET", "USE") || sql.contains("search_path")) {
+            connection.beforeSetting();
+        }
         if (fenced.unit() == null && rule() == Rule.READS_ONLY && !SqlText.onlyReads(sql, real)) {
             throw fence.refuse(sql, connection.thread.whyRefused(connection.isOfJobsDatabase), null);
         } else if (!SqlText.endsTransaction(sql, real)) {
             fenced.hiddenCommits().beforeStatement(sql);
             return sendTrapped(sql, send);
-        } else if (begins(sql, "LOCK")) {
-            throw fence.refuse(sql, "it commits, and would lock the guard out. Use SELECT … FOR UPDATE", null);
+        } else if (SqlText.begins(sql, "LOCK")) {
+            throw fence.refuse(
+                    sql,
+                    "it commits, and would lock the guard out. Use SELECT … FOR UPDATE, or borrow a connection for it within Unguarded.run(…)",
+                    null);
         } else if (fenced.unit() != null) {
             throw fence.refuse(sql, ENDS, null);
         }
         // The fence's row stays locked until the statement commits, and is locked again for a later commit.
         connection.confirm(fenced);
         LEAVES_FENCE.log(place(sql));
-        return send.call();
+        Object result = send.call();
+        if (hasBegunBySql) {
+            endAsSqlAsks(false);
+        }
+        return result;
     }
 
     /** Refuses a write that the work of the slot or piece means for another tenant than its transaction's. */
@@ -233,12 +270,11 @@ final class RunStatements {
     }
 
     /** Whether a statement is a setting that calls no function, and has no parameter. */
-    private static boolean isPlainSetting(String sql) {
-        return SqlText.isSetting(sql) && !sql.contains("(") && !sql.contains("?");
-    }
-
-    private static boolean begins(String sql, String words) {
-        return sql.stripLeading().regionMatches(true, 0, words, 0, words.length());
+    private boolean isPlainSetting(String sql) throws SQLException {
+        return SqlText.isSetting(sql)
+                && !sql.contains("(")
+                && !sql.contains("?")
+                && !SqlText.endsTransaction(sql, real);
     }
 
     private String place(String sql) {

@@ -106,6 +106,14 @@ final class Fencing {
         return way(table).unmark(connection, unmarking, mayWait ? table.timeout() : Sql.UNTIMED);
     }
 
+    /** Whether the row has a passage's mark, without waiting for it. */
+    boolean isMarked(Connection connection, Passage passage) throws SQLException {
+        FenceRow row = FenceTable.of(connection, schema, options).read("");
+        return row != null
+                && row.isOf(passage.term())
+                && row.version() == passage.mark().own.bits();
+    }
+
     private Passage passInCallers(Connection connection, Term term, Marking marking) throws SQLException {
         FenceTable table = FenceTable.of(connection, schema, options);
         return pass(table, term, marking, way(table).mayHaveSnapshot(connection));

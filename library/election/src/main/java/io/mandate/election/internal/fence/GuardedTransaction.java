@@ -93,6 +93,22 @@ public final class GuardedTransaction {
         state = new Open();
     }
 
+    /** After a rollback: whether the mark has survived it, which proves that the work has committed by itself. */
+    public boolean hasCommittedEarly() {
+        try {
+            if (!(state instanceof Fenced fenced)) {
+                return false;
+            }
+            try {
+                return fence.isMarked(fenced.connection, fenced.passage);
+            } finally {
+                fenced.connection.rollback();
+            }
+        } catch (SQLException noProof) {
+            return false;
+        }
+    }
+
     /** Notes a failed rollback, after which the work must not be committed. */
     public void abandon() {
         state = state instanceof Confirmed ? state : new Doomed();

@@ -184,14 +184,18 @@ public final class Lanes {
 
     /** Uses the given connection, because no other one is sure to lead to the same tenant. */
     private void createTables(Connection connection, List<Settings> settings) throws SQLException {
-        connection.rollback();
-        Settings.restoreAll(settings);
-        connection.commit();
-        Connection kept = Proxies.of(
-                Connection.class,
-                (method, arguments) ->
-                        method.getName().equals("close") ? null : Proxies.forward(connection, method, arguments));
+        Connection kept = Proxies.of(Connection.class, (method, arguments) -> {
+            String name = method.getName();
+            if (name.equals("close") || (name.equals("setAutoCommit") && !settings.isEmpty())) {
+                return null;
+            }
+            Object result = Proxies.forward(connection, method, arguments);
+            if (name.equals("commit") || (name.equals("rollback") && arguments.length == 0)) {
+                Settings.restoreAll(settings);
+            }
+            return result;
+        });
+        kept.rollback();
         new TableCreation(Proxies.of(DataSource.class, (method, arguments) -> kept), resource.schema).run();
-        Settings.restoreAll(settings);
     }
 }

@@ -112,9 +112,18 @@ public record SqlText(Effect effect, String name) {
         return semicolon >= 0 && semicolon < sql.stripTrailing().length() - 1;
     }
 
-    /** Whether a text is one SET or USE that runs no other statement. A {@linkplain #isScript script} is none. */
+    /**
+     * Whether a text is one SET, RESET or USE that runs no other statement. A {@linkplain #isScript script} is none.
+     */
     public static boolean isSetting(String sql) {
-        return !isScript(sql) && codeOf(sql, QUOTED).matches("(?!" + SET_STATEMENT + ")(?:SET|USE)\\b.*");
+        return !isScript(sql) && codeOf(sql, QUOTED).matches("(?!" + SET_STATEMENT + ")(?:SET|RESET|USE)\\b.*");
+    }
+
+    /** Whether a text begins with one of these phrases, which are in upper case. Comments are passed over. */
+    public static boolean begins(String sql, String... phrases) {
+        Words words = new Words(sql);
+        String start = words.next() + " " + words.next() + " ";
+        return Stream.of(phrases).anyMatch(phrase -> start.startsWith(phrase + " "));
     }
 
     /** Whether a text of SQL Server, whose statements need no semicolon between them, may end the transaction. */

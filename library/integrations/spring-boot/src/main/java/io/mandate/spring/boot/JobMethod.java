@@ -54,6 +54,7 @@ final class JobMethod implements RunWork {
     private final Method method;
     private final boolean suspends;
     private final RunObservations observations;
+    private final SchedulerLockFirst schedulerLock;
 
     /** Null unless the method is a {@link GuardedJob}. */
     private final @Nullable Supplier<GuardedRuns> guarded;
@@ -74,6 +75,7 @@ final class JobMethod implements RunWork {
         this.method = AopUtils.selectInvocableMethod(declared, bean.getClass());
         this.suspends = KotlinDetector.isSuspendingFunction(declared);
         this.observations = new RunObservations(registry, bean, declared);
+        this.schedulerLock = new SchedulerLockFirst(bean, method);
         ReflectionUtils.makeAccessible(method);
         requireSignature();
         for (Class<? extends Annotation> other : OTHER_CALLERS) {
@@ -132,8 +134,7 @@ final class JobMethod implements RunWork {
                 } else if (guarded == null) {
                     call(run, current, observation);
                 } else {
-                    SchedulerLockFirst.run(
-                            bean, method, arguments(run, run), run, same -> runGuarded(guarded.get(), run));
+                    schedulerLock.run(run, arguments(run, run), same -> runGuarded(guarded.get(), run));
                 }
             } catch (UndeclaredThrowableException checked) {
                 ReflectionUtils.rethrowException(checked.getUndeclaredThrowable());

@@ -2,11 +2,16 @@ package io.mandate.spring.boot;
 
 import io.mandate.election.Run;
 import io.mandate.election.RunWork;
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.spring.boot.internal.AsyncCalls;
 import java.lang.reflect.Method;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.framework.Advised;
@@ -16,34 +21,48 @@ import org.springframework.aop.support.AopUtils;
 /**
  * Takes the {@code @SchedulerLock} of a {@link GuardedJob} before the job's transaction, and releases it after the
  * commit. ShedLock writes its lock in transactions of its own, which the job would refuse. The lock is reentrant, so
- * the call of the method passes it.
+ * the call of the method passes it. Thread-safe.
+ *
+ * <p>A lock that is held means that an older instance runs the slot. But the job itself may have kept it, through a
+ * crash or {@code lockAtLeastFor}. So a repeated attempt waits for the lock, and so does a slot of a backlog.
  */
 final class SchedulerLockFirst {
-    private SchedulerLockFirst() {}
+    private static final Logger LOG = LoggerFactory.getLogger(SchedulerLockFirst.class);
+    private static final long POLL_MILLIS = 500;
 
-    static void run(Object bean, Method method, Object[] arguments, Run run, RunWork work) throws Exception {
-        for (Advisor each : bean instanceof Advised proxy ? proxy.getAdvisors() : new Advisor[0]) {
-            Class<?> type = AopUtils.getTargetClass(bean);
-            if (each.getClass().getPackageName().equals("net.javacrumbs.shedlock.spring.aop")
-                    && each instanceof PointcutAdvisor lock
-                    && lock.getPointcut().getMethodMatcher().matches(method, type)) {
-                AtomicBoolean hasRun = new AtomicBoolean();
-                MethodInterceptor guarded = call -> {
-                    hasRun.set(true);
-                    work.run(run);
-                    return null;
-                };
-                AsyncCalls.proceed(
-                        new ReflectiveMethodInvocation(
-                                bean, bean, method, arguments, type, List.of(lock.getAdvice(), guarded)) {});
-                if (!hasRun.get() && run.attempt() > 1) {
-                    // Otherwise the slot would count as done, because its own failed attempt has kept the lock.
-                    throw new IllegalStateException("the @SchedulerLock of job '" + run.job() + "' is held, perhaps"
-                            + " from an earlier attempt; the slot is retried when the lock is free");
-                }
-                return;
+    private final Object bean;
+    private final Method method;
+    private volatile Instant lastLocked = Instant.MIN;
+
+    SchedulerLockFirst(Object bean, Method method) {
+        this.bean = bean;
+        this.method = method;
+    }
+
+    void run(Run run, Object[] arguments, RunWork work) throws Exception {
+        Class<?> type = AopUtils.getTargetClass(bean);
+        AtomicBoolean hasRun = new AtomicBoolean();
+        Stream<Object> locks = Stream.of(bean instanceof Advised proxy ? proxy.getAdvisors() : new Advisor[0])
+                .filter(each -> each.getClass().getPackageName().equals("net.javacrumbs.shedlock.spring.aop")
+                        && each instanceof PointcutAdvisor lock
+                        && lock.getPointcut().getMethodMatcher().matches(method, type))
+                .map(Advisor::getAdvice);
+        MethodInterceptor guarded = call -> {
+            hasRun.set(true);
+            lastLocked = Instant.now();
+            work.run(run);
+            return null;
+        };
+        List<Object> chain = Stream.concat(locks, Stream.of(guarded)).toList();
+        boolean waits = run.attempt() > 1 || !run.slot().isAfter(lastLocked);
+        for (boolean isFirst = true; !hasRun.get() && (isFirst || waits); isFirst = false) {
+            if (!isFirst) {
+                Thread.sleep(POLL_MILLIS);
+            }
+            AsyncCalls.proceed(new ReflectiveMethodInvocation(bean, bean, method, arguments, type, chain) {});
+            if (isFirst && !hasRun.get()) {
+                LOG.info("scheduler-lock-held job={} slot={} waits={}", LogText.word(run.job()), run.slot(), waits);
             }
         }
-        work.run(run);
     }
 }

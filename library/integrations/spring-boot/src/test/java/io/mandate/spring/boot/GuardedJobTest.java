@@ -12,12 +12,14 @@ import io.mandate.store.jdbc.JdbcStore;
 import java.io.IOException;
 import java.sql.Connection;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import net.javacrumbs.shedlock.core.LockAssert;
 import net.javacrumbs.shedlock.core.LockProvider;
+import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
@@ -174,7 +176,15 @@ class GuardedJobTest {
         LockProvider provider(JdbcTemplate jdbc) {
             jdbc.execute("CREATE TABLE shedlock (name VARCHAR PRIMARY KEY, lock_until TIMESTAMP, locked_at TIMESTAMP,"
                     + " locked_by VARCHAR)");
-            return new JdbcTemplateLockProvider(jdbc);
+            LockProvider table = new JdbcTemplateLockProvider(jdbc);
+            // The time of the lock passes after each attempt that has found it held.
+            return wanted -> {
+                Optional<SimpleLock> lock = table.lock(wanted);
+                if (lock.isEmpty()) {
+                    jdbc.update("UPDATE shedlock SET lock_until = TIMESTAMP '2000-01-01 00:00:00'");
+                }
+                return lock;
+            };
         }
     }
 
@@ -189,27 +199,26 @@ class GuardedJobTest {
         @SchedulerLock(name = "bill", lockAtLeastFor = "5m")
         public void bill(Run run) {
             LockAssert.assertLocked();
-            jdbc.update("INSERT INTO invoice VALUES (?)", "attempt " + run.attempt());
-            if (run.attempt() == 1) {
+            jdbc.update("INSERT INTO invoice VALUES (?)", "slot " + run.slot().getEpochSecond());
+            if (run.slot().getEpochSecond() == 1 && run.attempt() == 1) {
                 throw new IllegalStateException("no paper");
             }
         }
     }
 
     @Test
-    void aSchedulerLockSurroundsTheTransactionAndHidesNoFailedSlot() throws Exception {
+    void aSchedulerLockSurroundsTheTransactionAndLosesNoSlotOfTheJobsOwn() throws Exception {
         ApplicationContext instance = instances.start(
                 "mandate.jobs.enabled=false", CapturedJobs.class, Database.class, ShedLock.class, Locked.class);
         CapturedJobs jobs = instance.getBean(CapturedJobs.class);
 
         assertThatThrownBy(() -> jobs.run("bill", 1, 1)).hasMessage("no paper");
-        assertThatThrownBy(() -> jobs.run("bill", 1, 2)).hasMessageContaining("@SchedulerLock of job 'bill' is held");
-        instance.getBean(JdbcTemplate.class).update("UPDATE shedlock SET lock_until = TIMESTAMP '2000-01-01 00:00:00'");
-        jobs.run("bill", 1, 3);
-        // The lock is held now, as by an older instance that runs the slot.
+        jobs.run("bill", 1, 2);
         jobs.run("bill", 2, 1);
+        // This slot was not due when the job took the lock, so an older instance may be the holder.
+        jobs.run("bill", Integer.MAX_VALUE, 1);
 
-        awaitInvoices(instance, "attempt 3");
+        awaitInvoices(instance, "slot 1", "slot 2");
     }
 
     /** Each run has a thread of its own, and so another pool, as after a refresh. */
