@@ -190,7 +190,7 @@ abstract class RunContract {
         createWritingFunction();
         List<Throwable> refusals = new ArrayList<>();
 
-        catchThrowable(() -> inPieces(
+        Throwable ofRun = catchThrowable(() -> inPieces(
                 1,
                 pieces -> inTransaction(pool, outer -> {
                     run(outer, "SELECT 1");
@@ -204,6 +204,7 @@ abstract class RunContract {
         }
 
         assertThat(rig.authors()).containsExactly("successor");
+        assertThat(ofRun).isNotNull();
         assertThat(refusals).hasSize(6).doesNotContainNull();
         assertThat(refusals.get(0)).isInstanceOf(StaleTokenException.class);
     }
@@ -421,7 +422,7 @@ abstract class RunContract {
         for (String script : List.of("BEGIN; SELECT 1; END;", "SELECT 1; COMMIT AND CHAIN", hidden)) {
             assertThat(catchThrowable(() -> inPiece(connection -> {
                         run(connection, insert(1, "piece"), "SET LOCAL standard_conforming_strings = off");
-                        catchThrowable(() -> run(connection, script));
+                        assertThatThrownBy(() -> run(connection, script)).hasMessageContaining("would end");
                     })))
                     .as(script)
                     .isInstanceOf(UnguardedWriteException.class);
@@ -430,7 +431,7 @@ abstract class RunContract {
 
         inPiece(connection -> {
             run(connection, "SAVEPOINT a", "SELECT 1; ROLLBACK TO a", "DO $$ BEGIN PERFORM 1; END; $$");
-            catchThrowable(() -> run(connection, "SELECT 1 / 0"));
+            assertThatThrownBy(() -> run(connection, "SELECT 1 / 0")).isInstanceOf(SQLException.class);
             run(connection, "ROLLBACK TO a; SELECT 1");
             run(connection, insert(1, "a;b") + "; " + insert(2, "c"));
         });
