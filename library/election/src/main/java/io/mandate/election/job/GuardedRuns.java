@@ -11,10 +11,8 @@ import io.mandate.election.internal.DatabaseOutageException;
 import io.mandate.election.internal.fence.GuardAccess;
 import io.mandate.election.internal.fence.GuardedTransaction;
 import io.mandate.election.internal.fence.Lanes;
-import io.mandate.election.internal.sql.Recent;
 import io.mandate.election.internal.sql.SqlFailures;
 import io.mandate.election.internal.work.RunPool;
-import io.mandate.election.spi.jdbc.Callers;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -38,8 +36,6 @@ public final class GuardedRuns {
     /** A slot is repeated however long the outage was, so in effect only their number limits the records. */
     private static final Duration RETENTION_AGE = Duration.ofDays(3_650);
 
-    private static final int REMEMBERED_MAX = 256;
-
     /** A framework's transactions on the job's data source. */
     @FunctionalInterface
     public interface Transactions {
@@ -60,11 +56,8 @@ public final class GuardedRuns {
         }
     }
 
-    final Transactions transactions;
-    private final WatchedDataSource dataSource;
-    private final Lanes lanes;
-    private final Recent<DataSource, Lanes> lanesElsewhere = new Recent<>(REMEMBERED_MAX);
-    private final Recent<String, Boolean> statementsForIds = new Recent<>(REMEMBERED_MAX);
+    private final JobDatabase database;
+    private final Transactions transactions;
 
     /**
      * Creates the runs of a job.
@@ -75,8 +68,8 @@ public final class GuardedRuns {
      */
     public GuardedRuns(
             JdbcGuard guard, WatchedDataSource dataSource, Transactions transactions, @Nullable Method method) {
-        this.lanes = new Lanes(GuardAccess.resourceOf(guard), transactions.createsTables());
-        this.dataSource = dataSource;
+        Lanes lanes = new Lanes(GuardAccess.resourceOf(guard), transactions.createsTables());
+        this.database = new JobDatabase(dataSource, lanes, transactions::otherTenant);
         this.transactions = transactions;
     }
 
@@ -135,7 +128,7 @@ public final class GuardedRuns {
     }
 
     void wholeOnConnection(Run run, GuardedAction<Connection> work) throws Exception {
-        watch(new RunFence(run, this, false), fence -> once(fence, run.operationId(), work));
+        watch(new RunFence(run, database, false), fence -> once(fence, run.operationId(), work));
     }
 
     /** Runs work outside any transaction, and fences each transaction that the work begins. */
@@ -144,8 +137,8 @@ public final class GuardedRuns {
     }
 
     void inPiecesOnConnections(Run run, GuardedAction<RunPieces> work) throws Exception {
-        watch(new RunFence(run, this, true), fence -> {
-            RunPieces pieces = new RunPieces(fence);
+        watch(new RunFence(run, database, true), fence -> {
+            RunPieces pieces = new RunPieces(fence, (id, piece) -> once(fence, id, piece));
             work.run(pieces);
             pieces.requireComplete();
         });
@@ -185,7 +178,7 @@ public final class GuardedRuns {
         }
     }
 
-    void once(RunFence fence, String operationId, GuardedAction<Connection> work) throws Exception {
+    private void once(RunFence fence, String operationId, GuardedAction<Connection> work) throws Exception {
         try {
             transactions.inNew(connection -> {
                 if (connection.isWrapperFor(RunConnection.class)) {
@@ -194,7 +187,7 @@ public final class GuardedRuns {
                 }
                 // Hibernate may have it from a tenant's pool that is not watched, so its commit cannot be intercepted.
                 RunConnection unseen = new RunConnection(
-                        Objects.requireNonNull(RunThread.current()), dataSource.unwatched(), connection);
+                        Objects.requireNonNull(RunThread.current()), database.dataSource.unwatched(), connection);
                 try {
                     unseen.once(operationId, work);
                     unseen.commit(leftToFramework -> {});
@@ -206,27 +199,5 @@ public final class GuardedRuns {
             // After a failed rollback, a framework may keep the connection.
             Optional.ofNullable(fence.unit).ifPresent(unit -> unit.end(false));
         }
-    }
-
-    /** The target of a data source changes when its scope is refreshed. */
-    boolean isOwn(DataSource source) {
-        return source == dataSource.unwatched();
-    }
-
-    Lanes lanesOf(DataSource source) {
-        return isOwn(source) ? lanes : lanesElsewhere.computeIfAbsent(source, lanes::on);
-    }
-
-    /** Whether a persistence library reserves ids by this statement, which is harmless when it is repeated or late. */
-    boolean reservesIds(String sql) {
-        return statementsForIds.get(sql) != null;
-    }
-
-    /** Called just before a refusal. Neither JDBC nor the database can tell an id generator from other writers. */
-    boolean noteIfReservingIds(String sql) {
-        if (Callers.isIdGenerator()) {
-            statementsForIds.put(sql, true);
-        }
-        return reservesIds(sql);
     }
 }

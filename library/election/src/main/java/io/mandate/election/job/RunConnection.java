@@ -63,7 +63,7 @@ final class RunConnection {
         this.fence = thread.fence();
         this.source = source;
         this.real = real;
-        this.isOfJobsDatabase = fence.job.isOwn(source);
+        this.isOfJobsDatabase = fence.database.isOwn(source);
     }
 
     /** Makes this the transaction of the slot or a piece, and runs work unless an operation with this id is done. */
@@ -99,7 +99,7 @@ final class RunConnection {
     }
 
     private GuardedTransaction enter(int lane) throws SQLException {
-        Lanes lanes = fence.job.lanesOf(source);
+        Lanes lanes = fence.database.lanesOf(source);
         // A wrapper of the data source may have begun the transaction, with settings that are unknown here.
         if (state instanceof Fresh fresh
                 && !(fresh.settings.isEmpty() && Boolean.TRUE.equals(DriverInternals.hasBegunTransaction(real)))) {
@@ -130,7 +130,7 @@ final class RunConnection {
     }
 
     void refuseUnlessReservingIds(String sql, @Nullable SQLException cause) {
-        if (fence.job.noteIfReservingIds(sql)) {
+        if (fence.database.noteIfReservingIds(sql)) {
             state = new Watched(WriteProbe.NONE, Rule.FREE, sql);
             return;
         }

@@ -40,7 +40,7 @@ final class RunFence {
     }
 
     final Run run;
-    final GuardedRuns job;
+    final JobDatabase database;
     final boolean inPieces;
 
     /** Whether the run's own thread is within {@link Unguarded#run}. */
@@ -61,9 +61,9 @@ final class RunFence {
     private final BitSet lanes = new BitSet();
     private volatile @Nullable UnguardedWriteException refusal;
 
-    RunFence(Run run, GuardedRuns job, boolean inPieces) {
+    RunFence(Run run, JobDatabase database, boolean inPieces) {
         this.run = run;
-        this.job = job;
+        this.database = database;
         this.inPieces = inPieces;
         this.isBetweenPieces = inPieces;
     }

@@ -17,13 +17,20 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class RunPieces implements Pieces {
+    @FunctionalInterface
+    interface Operations {
+        void once(String operationId, GuardedAction<Connection> work) throws Exception;
+    }
+
     private final RunFence fence;
+    private final Operations operations;
     private final Set<String> done = new HashSet<>();
     private final Set<String> unfinished = new LinkedHashSet<>();
     private @Nullable Exception lastFailure;
 
-    RunPieces(RunFence fence) {
+    RunPieces(RunFence fence, Operations operations) {
         this.fence = fence;
+        this.operations = operations;
     }
 
     @Override
@@ -56,7 +63,7 @@ final class RunPieces implements Pieces {
     private void commit(String operationId, GuardedAction<Connection> work) throws Exception {
         fence.isBetweenPieces = false;
         try {
-            fence.job.once(fence, operationId, work);
+            operations.once(operationId, work);
         } finally {
             fence.isBetweenPieces = true;
         }

@@ -73,7 +73,7 @@ final class RunStatements {
             return sendFenced(fenced, sql, send);
         }
         Rule rule = rule();
-        boolean isFree = rule == Rule.FREE || fence.job.reservesIds(sql);
+        boolean isFree = rule == Rule.FREE || fence.database.reservesIds(sql);
         if (!isFree && real.getAutoCommit() && SqlText.begins(sql, BEGINNINGS) && !SqlText.isScript(sql)) {
             real.setAutoCommit(false);
             hasBegunBySql = true;
@@ -235,7 +235,8 @@ final class RunStatements {
         } else if (SqlText.begins(sql, "LOCK")) {
             throw fence.refuse(
                     sql,
-                    "it commits, and would lock the guard out. Use SELECT … FOR UPDATE, or borrow a connection for it within Unguarded.run(…)",
+                    "it commits, and would lock the guard out. Use SELECT … FOR UPDATE, or borrow a connection"
+                            + " for it within Unguarded.run(…)",
                     null);
         } else if (fenced.unit() != null) {
             throw fence.refuse(sql, ENDS, null);
@@ -252,7 +253,7 @@ final class RunStatements {
 
     /** Refuses a write that the work of the slot or piece means for another tenant than its transaction's. */
     void requireTenant(String sql) throws SQLException {
-        String other = connection.inOperation ? fence.job.transactions.otherTenant() : null;
+        String other = connection.inOperation ? fence.database.otherTenant.get() : null;
         if (other != null && SqlText.onlyReads(sql, real)) {
             READS_OTHER_TENANT.log(place(sql));
         } else if (other != null) {

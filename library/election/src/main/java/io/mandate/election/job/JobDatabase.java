@@ -1,0 +1,51 @@
+package io.mandate.election.job;
+
+import io.mandate.election.internal.fence.Lanes;
+import io.mandate.election.internal.sql.Recent;
+import io.mandate.election.spi.jdbc.Callers;
+import io.mandate.election.spi.jdbc.WatchedDataSource;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** What all runs of a guarded job know about its database, and about the other ones that it writes to. Thread-safe. */
+final class JobDatabase {
+    private static final int REMEMBERED_MAX = 256;
+
+    final WatchedDataSource dataSource;
+
+    /** Gives null unless the open slot or piece has chosen another tenant, and then names both. */
+    final Supplier<@Nullable String> otherTenant;
+
+    private final Lanes lanes;
+    private final Recent<DataSource, Lanes> lanesElsewhere = new Recent<>(REMEMBERED_MAX);
+    private final Recent<String, Boolean> statementsForIds = new Recent<>(REMEMBERED_MAX);
+
+    JobDatabase(WatchedDataSource dataSource, Lanes lanes, Supplier<@Nullable String> otherTenant) {
+        this.dataSource = dataSource;
+        this.lanes = lanes;
+        this.otherTenant = otherTenant;
+    }
+
+    /** The target of a data source changes when its scope is refreshed. */
+    boolean isOwn(DataSource source) {
+        return source == dataSource.unwatched();
+    }
+
+    Lanes lanesOf(DataSource source) {
+        return isOwn(source) ? lanes : lanesElsewhere.computeIfAbsent(source, lanes::on);
+    }
+
+    /** Whether a persistence library reserves ids by this statement, which is harmless when it is repeated or late. */
+    boolean reservesIds(String sql) {
+        return statementsForIds.get(sql) != null;
+    }
+
+    /** Called just before a refusal. Neither JDBC nor the database can tell an id generator from other writers. */
+    boolean noteIfReservingIds(String sql) {
+        if (Callers.isIdGenerator()) {
+            statementsForIds.put(sql, true);
+        }
+        return reservesIds(sql);
+    }
+}
