@@ -1,6 +1,7 @@
 package io.mandate.election.internal.loan;
 
 import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -41,7 +42,7 @@ public final class HiddenCommits {
             continuity.settle();
             return Optional.empty();
         } catch (SQLException ended) {
-            if (connection.isClosed()) {
+            if (connection.isClosed() || SqlFailures.isOutage(ended)) {
                 throw ended;
             }
             return Optional.of(SqlText.beginning(suspect));
