@@ -287,6 +287,19 @@ abstract class RunContract {
     }
 
     @Test
+    void betweenPiecesAReadOnlyTransactionMayCallAProcedure() throws Exception {
+        assumeTrue(isPostgres());
+        rig.admin("CREATE PROCEDURE report(INOUT n int) LANGUAGE sql AS 'SELECT n + 1'");
+
+        inPieces(
+                1,
+                pieces -> inTransaction(pool, connection -> {
+                    connection.setReadOnly(true);
+                    assertThat(run(connection, "SELECT 1", "CALL report(1)")).containsExactly("2");
+                }));
+    }
+
+    @Test
     void betweenPiecesSqlMayBeginAndEndATransaction() throws Exception {
         inPieces(1, pieces -> {
             run(pool, "BEGIN", insert(1, "undone"), "ROLLBACK", insert(2, "alone"));

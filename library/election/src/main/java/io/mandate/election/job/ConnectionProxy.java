@@ -4,9 +4,9 @@ import io.mandate.election.internal.Proxies;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -55,13 +55,15 @@ final class ConnectionProxy {
             connection.beforeSetting();
         }
         Object result = forward.call();
+        boolean updates = Arrays.asList(arguments).contains(ResultSet.CONCUR_UPDATABLE);
         return result instanceof Statement statement
-                ? Proxies.of(method.getReturnType(), ofStatement(statement, first instanceof String sql ? sql : ""))
+                ? Proxies.of(
+                        method.getReturnType(), ofStatement(statement, first instanceof String sql ? sql : "", updates))
                 : result;
     }
 
     /** Checks each text when it is executed, because a statement can outlive the transaction that has prepared it. */
-    private Proxies.Calls ofStatement(Statement statement, String prepared) {
+    private Proxies.Calls ofStatement(Statement statement, String prepared, boolean updates) {
         List<String> batch = new ArrayList<>();
         return (method, arguments) -> {
             String name = method.getName();
@@ -80,15 +82,16 @@ final class ConnectionProxy {
                 if (sql.isEmpty()) {
                     batch.clear();
                 }
-                return watched(RunThread.unwatched(() -> statements.send(text, statement, forward)), statement);
+                Object result = RunThread.unwatched(() -> statements.send(text, statement, forward));
+                return updates ? watched(result, statement) : result;
             }
-            return watched(forward.call(), statement);
+            return updates ? watched(forward.call(), statement) : forward.call();
         };
     }
 
-    /** A result set that can be updated sends statements of its own. All others stay as they are. */
-    private @Nullable Object watched(@Nullable Object result, Statement statement) throws SQLException {
-        if (!(result instanceof ResultSet rows && statement.getResultSetConcurrency() == ResultSet.CONCUR_UPDATABLE)) {
+    /** A result set that can be updated sends statements of its own. */
+    private @Nullable Object watched(@Nullable Object result, Statement statement) {
+        if (!(result instanceof ResultSet rows)) {
             return result;
         }
         return Proxies.like(rows, ResultSet.class, (method, arguments) -> {

@@ -131,7 +131,7 @@ final class RunStatements {
 
     /** Gives a statement with auto-commit a transaction, within which it can be fenced or taken back. */
     private Object sendAlone(Rule rule, String sql, Statement statement, Callable<Object> send) throws Exception {
-        if (SqlText.onlyReads(sql, real) && (readOnly || !WriteProbe.canFollow(statement, sql))) {
+        if (SqlText.onlyReads(sql, real) && (readOnly || !WriteProbe.canFollow(real, statement, sql))) {
             return send.call();
         }
         // Rows that are fetched later would be gone after the commit.
@@ -173,12 +173,19 @@ final class RunStatements {
 
     private Object sendWithin(Rule rule, String sql, boolean isAlone, Callable<Object> send) throws Exception {
         boolean reads = SqlText.onlyReads(sql, real) && !(SqlText.isScript(sql) && SqlText.endsTransaction(sql, real));
+        // PostgreSQL refuses the fence in a read-only transaction, and tells at the commit if the hint was ignored.
+        reads |= rule == Rule.FENCED
+                && readOnly
+                && !isAlone
+                && Dialect.of(real) == Dialect.POSTGRESQL
+                && !SqlText.endsTransaction(sql, real)
+                && probe() != WriteProbe.NONE;
         if (rule == Rule.FENCED && !reads) {
             return sendFenced(connection.enterFence(), sql, send);
         } else if (rule == Rule.FENCED && !isAlone && fencesBeforeReading(sql)) {
             return sendFenced((Fenced) connection.state, sql, send);
         }
-        WriteProbe probe = connection.state instanceof Watched watched ? watched.probe() : WriteProbe.of(real);
+        WriteProbe probe = probe();
         connection.state = new Watched(probe, rule, sql);
         if (reads) {
             return sendTrapped(sql, send);
@@ -196,6 +203,10 @@ final class RunStatements {
             }
             throw failure;
         }
+    }
+
+    private WriteProbe probe() throws SQLException {
+        return connection.state instanceof Watched watched ? watched.probe() : WriteProbe.of(real);
     }
 
     /**

@@ -28,8 +28,8 @@ public interface WriteProbe {
      * Whether the server can be asked right after a query. MySQL answers nothing while it streams rows, and any
      * question would replace the count of {@code FOUND_ROWS()}.
      */
-    static boolean canFollow(Statement query, String sql) throws SQLException {
-        return switch (Dialect.of(query.getConnection())) {
+    static boolean canFollow(Connection connection, Statement query, String sql) throws SQLException {
+        return switch (Dialect.of(connection)) {
             case POSTGRESQL -> true;
             case MYSQL ->
                 query.getFetchSize() == 0 && !sql.toUpperCase(Locale.ROOT).contains("FOUND_ROWS");
