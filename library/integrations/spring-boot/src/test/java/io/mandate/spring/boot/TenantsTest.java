@@ -90,7 +90,14 @@ class TenantsTest {
         @Bean
         DataSource dataSource(Environment properties) {
             String by = properties.getRequiredProperty("by");
-            if (by.startsWith("resolver")) {
+            if (by.equals("resolver-beside-opaque-pool")) {
+                return new DriverManagerDataSource(properties.getRequiredProperty("url")) {
+                    @Override
+                    public boolean isWrapperFor(Class<?> type) {
+                        throw new UnsupportedOperationException();
+                    }
+                };
+            } else if (by.startsWith("resolver")) {
                 HikariDataSource pool = new HikariDataSource();
                 pool.setJdbcUrl(properties.getRequiredProperty("url"));
                 return pool;
@@ -225,7 +232,15 @@ class TenantsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"routing", "lazy", "no-default", "resolver", "resolver-with-own-pool"})
+    @ValueSource(
+            strings = {
+                "routing",
+                "lazy",
+                "no-default",
+                "resolver",
+                "resolver-with-own-pool",
+                "resolver-beside-opaque-pool"
+            })
     void aPieceCommitsOnceWithTheTenantThatIsCurrentAtItsBeginning(String by) throws Exception {
         Shop shop = start(by);
 

@@ -56,7 +56,7 @@ final class Tenants {
             return dataSource.isWrapperFor(AbstractRoutingDataSource.class)
                     ? dataSource.unwrap(AbstractRoutingDataSource.class)
                     : null;
-        } catch (SQLException opaque) {
+        } catch (SQLException | RuntimeException opaque) {
             return null;
         }
     }
