@@ -9,6 +9,7 @@ module io.mandate.election {
     requires transitive java.net.http;
     requires transitive java.sql;
     requires static transitive org.jspecify;
+    requires static java.management;
     requires org.slf4j;
 
     uses io.mandate.election.store.StoreProvider;

@@ -1,6 +1,7 @@
 package io.mandate.election;
 
 import java.time.Duration;
+import java.time.Instant;
 
 /**
  * A receiver of the events of all elections, locks, partitions and jobs of a runtime, for metrics. Register a monitor
@@ -82,6 +83,28 @@ public interface ElectionMonitor {
      * same slots again.
      */
     default void slotsSkipped(Job job, SkippedSlots slots) {}
+
+    /**
+     * Called when a leader of this runtime gives up a slot that has begun and not succeeded. In rare cases, the next
+     * leader reports the same slot again.
+     *
+     * @since 0.1
+     */
+    default void slotGivenUp(Job job, Instant slot) {}
+
+    /**
+     * Called when a run begins to wait, because other guarded jobs have their share of the connection pool.
+     *
+     * @since 0.1
+     */
+    default void runWaits(Job job) {}
+
+    /**
+     * Called when the wait of {@link #runWaits} has ended.
+     *
+     * @since 0.1
+     */
+    default void runWaited(Job job, Duration took) {}
 
     /** Called when the schedule of a job has been closed on a candidate of this runtime. */
     default void jobClosed(Job job) {}

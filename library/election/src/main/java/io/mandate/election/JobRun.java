@@ -15,7 +15,8 @@ import java.util.Optional;
  *     slot
  * @param ended when the work returned; empty if the run is in progress or was cut off
  * @param result how the run ended
- * @param failure the beginning of the description of the exception that the work threw; empty if the work threw nothing
+ * @param failure the class of the exception that the work threw and, {@linkplain ScheduleBuilder#failureMessagesKept
+ *     for a time}, the beginning of its message; empty if the work threw nothing
  */
 public record JobRun(
         Instant slot,

@@ -70,8 +70,9 @@ public final class Jobs {
      * Asks the leader to run the job once, in addition to its slots and even if the job is paused.
      *
      * <p>The run begins within some seconds, or within a minute if the leader does not have the job. It waits for a run
-     * that is in progress. Its slot is the time of this call. Several pending requests cause only one run, and a
-     * requested run is never repeated.
+     * that is in progress. Its slot is the time of this call. It is retried and repeated as the job's other slots are,
+     * until a later pause. Several pending requests cause only one run, and a request while a requested run waits for
+     * its next attempt begins that attempt.
      *
      * @return a future that completes when the store has recorded the request
      */
@@ -80,8 +81,31 @@ public final class Jobs {
     }
 
     /**
+     * Reads the slots of a job that wait for a further attempt or were given up.
+     *
+     * @throws IllegalArgumentException if no schedule can have this name
+     * @since 0.1
+     */
+    public CompletableFuture<UnfinishedSlots> unfinished(String job) {
+        return admin.unfinished(job);
+    }
+
+    /**
+     * Asks the leader to run an {@linkplain #unfinished unfinished} slot again now, even if the job is paused or has
+     * reached its limit of attempts. The slot keeps its time and its operation ids, so a guarded job skips what has
+     * committed. If the attempt fails, the job's policies apply anew, and the job's other slots do not wait for it.
+     *
+     * @return a future that completes when the store has recorded the request. It fails with a
+     *     {@link NoSuchElementException} if the job has no such unfinished slot
+     * @since 0.1
+     */
+    public CompletableFuture<JobStatus> retry(String job, Instant slot) {
+        return admin.retry(job, slot);
+    }
+
+    /**
      * Pauses a job: its slots are skipped from now on, whichever candidate leads. After the future has completed, no
-     * further run begins, except by {@link #runNow}. A run that is in progress continues.
+     * further run begins, except by {@link #runNow} and {@link #retry}. A run that is in progress continues.
      */
     public CompletableFuture<JobStatus> pause(String job) {
         return admin.pause(job);

@@ -8,7 +8,8 @@ import io.mandate.election.internal.schedule.Slots;
  */
 public enum MissedRuns {
     /**
-     * Runs the missed slots one after the other, oldest first, and repeats a run that was cut off. At most the latest
+     * Runs the missed slots one after the other, oldest first, and repeats a run that was cut off: 5 times at once, and
+     * up to 4 more times before the next slot is due. An orderly hand-over does not count. At most the latest
      * {@value Slots#CATCH_UP_MAX} slots run.
      */
     CATCH_UP,

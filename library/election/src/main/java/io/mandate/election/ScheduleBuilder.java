@@ -30,6 +30,8 @@ public final class ScheduleBuilder {
 
     private static final Duration LATE_TOLERANCE_DEFAULT = Duration.ofMinutes(1);
 
+    private static final Duration MESSAGES_KEPT_DEFAULT = Duration.ofDays(7);
+
     private final Schedules schedules;
     private final Schedule schedule;
     private String name = "";
@@ -39,6 +41,7 @@ public final class ScheduleBuilder {
     private Duration lateTolerance = LATE_TOLERANCE_DEFAULT;
     private Optional<Duration> timeLimit = Optional.empty();
     private int attemptsMax = Integer.MAX_VALUE;
+    private Duration messagesKept = MESSAGES_KEPT_DEFAULT;
     private Optional<Duration> initialDelay = Optional.empty();
     private CompletionStage<?> ready = CompletableFuture.completedFuture(true);
     private boolean spread;
@@ -108,11 +111,23 @@ public final class ScheduleBuilder {
 
     /**
      * Sets the maximum number of runs of one slot, on all candidates together and including the first run. The number
-     * must be at least 1; by default there is no limit. It bounds the retries of {@link FailedRuns#RETRY}, and also the
-     * repetitions of a run that crashes its process.
+     * must be at least 1; by default only the policies limit it. It bounds the retries of {@link FailedRuns#RETRY}, and
+     * also the repetitions of a run that was cut off.
      */
     public ScheduleBuilder attemptsMax(int attempts) {
         this.attemptsMax = attempts;
+        return this;
+    }
+
+    /**
+     * Sets how long the job's history keeps the first line of an exception's message, from zero to ten years; the
+     * default is 7 days. Afterwards the history has only the exception's class. Choose zero if messages can contain
+     * personal data. The log has the whole exception in any case.
+     *
+     * @since 0.1
+     */
+    public ScheduleBuilder failureMessagesKept(Duration time) {
+        this.messagesKept = Objects.requireNonNull(time, "failureMessagesKept");
         return this;
     }
 
@@ -179,7 +194,14 @@ public final class ScheduleBuilder {
     public LeaderSchedule startRuns(RunWork work) {
         Objects.requireNonNull(work, "work");
         JobPolicy policy = new JobPolicy(
-                schedule, missedRuns, failedRuns, clockTolerance, lateTolerance, attemptsMax, initialDelay.isPresent());
+                schedule,
+                missedRuns,
+                failedRuns,
+                clockTolerance,
+                lateTolerance,
+                attemptsMax,
+                initialDelay.isPresent(),
+                messagesKept);
         JobKeys keys = new JobKeys(schedules.electionName(), name);
         return new LeaderSchedule(schedules.start(
                 new ScheduleSettings(

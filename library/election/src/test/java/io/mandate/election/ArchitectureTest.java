@@ -276,7 +276,7 @@ class ArchitectureTest {
             .whereLayer("session")
             .mayOnlyAccessLayers("time", "retry", "values")
             .whereLayer("schedule")
-            .mayOnlyAccessLayers("cron", "values")
+            .mayOnlyAccessLayers("cron", "values", "retry")
             .whereLayer("membership")
             .mayOnlyAccessLayers("plan", "time", "retry")
             .whereLayer("plan")

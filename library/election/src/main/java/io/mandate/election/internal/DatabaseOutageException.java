@@ -1,9 +1,8 @@
 package io.mandate.election.internal;
 
 /**
- * Signals that a run of a guarded job failed because its database was unavailable, and not because of its own code. The
- * retries of a failed run normally stop when the next slot is due. After this exception they continue up to the job's
- * limit of retries, if it catches up on missed runs.
+ * Signals that a run of a guarded job could not begin a transaction, so that no later slot could commit either. A job
+ * that catches up on missed runs keeps the slot due until it can.
  */
 public final class DatabaseOutageException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -7,7 +7,7 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.guard.jdbc.JdbcGuardBuilder;
-import io.mandate.election.internal.DatabaseOutageException;
+import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.fence.GuardAccess;
 import io.mandate.election.internal.fence.GuardedTransaction;
 import io.mandate.election.internal.fence.Lanes;
@@ -16,11 +16,13 @@ import io.mandate.election.internal.work.RunPool;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.lang.reflect.Method;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -54,10 +56,22 @@ public final class GuardedRuns {
         default boolean createsTables() {
             return true;
         }
+
+        /**
+         * Returns how many runs may have connections of one pool at once, or 0 for the default of
+         * {@link JdbcJob#limitTransactions}.
+         *
+         * @since 0.1
+         */
+        default int openMax() {
+            return 0;
+        }
     }
 
+    private final JdbcGuard guard;
     private final JobDatabase database;
     private final Transactions transactions;
+    private volatile boolean owesTables;
 
     /**
      * Creates the runs of a job.
@@ -69,7 +83,8 @@ public final class GuardedRuns {
     public GuardedRuns(
             JdbcGuard guard, WatchedDataSource dataSource, Transactions transactions, @Nullable Method method) {
         Lanes lanes = new Lanes(GuardAccess.resourceOf(guard), transactions.createsTables());
-        this.database = new JobDatabase(dataSource, lanes, transactions::otherTenant);
+        this.database = new JobDatabase(dataSource, lanes, transactions::otherTenant, transactions.openMax());
+        this.guard = guard;
         this.transactions = transactions;
     }
 
@@ -78,6 +93,23 @@ public final class GuardedRuns {
         return settings.resource("job/" + job)
                 .retention(RETENTION_AGE, Pieces.PIECES_MAX)
                 .build();
+    }
+
+    /**
+     * Creates the guard's tables if they are missing. If the database fails, each run tries again first, so an
+     * application can start during an outage.
+     *
+     * @throws GuardException if the database fails
+     * @since 0.1
+     */
+    public void createTables() {
+        try {
+            guard.createTables();
+            owesTables = false;
+        } catch (RuntimeException failure) {
+            owesTables = failure instanceof GuardException;
+            throw failure;
+        }
     }
 
     /**
@@ -91,9 +123,32 @@ public final class GuardedRuns {
         if (thread == null) {
             return TermSessions.connect(source, open);
         }
-        Connection real = RunThread.unwatched(
-                thread.role() == RunThread.Role.OWN ? open : () -> TermSessions.connect(source, open));
-        return new ConnectionProxy(new RunConnection(thread, source, real)).proxy;
+        boolean isOwn = thread.role() == RunThread.Role.OWN;
+        RunFence fence = thread.fence();
+        boolean isOfJob = isOwn && fence.database.isOwn(source);
+        Runnable endOfUse = isOfJob ? awaitTurn(fence) : () -> {};
+        try {
+            Connection real = RunThread.unwatched(isOwn ? open : () -> TermSessions.connect(source, open));
+            RunConnection connection = new RunConnection(thread, source, real);
+            connection.closed = endOfUse;
+            return new ConnectionProxy(connection).proxy;
+        } catch (Exception failure) {
+            endOfUse.run();
+            if (isOfJob && SqlFailures.isOfDatabase(failure)) {
+                fence.failureToBegin = failure;
+            }
+            throw failure;
+        }
+    }
+
+    /** Reports an interruption as a pool does. */
+    private static Runnable awaitTurn(RunFence fence) throws SQLException {
+        try {
+            return fence.turn.use(false);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new SQLException("job '" + fence.run.job() + "' got no connection", interrupted);
+        }
     }
 
     /** Returns what a framework should run in place of a task that this thread gives to another one. */
@@ -144,8 +199,9 @@ public final class GuardedRuns {
         });
     }
 
-    private static void watch(RunFence fence, GuardedAction<RunFence> work) throws Exception {
+    private void watch(RunFence fence, GuardedAction<RunFence> work) throws Exception {
         try {
+            createOwedTables(fence);
             RunThread.asOwnThread(fence, () -> {
                 work.run(fence);
                 return fence;
@@ -158,13 +214,23 @@ public final class GuardedRuns {
             if (lost != null && !(failure instanceof TermEndedException)) {
                 RunThread.unwatched(Executors.callable(() -> lost.sessionLost(failure)));
             }
-            throw lost != null || fence.fenceFailure != null || SqlFailures.isOutage(failure)
-                    ? new DatabaseOutageException(fence.run.job(), failure)
-                    : failure;
+            throw fence.explained(failure);
         } finally {
             fence.isOver = true;
+            fence.turn.end();
         }
         fence.requireNoRefusal();
+    }
+
+    private void createOwedTables(RunFence fence) {
+        try {
+            if (owesTables) {
+                createTables();
+            }
+        } catch (GuardException failure) {
+            fence.failureToBegin = failure;
+            throw failure;
+        }
     }
 
     private static void requireTerm(Run run, Exception failure) {
@@ -178,26 +244,47 @@ public final class GuardedRuns {
         }
     }
 
+    /** Runs the slot or a piece in a new transaction, unless it has committed before. */
     private void once(RunFence fence, String operationId, GuardedAction<Connection> work) throws Exception {
+        Runnable endOfUse = fence.turn.use(!fence.inPieces);
+        AtomicBoolean hasConnection = new AtomicBoolean();
+        AtomicBoolean isNew = new AtomicBoolean();
         try {
             transactions.inNew(connection -> {
-                if (connection.isWrapperFor(RunConnection.class)) {
-                    connection.unwrap(RunConnection.class).once(operationId, same -> work.run(connection));
-                    return;
-                }
-                // Hibernate may have it from a tenant's pool that is not watched, so its commit cannot be intercepted.
-                RunConnection unseen = new RunConnection(
-                        Objects.requireNonNull(RunThread.current()), database.dataSource.unwatched(), connection);
-                try {
-                    unseen.once(operationId, work);
-                    unseen.commit(leftToFramework -> {});
-                } finally {
-                    unseen.ended(false);
-                }
+                hasConnection.set(true);
+                onceOn(connection, operationId, same -> {
+                    isNew.set(true);
+                    work.run(connection);
+                });
             });
+            if (isNew.get() && fence.inPieces) {
+                RunSignals.of(fence.run).ifPresent(RunSignals::advanced);
+            }
+        } catch (Exception failure) {
+            if (!hasConnection.get() && SqlFailures.isOfDatabase(failure)) {
+                fence.failureToBegin = failure;
+            }
+            throw failure;
         } finally {
+            endOfUse.run();
             // After a failed rollback, a framework may keep the connection.
             Optional.ofNullable(fence.unit).ifPresent(unit -> unit.end(false));
+        }
+    }
+
+    private void onceOn(Connection connection, String operationId, GuardedAction<Connection> work) throws Exception {
+        if (connection.isWrapperFor(RunConnection.class)) {
+            connection.unwrap(RunConnection.class).once(operationId, work);
+            return;
+        }
+        // Hibernate may have it from a tenant's pool that is not watched, so its commit cannot be intercepted.
+        RunConnection unseen = new RunConnection(
+                Objects.requireNonNull(RunThread.current()), database.dataSource.unwatched(), connection);
+        try {
+            unseen.once(operationId, work);
+            unseen.commit(leftToFramework -> {});
+        } finally {
+            unseen.ended(false);
         }
     }
 }

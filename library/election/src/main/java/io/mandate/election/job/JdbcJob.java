@@ -68,6 +68,22 @@ public final class JdbcJob {
     }
 
     /**
+     * Sets how many runs of guarded jobs may have connections of this data source at once. The others wait in order,
+     * which counts towards no time limit; a job in pieces queues again for each piece. The default is the largest
+     * number below half of the pool, but at least 1. A pool that does not tell its size counts as one of 10.
+     *
+     * @throws IllegalArgumentException if the number is below 1
+     * @since 0.1
+     */
+    public static void limitTransactions(DataSource dataSource, int runs) {
+        if (runs < 1) {
+            throw new IllegalArgumentException(
+                    "with a limit of " + runs + " open transactions no job could run: choose at least 1");
+        }
+        PoolShare.limit(watch(dataSource).unwatched(), runs);
+    }
+
+    /**
      * Starts a job whose writes commit once for each slot, and creates the guard's tables if they are missing. Runs
      * that were missed or cut off are {@linkplain MissedRuns#CATCH_UP made up for}, and failed runs are
      * {@linkplain FailedRuns#RETRY retried}.

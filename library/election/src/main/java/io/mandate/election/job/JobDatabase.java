@@ -17,11 +17,16 @@ final class JobDatabase {
     /** Gives null unless the open slot or piece has chosen another tenant, and then names both. */
     final Supplier<@Nullable String> otherTenant;
 
+    /** The framework's limit for the {@link PoolShare}; 0 if it has none. */
+    final int transactionsMax;
+
     private final Lanes lanes;
     private final Recent<DataSource, Lanes> lanesElsewhere = new Recent<>(REMEMBERED_MAX);
     private final Recent<String, Boolean> statementsForIds = new Recent<>(REMEMBERED_MAX);
 
-    JobDatabase(WatchedDataSource dataSource, Lanes lanes, Supplier<@Nullable String> otherTenant) {
+    JobDatabase(
+            WatchedDataSource dataSource, Lanes lanes, Supplier<@Nullable String> otherTenant, int transactionsMax) {
+        this.transactionsMax = transactionsMax;
         this.dataSource = dataSource;
         this.lanes = lanes;
         this.otherTenant = otherTenant;

@@ -58,6 +58,9 @@ final class RunConnection {
     /** Whether the work of the slot or of a piece is running. */
     boolean inOperation;
 
+    /** Ends this connection's use of the run's {@link RunTurn}. */
+    Runnable closed = () -> {};
+
     RunConnection(RunThread thread, DataSource source, Connection real) {
         this.thread = thread;
         this.fence = thread.fence();
@@ -93,7 +96,7 @@ final class RunConnection {
             return fenced;
         } catch (SQLException | RuntimeException failure) {
             fence.releaseLane(lane);
-            fence.fenceFailure = failure instanceof SQLException ofDatabase ? ofDatabase : null;
+            fence.failureToBegin = failure instanceof SQLException ? failure : null;
             throw failure;
         }
     }
@@ -207,6 +210,7 @@ final class RunConnection {
             }
         } finally {
             ended(false);
+            closed.run();
         }
     }
 

@@ -1,9 +1,12 @@
 package io.mandate.election.job;
 
 import io.mandate.election.Run;
+import io.mandate.election.internal.DatabaseOutageException;
+import io.mandate.election.internal.SetbackException;
 import io.mandate.election.internal.fence.GuardedTransaction;
 import io.mandate.election.internal.fence.Lanes;
 import io.mandate.election.internal.loan.SqlText;
+import io.mandate.election.internal.sql.SqlFailures;
 import java.sql.SQLException;
 import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -42,6 +45,7 @@ final class RunFence {
     final Run run;
     final JobDatabase database;
     final boolean inPieces;
+    final RunTurn turn;
 
     /** Whether the run's own thread is within {@link Unguarded#run}. */
     final AtomicBoolean isDeclared = Unguarded.declarationOfThisThread();
@@ -55,8 +59,11 @@ final class RunFence {
     /** A transaction whose rollback has failed. */
     volatile @Nullable GuardedTransaction lost;
 
-    /** A failure of the database at the fence, which the job's work cannot have caused. */
-    volatile @Nullable SQLException fenceFailure;
+    /** Why a transaction has got no connection or no fence, which the job's work cannot have caused. */
+    volatile @Nullable Exception failureToBegin;
+
+    /** Whether the database has told of a finished piece. */
+    volatile boolean hasFinishedPiece;
 
     private final BitSet lanes = new BitSet();
     private volatile @Nullable UnguardedWriteException refusal;
@@ -66,6 +73,7 @@ final class RunFence {
         this.database = database;
         this.inPieces = inPieces;
         this.isBetweenPieces = inPieces;
+        this.turn = new RunTurn(run, database);
     }
 
     boolean hasOpenUnit() {
@@ -99,6 +107,20 @@ final class RunFence {
                 "it is meant for " + tenant + ". " + (inPieces ? "Make" : "Give the job a Pieces parameter, make")
                         + " each tenant a piece, and choose the tenant before the call of pieces.once(…)",
                 null);
+    }
+
+    /**
+     * Tells the schedule what a failure means. It is an outage if the run could not begin a transaction, and has begun
+     * none: a tenant's database that is down must not stop the other tenants. An outage that begins within a
+     * transaction is a setback, and the next attempt finds it.
+     */
+    Exception explained(Exception failure) {
+        if (failureToBegin != null && unit == null && !hasFinishedPiece) {
+            return new DatabaseOutageException(run.job(), failure);
+        }
+        return failureToBegin != null || lost != null || SqlFailures.mayPass(failure)
+                ? new SetbackException(run.job(), failure)
+                : failure;
     }
 
     void requireNoRefusal() {

@@ -226,7 +226,7 @@ final class RunStatements {
             if (!SqlFailures.isReadOnly(failure) || !(connection.state instanceof Fresh fresh)) {
                 throw failure;
             }
-            fence.fenceFailure = null;
+            fence.failureToBegin = null;
             real.rollback();
             Lanes.Settings.restoreAll(fresh.settings());
             return false;

@@ -2,6 +2,7 @@ package io.mandate.election.spi;
 
 import io.mandate.election.JobStatus;
 import io.mandate.election.NumberedRun;
+import io.mandate.election.UnfinishedSlots;
 import io.mandate.election.internal.history.TermHistory;
 import io.mandate.election.internal.job.JobAdmin;
 import io.mandate.election.internal.job.JobKeys;
@@ -79,6 +80,16 @@ public final class KeyLayout {
          */
         public List<NumberedRun> history(String record) {
             return JobAdmin.historyOf(record);
+        }
+
+        /**
+         * Returns the {@linkplain io.mandate.election.Jobs#unfinished unfinished slots} that the job's record contains.
+         *
+         * @param record the value that is stored under this job's {@link #key}
+         * @throws IllegalArgumentException if the value is not a job record that this version can read
+         */
+        public UnfinishedSlots unfinished(String record) {
+            return JobAdmin.unfinishedOf(record);
         }
 
         /** Returns the key of the job's record. */

@@ -2,10 +2,12 @@ package io.mandate.election.internal.job;
 
 import io.mandate.election.JobStatus;
 import io.mandate.election.NumberedRun;
+import io.mandate.election.UnfinishedSlots;
 import io.mandate.election.internal.queue.Names;
 import io.mandate.election.internal.schedule.Control;
 import io.mandate.election.internal.schedule.JobRecord;
 import io.mandate.election.internal.schedule.JobRecordText;
+import io.mandate.election.internal.schedule.Unfinished;
 import io.mandate.election.internal.store.CheckedStore;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
@@ -120,6 +122,15 @@ public final class JobAdmin {
         return term.apply(holder.election(), holder.token());
     }
 
+    /** Returns the unfinished slots that a record has; throws as {@link #statusOf}. */
+    public static UnfinishedSlots unfinishedOf(String record) {
+        return JobRecordText.read(record).unfinishedSlots();
+    }
+
+    public CompletableFuture<UnfinishedSlots> unfinished(String job) {
+        return existing(keys(job)).thenApply(entry -> parse(entry).unfinishedSlots());
+    }
+
     public CompletableFuture<JobStatus> status(String job) {
         return existing(keys(job)).thenApply(entry -> parse(entry).status(job));
     }
@@ -156,19 +167,58 @@ public final class JobAdmin {
         return change(keys(job), control -> control.resume(clock.get()));
     }
 
-    private CompletableFuture<JobStatus> change(JobKeys keys, UnaryOperator<Control> change) {
-        return write(keys, change, TRIES_MAX)
-                .thenCompose(job -> tellLeader(keys).thenApply(told -> job.status(keys.name())));
+    public CompletableFuture<JobStatus> retry(String job, Instant slot) {
+        Objects.requireNonNull(slot, "slot");
+        return steer(keys(job), stored -> {
+            requireRetriable(job, stored, slot);
+            return stored.with(stored.control().retry(slot, clock.get()));
+        });
     }
 
-    private CompletableFuture<JobRecord> write(JobKeys keys, UnaryOperator<Control> change, int tries) {
+    private static void requireRetriable(String job, JobRecord stored, Instant slot) {
+        List<UnfinishedSlots.Slot> slots = stored.unfinishedSlots().slots();
+        UnfinishedSlots.Slot found = slots.stream()
+                .filter(each -> each.slot().equals(slot))
+                .findFirst()
+                .orElseThrow(() -> new NoSuchElementException("job '" + job + "' has no unfinished slot at " + slot
+                        + (slots.isEmpty()
+                                ? ", and no other one"
+                                : ": name one of "
+                                        + slots.stream()
+                                                .map(UnfinishedSlots.Slot::slot)
+                                                .toList())));
+        long open =
+                slots.stream().filter(each -> each.nextAttempt().isPresent()).count();
+        if (found.nextAttempt().isEmpty() && open >= Unfinished.SLOTS_MAX) {
+            throw new StoreException("job '" + job + "' has " + open + " slots that wait for an attempt, and may have "
+                    + Unfinished.SLOTS_MAX + ": try again when one of them has ended");
+        }
+    }
+
+    private CompletableFuture<JobStatus> change(JobKeys keys, UnaryOperator<Control> change) {
+        return steer(keys, job -> job.with(change.apply(job.control())));
+    }
+
+    private CompletableFuture<JobStatus> steer(JobKeys keys, UnaryOperator<JobRecord> change) {
+        return write(keys, change).thenCompose(job -> tellLeader(keys).thenApply(told -> job.status(keys.name())));
+    }
+
+    /** Changes a job's record by compare-and-set, and returns it. The leader is not told. */
+    CompletableFuture<JobRecord> write(JobKeys keys, UnaryOperator<JobRecord> change) {
+        return write(keys, change, TRIES_MAX);
+    }
+
+    private CompletableFuture<JobRecord> write(JobKeys keys, UnaryOperator<JobRecord> change, int tries) {
         if (tries == 0) {
             return CompletableFuture.failedFuture(new StoreException("the leader of job '" + keys.name()
                     + "' was faster in each of " + TRIES_MAX + " tries to change it: try again"));
         }
         return existing(keys).thenCompose(entry -> {
             JobRecord job = parse(entry);
-            JobRecord changed = job.with(change.apply(job.control()));
+            JobRecord changed = change.apply(job);
+            if (changed == job) {
+                return CompletableFuture.completedFuture(job);
+            }
             return store.compareAndSet(keys.record(), entry.version(), JobRecordText.write(changed), 0)
                     .thenCompose(result -> result instanceof CasResult.Written
                             ? CompletableFuture.completedFuture(changed)

@@ -7,6 +7,7 @@ import io.mandate.election.SkippedSlots;
 import io.mandate.election.internal.jobmachine.JobLog;
 import io.mandate.election.internal.schedule.JobRecord;
 import io.mandate.election.internal.schedule.SlotRecord;
+import io.mandate.election.internal.schedule.Unfinished;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Seldom;
 import io.mandate.election.spi.retry.LogText;
@@ -152,6 +153,25 @@ public final class JobReports implements JobLog {
             LOG.warn(line, fields, slots.count(), slots.first(), slots.last(), slots.reason());
         }
         monitors.accept(monitor -> monitor.slotsSkipped(job, slots));
+    }
+
+    @Override
+    public void givenUp(Unfinished.GivenUp slot) {
+        LOG.warn(
+                "schedule-slot-given-up {} slot={} attempts={} remedy=\"{}\"",
+                fields,
+                slot.slot(),
+                slot.attempts(),
+                "to run it again, choose Retry in the console, or use mandate jobs --retry");
+        monitors.accept(monitor -> monitor.slotGivenUp(job, slot.slot()));
+    }
+
+    public void waits() {
+        monitors.accept(monitor -> monitor.runWaits(job));
+    }
+
+    public void waited(Duration took) {
+        monitors.accept(monitor -> monitor.runWaited(job, took));
     }
 
     public void began(JobRun run) {

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -144,6 +145,7 @@ final class JobsDriver {
 
     private void close(OpenSchedule schedule) {
         if (isOpen(schedule)) {
+            Optional.ofNullable(lastRuns.get(schedule.name())).ifPresent(ScheduledRun::withdraw);
             driver.on(new JobsEvent.Closing(schedule.name()));
             leaveLaterIfIdle();
         }
@@ -233,6 +235,7 @@ final class JobsDriver {
         @Override
         protected void askedToFinish() {
             driver.on(new JobsEvent.AskedToFinish());
+            lastRuns.values().forEach(ScheduledRun::withdraw);
         }
 
         @Override
@@ -298,7 +301,7 @@ final class JobsDriver {
 
         @Override
         public void startWork(JobsEffect.StartWork effect) {
-            ScheduledRun run = new ScheduledRun(schedule(effect.job()), term(), effect.run(), election, driver::on);
+            ScheduledRun run = new ScheduledRun(schedule(effect.job()), term(), effect, election, driver::on);
             lastRuns.put(effect.job(), run);
             run.start(effect.overrunAfter());
         }

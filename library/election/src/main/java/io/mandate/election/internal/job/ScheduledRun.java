@@ -4,7 +4,9 @@ import io.mandate.election.JobRun;
 import io.mandate.election.Run;
 import io.mandate.election.internal.candidate.ElectionDriver;
 import io.mandate.election.internal.candidate.HeldTerm;
+import io.mandate.election.internal.jobmachine.JobsEffect;
 import io.mandate.election.internal.jobmachine.JobsEvent;
+import io.mandate.election.internal.schedule.FailureText;
 import io.mandate.election.internal.schedule.JobRules;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.work.InterruptibleRun;
@@ -29,6 +31,7 @@ final class ScheduledRun {
 
     private final OpenSchedule job;
     private final JobRun run;
+    private final RunClock signals;
     private final HeldTerm term;
     private final Scheduler scheduler;
     private final Executor workers;
@@ -41,14 +44,20 @@ final class ScheduledRun {
     private boolean drained;
     private boolean stuck;
 
-    ScheduledRun(OpenSchedule job, HeldTerm term, JobRun run, ElectionDriver election, Consumer<JobsEvent> jobs) {
+    ScheduledRun(
+            OpenSchedule job,
+            HeldTerm term,
+            JobsEffect.StartWork start,
+            ElectionDriver election,
+            Consumer<JobsEvent> jobs) {
         Scheduler loop = election.loop().scheduler();
         this.job = job;
-        this.run = run;
+        this.run = start.run();
         this.scheduler = loop;
         this.workers = election.candidate().workers();
         this.jobs = jobs;
         this.term = term;
+        this.signals = new RunClock(job, term.token(), start, election, this::timeLimitPassed);
         this.thread = new InterruptibleRun(
                 election.candidate().threads(),
                 () -> {
@@ -67,25 +76,34 @@ final class ScheduledRun {
         MDC.put("mandate.job", shown.job());
         MDC.put("mandate.slot", shown.slot().toString());
         MDC.put("mandate.token", Long.toString(shown.term().token()));
+        signals.open(shown);
         try {
             job.work.run(shown);
         } finally {
+            signals.close(shown);
             MDC.setContextMap(Objects.requireNonNullElse(before, Map.of()));
         }
     }
 
     void start(Optional<Duration> overrunAfter) {
         job.reports.began(run);
-        job.settings
-                .timeLimit()
-                .ifPresent(limit -> after(limit.toNanos(), () -> {
-                    timedOut = true;
-                    job.reports.timedOut(run, limit);
-                    interrupt("its time limit has passed");
-                }));
+        signals.start();
         overrunAfter.ifPresent(wait ->
                 after(wait.toNanos(), () -> job.reports.stuck(run, "its next slot is overdue", thread.where())));
         workers.execute(thread);
+    }
+
+    private void timeLimitPassed() {
+        timedOut = true;
+        job.reports.timedOut(run, job.settings.timeLimit().orElseThrow());
+        interrupt("its time limit has passed");
+    }
+
+    /** Ends the run if it still waits for its first connection, so that the next leader begins it instead. */
+    void withdraw() {
+        if (signals.withdraw()) {
+            thread.interrupt();
+        }
     }
 
     private void after(long nanos, Runnable task) {
@@ -114,19 +132,24 @@ final class ScheduledRun {
     /** An interruption decides the result only if it has ended the work. JDBC, for one, ignores it and commits. */
     private void returned(@Nullable Throwable thrown) {
         timers.forEach(Scheduler.Timer::cancel);
+        boolean hasBegun = begun && signals.hasBegunWork();
+        JobRun worked = signals.end();
         Optional<Instant> now = Optional.of(scheduler.now().wallTime());
         boolean stopped = thrown != null || (!stuck && thread.hasHeededInterruption());
         JobRun ended;
-        if (timedOut && stopped) {
+        if (!hasBegun) {
+            ended = JobRules.ended(worked, Optional.empty(), JobRun.Result.CUT_OFF, "its work has not begun");
+        } else if (timedOut && stopped) {
             String failure = "interrupted after " + job.settings.timeLimit().orElseThrow();
-            ended = JobRules.ended(run, now, JobRun.Result.TIMED_OUT, failure);
+            ended = JobRules.ended(worked, now, JobRun.Result.TIMED_OUT, failure);
         } else if (drained && stopped) {
-            ended = JobRules.ended(run, Optional.empty(), JobRun.Result.CUT_OFF, DRAINED);
+            ended = JobRules.ended(worked, Optional.empty(), JobRun.Result.CUT_OFF, DRAINED);
         } else if (thrown == null) {
-            ended = JobRules.ended(run, now, JobRun.Result.SUCCEEDED, "");
+            ended = JobRules.ended(worked, now, JobRun.Result.SUCCEEDED, "");
         } else {
-            ended = JobRules.ended(run, now, JobRun.Result.FAILED, thrown.toString());
+            ended = JobRules.ended(worked, now, JobRun.Result.FAILED, FailureText.of(thrown, job.settings.policy()));
         }
-        jobs.accept(new JobsEvent.Returned(job.name(), ended, thrown, begun, term.isOver(), term.refusal()));
+        jobs.accept(new JobsEvent.Returned(
+                job.name(), ended, thrown, hasBegun, signals.hasAdvanced(), term.isOver(), term.refusal()));
     }
 }

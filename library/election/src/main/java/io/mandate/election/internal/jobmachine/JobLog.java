@@ -5,6 +5,7 @@ import io.mandate.election.SkippedSlots;
 import io.mandate.election.internal.schedule.JobRecord;
 import io.mandate.election.internal.schedule.JobStep;
 import io.mandate.election.internal.schedule.SlotRecord;
+import io.mandate.election.internal.schedule.Unfinished;
 import io.mandate.election.internal.time.Moment;
 import java.time.Instant;
 import java.util.Optional;
@@ -50,9 +51,13 @@ public interface JobLog {
     /** The store has a run of an earlier term that never ended. */
     void cutOff(JobRun run);
 
-    /** Reports the cut-off run and the skipped slots of this step. */
+    /** A slot has not succeeded, and has no further attempt. */
+    void givenUp(Unfinished.GivenUp slot);
+
+    /** Reports the cut-off run of this step, and the slots that it skips or gives up. */
     default void noted(JobStep.Note note) {
         note.cutOff().ifPresent(this::cutOff);
         note.skipped().ifPresent(this::skipped);
+        note.givenUp().ifPresent(this::givenUp);
     }
 }

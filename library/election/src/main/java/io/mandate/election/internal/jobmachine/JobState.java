@@ -1,12 +1,11 @@
 package io.mandate.election.internal.jobmachine;
 
 import io.mandate.election.JobRun;
+import io.mandate.election.internal.schedule.Attempts.Obstacle;
 import io.mandate.election.internal.schedule.Control;
 import io.mandate.election.internal.schedule.JobRecord;
-import io.mandate.election.internal.schedule.JobRules.Obstacle;
 import io.mandate.election.internal.schedule.SlotRecord;
 import io.mandate.election.internal.time.Moment;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -84,12 +83,14 @@ sealed interface JobState {
 
     record Running(Instant due, JobRun run, boolean isStuck) implements Runs {}
 
-    record RecordingEnd(Instant due, JobRun run, Duration retryPause, Obstacle obstacle) implements Runs {}
+    /** @param jitter of the pause before a retry, which is drawn once for all tries of the write */
+    record RecordingEnd(Instant due, JobRun run, boolean isExtra, boolean hasAdvanced, Obstacle obstacle, double jitter)
+            implements Runs {}
 
     record RecordingSlot(Instant due, JobRun run) implements Runs {}
 
     /** The slot record keeps the claim without an end, as after a crash. */
-    record RecordingCutOff(Instant due, JobRun run, Instant end) implements Runs {}
+    record RecordingCutOff(Instant due, JobRun run, boolean hasBegun, Instant end) implements Runs {}
 
     /** The term is over, and the work has not returned. */
     record Late(Instant slot, boolean isStuck) implements JobState {}

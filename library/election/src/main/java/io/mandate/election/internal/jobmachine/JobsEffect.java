@@ -91,7 +91,7 @@ public sealed interface JobsEffect {
     }
 
     /** Run the job's work in the present term, and report it if it keeps the next slot from running. */
-    record StartWork(String job, JobRun run, Optional<Duration> overrunAfter) implements JobsEffect {
+    record StartWork(String job, JobRun run, boolean isExtra, Optional<Duration> overrunAfter) implements JobsEffect {
         @Override
         public void accept(Handler handler) {
             handler.startWork(this);

@@ -173,14 +173,15 @@ public sealed interface JobsEvent {
     }
 
     /**
-     * The work has returned. {@code isLate} is true if its term had already ended, and {@code refusal} is a guard's
-     * latest refusal of a write in that term.
+     * The work has returned. {@code hasAdvanced} is true if it has committed a new piece, {@code isLate} is true if its
+     * term had already ended, and {@code refusal} is a guard's latest refusal of a write in that term.
      */
     record Returned(
             String job,
             JobRun run,
             @Nullable Throwable thrown,
             boolean hasBegun,
+            boolean hasAdvanced,
             boolean isLate,
             Optional<Refusal> refusal)
             implements JobsEvent {

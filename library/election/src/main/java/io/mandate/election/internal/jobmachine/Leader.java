@@ -2,7 +2,6 @@ package io.mandate.election.internal.jobmachine;
 
 import io.mandate.election.JobRun;
 import io.mandate.election.MissedRuns;
-import io.mandate.election.internal.DatabaseOutageException;
 import io.mandate.election.internal.Refusal;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.jobmachine.JobState.Beginning;
@@ -21,13 +20,13 @@ import io.mandate.election.internal.jobmachine.JobState.Runs;
 import io.mandate.election.internal.jobmachine.JobState.Taking;
 import io.mandate.election.internal.jobmachine.JobState.Waiting;
 import io.mandate.election.internal.jobmachine.JobState.Yielding;
+import io.mandate.election.internal.schedule.Attempts;
+import io.mandate.election.internal.schedule.Attempts.Obstacle;
 import io.mandate.election.internal.schedule.Control;
 import io.mandate.election.internal.schedule.JobRecord;
 import io.mandate.election.internal.schedule.JobRules;
-import io.mandate.election.internal.schedule.JobRules.Obstacle;
 import io.mandate.election.internal.schedule.JobStep;
 import io.mandate.election.internal.schedule.SlotRecord;
-import io.mandate.election.spi.retry.Backoff;
 import io.mandate.election.store.StoreException;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,7 +43,7 @@ import java.util.function.Predicate;
  * which only one leader of any release can do. After the work, two more record the end in both records, in the same
  * order. If another term has written in between, the leader reads both again.
  *
- * <p>A run that an operator requests also begins while the job is paused, and writes only the job's record.
+ * <p>A run on an operator's behalf also begins while the job is paused, and writes only the job's record.
  *
  * @param mayBegin whether the hand-over allows a run that became due at a time
  */
@@ -57,8 +56,6 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
 
     /** How often to check whether the term of another election still has the job. */
     private static final Duration OTHER_HOLDER_POLL = Duration.ofSeconds(2);
-
-    private static final Backoff RETRIES = Backoff.between(Duration.ofSeconds(1), JobRules.RETRY_PAUSE_MAX);
 
     /** A change of the job's record is made again if an operator has written first. */
     JobState answered(JobState state, Records.Answer answer) {
@@ -138,7 +135,8 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         slot.ifPresent(claim -> reportIfAhead(claim.slot(), now));
         records.ownRun.lostFrom(slot).ifPresent(own -> records.report(log -> log.recordRolledBack(own.slot(), slot)));
         JobRecord found = records.current();
-        JobRecord taken = rules.taken(found, step.election, term.token(), now);
+        JobRecord taken =
+                rules.taken(Attempts.afterStart(found, records.started(), now), step.election, term.token(), now);
         if (rules.changesSchedule(found)) {
             records.report(log -> log.scheduleChanged(
                     found.holder().schedule(), taken.holder().schedule(), now));
@@ -177,9 +175,10 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
             return refresh();
         }
         Duration left = Duration.between(now(), rest.until());
-        return left.compareTo(POLL_MAX) <= 0 && !stored().control().paused()
-                ? new Waiting(rest.until(), step.after(left.isNegative() ? Duration.ZERO : left), false)
-                : new Waiting(rest.until(), step.after(POLL_MAX), true);
+        boolean isFar = left.compareTo(POLL_MAX) > 0;
+        Duration pause = isFar ? POLL_MAX : left.isNegative() ? Duration.ZERO : left;
+        return new Waiting(
+                rest.until(), step.after(pause), isFar || stored().control().paused());
     }
 
     JobState woke(Waiting state) {
@@ -230,7 +229,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         records.report(log -> log.found(job));
         if (job.progress().running().isEmpty()) {
             return decide(now());
-        } else if (state.run().requested()) {
+        } else if (job.isExtra(state.run())) {
             return run(state.due(), state.run());
         }
         records.write(slotOf(state.run()));
@@ -257,7 +256,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
     private JobState run(Instant due, JobRun claimed) {
         JobStep.Begin begin = new JobStep.Begin(claimed.slot(), claimed.attempt(), claimed.requested());
         JobRun run = JobRules.running(begin, term.candidate(), now());
-        step.add(new JobsEffect.StartWork(spec.name(), run, rules.overrunAfter(run)));
+        step.add(new JobsEffect.StartWork(spec.name(), run, stored().isExtra(run), rules.overrunAfter(run)));
         return new Running(due, claimed, false);
     }
 
@@ -265,37 +264,43 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         JobRun run = work.run();
         if (run.result() == JobRun.Result.CUT_OFF) {
             uncounted(work, run.failure());
-            JobStep.Note drained = rules.drained(stored(), run, now());
-            records.report(log -> log.noted(drained));
-            return writeCutOff(new RecordingCutOff(state.due(), run, now()));
+            RecordingCutOff cutOff = new RecordingCutOff(state.due(), run, work.hasBegun(), now());
+            JobStep.Note note = noteOf(cutOff);
+            records.report(log -> log.noted(note));
+            return writeCutOff(cutOff);
         }
         Throwable thrown = work.thrown();
         Optional<Refusal> refusal = work.refusal().filter(last -> thrown != null && last.isKindOf(thrown));
         JobRun ended = refusal.map(by -> JobRules.ended(run, run.ended(), run.result(), by.text()))
                 .orElse(run);
         records.report(log -> log.returned(ended, thrown));
-        if (!run.requested() && (refusal.isPresent() || rules.mayRetry(run))) {
+        boolean isExtra = stored().isExtra(run);
+        if (!isExtra && (refusal.isPresent() || rules.attempts().mayRetry(run))) {
             // If the term ends before this is stored, the next one must not take the slot for done.
             records.ownRun.undone();
-        } else if (!run.requested()) {
+        } else if (!isExtra) {
             records.ownRun.ended(slotOf(ended), ended);
         }
-        Obstacle other = thrown instanceof DatabaseOutageException ? Obstacle.OUTAGE : Obstacle.NONE;
-        Duration retryPause = RETRIES.pause(run.attempt() - 1, step.random);
-        return writeEnd(
-                new RecordingEnd(state.due(), ended, retryPause, refusal.isPresent() ? Obstacle.REFUSAL : other));
+        Obstacle obstacle = refusal.isPresent() ? Obstacle.REFUSAL : Obstacle.of(thrown);
+        RecordingEnd end = new RecordingEnd(
+                state.due(), ended, isExtra, work.hasAdvanced(), obstacle, step.random.nextDouble(0.5, 1));
+        noteOf(end).givenUp().ifPresent(slot -> records.report(log -> log.givenUp(slot)));
+        return writeEnd(end);
     }
 
     // 5. Record its end.
 
+    private JobStep.Note noteOf(RecordingEnd end) {
+        JobRecord job = end.hasAdvanced() ? Attempts.advanced(stored(), end.run()) : stored();
+        return rules.attempts().returned(job, end.run(), end.obstacle(), end.jitter());
+    }
+
     private JobState writeEnd(RecordingEnd state) {
-        return writes(rules.returned(stored(), state.run(), state.retryPause(), state.obstacle()))
-                ? state
-                : endSlot(state);
+        return stored().progress().running().isPresent() && writes(noteOf(state).changed()) ? state : endSlot(state);
     }
 
     private JobState endSlot(RecordingEnd state) {
-        if (state.run().requested()) {
+        if (state.isExtra()) {
             return decide(now());
         }
         records.write(slotOf(state.run()));
@@ -304,31 +309,35 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
 
     // A run can be cut off, and another term can write.
 
-    private JobState writeCutOff(RecordingCutOff state) {
-        return stored().progress().running().isPresent()
-                        && writes(rules.drained(stored(), state.run(), state.end())
-                                .changed())
-                ? state
-                : decide(now());
+    private JobStep.Note noteOf(RecordingCutOff cut) {
+        return cut.hasBegun()
+                ? rules.attempts().drained(stored(), cut.run(), cut.end())
+                : rules.attempts().withdrawn(stored(), cut.run(), cut.end());
     }
 
-    /** The next leader counts the run. If a guard has ended the term, only this one knows why, and records it. */
+    private JobState writeCutOff(RecordingCutOff state) {
+        return stored().progress().running().isPresent() && writes(noteOf(state).changed()) ? state : decide(now());
+    }
+
+    /** The next leader counts the run. This one records what only it knows: a refusal, or that no work began. */
     void returnedLate(JobsEvent.Returned work) {
         uncounted(work, "its term is over");
-        if (work.thrown() != null && work.refusal().isPresent()) {
+        if (!work.hasBegun()) {
+            records.offer(rules.attempts().withdrawn(stored(), work.run(), now()));
+        } else if (work.thrown() != null && work.refusal().isPresent()) {
             String why = work.refusal().get().text();
             records.report(log -> log.refused(why));
-            if (!work.run().requested()) {
+            if (!stored().isExtra(work.run())) {
                 records.ownRun.undone();
             }
-            records.offer(rules.refused(stored(), work.run(), why, now()));
+            records.offer(rules.attempts().refused(stored(), work.run(), why, now()));
         }
     }
 
     private void uncounted(JobsEvent.Returned work, String why) {
         JobRun run = work.run();
         boolean done = work.hasBegun() && work.thrown() == null && run.result() != JobRun.Result.CUT_OFF;
-        if (!done && !run.requested() && spec.policy().missedRuns() == MissedRuns.CATCH_UP) {
+        if (!done && !stored().isExtra(run) && spec.policy().missedRuns() == MissedRuns.CATCH_UP) {
             records.ownRun.undone();
         }
         records.report(log -> log.returnedUncounted(run, why));

@@ -16,6 +16,7 @@ import io.mandate.election.internal.jobmachine.JobState.Timed;
 import io.mandate.election.internal.jobmachine.JobState.Waiting;
 import io.mandate.election.internal.jobmachine.JobState.Yielding;
 import io.mandate.election.internal.schedule.JobRecord;
+import io.mandate.election.internal.schedule.Repeat;
 import io.mandate.election.internal.time.Moment;
 import java.time.Instant;
 import java.util.Optional;
@@ -40,7 +41,7 @@ record LeaderHealth(JobState state, Optional<JobRecord> own, String election) {
     }
 
     private Optional<Instant> repeated() {
-        return own.flatMap(job -> job.progress().repeat()).map(JobRecord.Repeat::slot);
+        return own.flatMap(job -> job.progress().repeat()).map(Repeat::slot);
     }
 
     private ScheduleHealth.State kind() {
@@ -58,8 +59,12 @@ record LeaderHealth(JobState state, Optional<JobRecord> own, String election) {
         if (state instanceof Yielding yielding) {
             return "the leader of election " + yielding.election() + " to give up the job";
         } else if (state instanceof Waiting waiting) {
-            String what = repeated().isPresent() ? "the time to run its work again, at " : "the slot at ";
-            return own.orElseThrow().control().paused() ? "an operator to resume it" : what + waiting.until();
+            String what = repeated().isPresent() || isForExtra(waiting)
+                    ? "the time to run its work again, at "
+                    : "the slot at ";
+            return own.orElseThrow().control().paused() && !isForExtra(waiting)
+                    ? "an operator to resume it"
+                    : what + waiting.until();
         } else if (state instanceof Held) {
             return "the hand-over of election " + election;
         } else if (state instanceof Running) {
@@ -68,6 +73,11 @@ record LeaderHealth(JobState state, Optional<JobRecord> own, String election) {
             return "its run of " + late.slot() + " to return, whose term is over";
         }
         return state instanceof Retired ? "the end of its term" : "the store, to " + request();
+    }
+
+    private boolean isForExtra(Waiting waiting) {
+        return own.orElseThrow().unfinished().extras().stream()
+                .anyMatch(extra -> extra.repeat().at().equals(waiting.until()));
     }
 
     private String request() {

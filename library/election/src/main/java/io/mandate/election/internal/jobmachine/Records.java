@@ -99,7 +99,9 @@ final class Records {
     private boolean listed;
     private boolean outdated;
 
-    /** When the job was started on this candidate; null once the store has had a record of it. */
+    private Instant started = Instant.EPOCH;
+
+    /** As {@link #started}; null once the store has had a record of the job. */
     private @Nullable Instant since;
 
     Records(JobSpec spec, JobRules rules, Step step) {
@@ -117,7 +119,13 @@ final class Records {
 
     /** From now on slots are due, unless the store knows of earlier ones. */
     void start() {
-        since = step.now().wallTime();
+        started = step.now().wallTime();
+        since = started;
+    }
+
+    /** When the job was started on this candidate. */
+    Instant started() {
+        return started;
     }
 
     Optional<JobRecord> job() {

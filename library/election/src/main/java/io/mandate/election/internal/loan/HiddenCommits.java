@@ -42,7 +42,7 @@ public final class HiddenCommits {
             continuity.settle();
             return Optional.empty();
         } catch (SQLException ended) {
-            if (connection.isClosed() || SqlFailures.isOutage(ended)) {
+            if (connection.isClosed() || SqlFailures.mayPass(ended)) {
                 throw ended;
             }
             return Optional.of(SqlText.beginning(suspect));

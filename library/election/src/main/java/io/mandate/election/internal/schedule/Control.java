@@ -6,14 +6,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The part of a {@link JobRecord} that operators change: pauses, and a request to run the job now. Times are by the
- * operators' clocks.
+ * The part of a {@link JobRecord} that operators change: pauses, a request to run the job now, and requests to retry
+ * unfinished slots. Times are by the operators' clocks.
  *
  * @param pauses the pauses whose skipped slots no leader has counted yet, in order. Only the last may be open-ended
  * @param requested when a run was requested that has not begun
+ * @param retries the requests to retry a slot that no leader has processed
  */
-public record Control(List<Pause> pauses, Optional<Instant> requested) {
-    static final Control NONE = new Control(List.of(), Optional.empty());
+public record Control(List<Pause> pauses, Optional<Instant> requested, List<Retry> retries) {
+    static final Control NONE = new Control(List.of(), Optional.empty(), List.of());
 
     /** The limit of pauses that no leader has processed. A further pause extends the last one. */
     static final int PAUSES_MAX = 16;
@@ -26,12 +27,21 @@ public record Control(List<Pause> pauses, Optional<Instant> requested) {
      */
     public record Pause(Instant from, Optional<Instant> until) {}
 
+    /** A request to run an unfinished slot again. */
+    public record Retry(Instant slot, Instant asked) {}
+
     public Control {
         pauses = List.copyOf(pauses);
+        retries = List.copyOf(retries);
     }
 
     public boolean paused() {
         return !pauses.isEmpty() && last().until.isEmpty();
+    }
+
+    /** Whether the job is paused, and the pause began after this time. */
+    boolean isPausedAfter(Instant time) {
+        return paused() && last().from.isAfter(time);
     }
 
     private Pause last() {
@@ -45,11 +55,23 @@ public record Control(List<Pause> pauses, Optional<Instant> requested) {
 
     /** With a request for a run, unless one waits. */
     public Control request(Instant now) {
-        return new Control(pauses, requested.or(() -> Optional.of(now)));
+        return new Control(pauses, requested.or(() -> Optional.of(now)), retries);
     }
 
     Control withoutRequest() {
-        return new Control(pauses, Optional.empty());
+        return new Control(pauses, Optional.empty(), retries);
+    }
+
+    /** With a request to retry a slot, in place of an earlier one for the same slot. */
+    public Control retry(Instant slot, Instant now) {
+        List<Retry> all = new ArrayList<>(retries);
+        all.removeIf(retry -> retry.slot.equals(slot));
+        all.add(new Retry(slot, now));
+        return new Control(pauses, requested, all);
+    }
+
+    Control withoutFirstRetry() {
+        return new Control(pauses, requested, retries.subList(1, retries.size()));
     }
 
     public Control pause(Instant now) {
@@ -66,12 +88,12 @@ public record Control(List<Pause> pauses, Optional<Instant> requested) {
     }
 
     Control withoutFirstPause() {
-        return new Control(pauses.subList(1, pauses.size()), requested);
+        return new Control(pauses.subList(1, pauses.size()), requested, retries);
     }
 
     private Control with(int kept, Pause next) {
         List<Pause> all = new ArrayList<>(pauses.subList(0, kept));
         all.add(next);
-        return new Control(all, requested);
+        return new Control(all, requested, retries);
     }
 }

@@ -12,6 +12,7 @@ import java.time.Duration;
  * @param lateTolerance how late a slot may begin with {@link MissedRuns#SKIP}
  * @param attemptsMax most runs of one slot
  * @param startsAtOnce whether the very first run of a fixed delay is due at once, and not after one delay
+ * @param messagesKept how long the job's record keeps the message of an exception
  */
 public record JobPolicy(
         Schedule schedule,
@@ -20,7 +21,8 @@ public record JobPolicy(
         Duration clockTolerance,
         Duration lateTolerance,
         int attemptsMax,
-        boolean startsAtOnce) {
+        boolean startsAtOnce,
+        Duration messagesKept) {
     private static final Duration TOLERANCE_MAX = Duration.ofDays(1);
 
     /** A timer and a write to the store make every run late by some milliseconds. */
@@ -34,6 +36,10 @@ public record JobPolicy(
         if (lateTolerance.compareTo(LATE_TOLERANCE_MIN) < 0 || lateTolerance.compareTo(TOLERANCE_MAX) > 0) {
             throw new IllegalArgumentException("a late tolerance of " + lateTolerance + " is not between "
                     + LATE_TOLERANCE_MIN + " and " + TOLERANCE_MAX + ": for later runs, choose MissedRuns.LATEST");
+        }
+        if (messagesKept.isNegative() || messagesKept.compareTo(Schedule.PERIOD_MAX) > 0) {
+            throw new IllegalArgumentException("the messages of failures cannot be kept for " + messagesKept
+                    + ": choose a time from zero, which keeps only an exception's class, to " + Schedule.PERIOD_MAX);
         }
         if (attemptsMax < 1) {
             throw new IllegalArgumentException(

@@ -3,7 +3,9 @@ package io.mandate.election.internal.schedule;
 import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.NumberedRun;
+import io.mandate.election.UnfinishedSlots;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -16,8 +18,9 @@ import java.util.stream.Stream;
  * @param control the operators' pauses and requests
  * @param progress up to which time slots have been run or skipped, and the current run
  * @param totals the counts and the history of finished runs
+ * @param unfinished the slots that were given up, or that run again for an operator
  */
-public record JobRecord(Holder holder, Control control, Progress progress, Totals totals) {
+public record JobRecord(Holder holder, Control control, Progress progress, Totals totals, Unfinished unfinished) {
     /**
      * A term that has the job.
      *
@@ -34,14 +37,6 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
      * @param until inclusive
      */
     public record Stretch(String schedule, Instant until) {}
-
-    /**
-     * A further run of a slot.
-     *
-     * @param at when it is due
-     * @param until when it is given up; empty for never
-     */
-    public record Repeat(Instant slot, int attempt, Instant at, Optional<Instant> until) {}
 
     /**
      * How far the slots are dealt with.
@@ -130,6 +125,10 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
                     skips);
         }
 
+        Totals withRuns(Optional<JobRun> newLast, List<NumberedRun> newEarlier) {
+            return new Totals(newLast, newEarlier, lastSuccess, runs, failures, skips);
+        }
+
         Totals plusSkips(long count) {
             return new Totals(last, earlier, lastSuccess, runs, failures, skips + count);
         }
@@ -140,7 +139,7 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
      * its election, which a move that was cut off has to hold again.
      */
     public JobRecord arrived() {
-        Optional<Repeat> due = progress.repeat.map(it -> new Repeat(it.slot, it.attempt, it.slot, it.until));
+        Optional<Repeat> due = progress.repeat.map(it -> it.dueAt(it.slot()));
         return heldBy(holder.election, 0).with(progress.withRepeat(due));
     }
 
@@ -150,12 +149,12 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
             return this;
         }
         List<NumberedRun> earlier = totals.runs == seen.totals.runs ? seen.totals.earlier : seen.totals.beforeNextRun();
-        return with(new Totals(totals.last, earlier, totals.lastSuccess, totals.runs, totals.failures, totals.skips));
+        return with(totals.withRuns(totals.last, earlier));
     }
 
     /** The job in the hands of another term. */
     public JobRecord heldBy(String election, long token) {
-        return new JobRecord(new Holder(election, token, holder.schedule), control, progress, totals);
+        return new JobRecord(new Holder(election, token, holder.schedule), control, progress, totals, unfinished);
     }
 
     /** The job without what it shows as under way or due again of a run that has ended, or of its earlier attempts. */
@@ -163,24 +162,72 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
         Optional<JobRun> running = progress.running.filter(
                 run -> run.requested() || !run.slot().equals(ended.slot()) || run.attempt() > ended.attempt());
         Optional<Repeat> repeat =
-                progress.repeat.filter(next -> !next.slot.equals(ended.slot()) || next.attempt > ended.attempt());
+                progress.repeat.filter(next -> !next.slot().equals(ended.slot()) || next.attempt() > ended.attempt());
         return with(progress.withRunning(running).withRepeat(repeat));
     }
 
     JobRecord scheduledBy(String schedule) {
-        return new JobRecord(new Holder(holder.election, holder.token, schedule), control, progress, totals);
+        return new JobRecord(
+                new Holder(holder.election, holder.token, schedule), control, progress, totals, unfinished);
     }
 
     public JobRecord with(Control changed) {
-        return new JobRecord(holder, changed, progress, totals);
+        return new JobRecord(holder, changed, progress, totals, unfinished);
     }
 
     JobRecord with(Progress changed) {
-        return new JobRecord(holder, control, changed, totals);
+        return new JobRecord(holder, control, changed, totals, unfinished);
     }
 
     JobRecord with(Totals changed) {
-        return new JobRecord(holder, control, progress, changed);
+        return new JobRecord(holder, control, progress, changed, unfinished);
+    }
+
+    JobRecord with(Unfinished changed) {
+        return new JobRecord(holder, control, progress, totals, changed);
+    }
+
+    /** Returns the job with a mark that its run in progress waits for a connection, or without one. */
+    public JobRecord with(Unfinished.Wait waits) {
+        return with(unfinished.with(waits));
+    }
+
+    /** Whether a run is on an operator's behalf, and so {@linkplain Unfinished.Extra apart from the schedule}. */
+    public boolean isExtra(JobRun run) {
+        return run.requested() || unfinished.extraOf(run).isPresent();
+    }
+
+    /** Returns the planned or running attempt of a run's slot, unless that is the slot's first. */
+    Optional<Repeat> repeatOf(JobRun run) {
+        return isExtra(run)
+                ? unfinished.extraOf(run).map(Unfinished.Extra::repeat)
+                : progress.repeat.filter(repeat -> repeat.slot().equals(run.slot()));
+    }
+
+    /** Returns the unfinished slots as users see them. One that an operator has asked to retry is due since then. */
+    public UnfinishedSlots unfinishedSlots() {
+        List<UnfinishedSlots.Slot> slots = Stream.of(
+                        progress.repeat.stream().map(repeat -> shown(repeat, false)),
+                        unfinished.extras().stream().map(extra -> shown(extra.repeat(), extra.requested())),
+                        unfinished.givenUp().stream()
+                                .map(it -> shown(it.slot(), it.requested(), it.attempts(), Optional.empty())))
+                .flatMap(some -> some)
+                .sorted(Comparator.comparing(UnfinishedSlots.Slot::slot).reversed())
+                .toList();
+        boolean waits = progress.running.isPresent() && unfinished.waits() != Unfinished.Wait.NONE;
+        return new UnfinishedSlots(slots, unfinished.givenUpCount(), waits);
+    }
+
+    private UnfinishedSlots.Slot shown(Repeat repeat, boolean requested) {
+        return shown(repeat.slot(), requested, repeat.attempt() - 1, Optional.of(repeat.at()));
+    }
+
+    private UnfinishedSlots.Slot shown(Instant slot, boolean requested, int attempts, Optional<Instant> next) {
+        Optional<Instant> asked = control.retries().stream()
+                .filter(retry -> retry.slot().equals(slot))
+                .map(Control.Retry::asked)
+                .findFirst();
+        return new UnfinishedSlots.Slot(slot, requested, attempts, asked.or(() -> next));
     }
 
     /** As users see it. */

@@ -4,9 +4,9 @@ import io.mandate.election.JobRun;
 import io.mandate.election.internal.schedule.Control.Pause;
 import io.mandate.election.internal.schedule.JobRecord.Holder;
 import io.mandate.election.internal.schedule.JobRecord.Progress;
-import io.mandate.election.internal.schedule.JobRecord.Repeat;
 import io.mandate.election.internal.schedule.JobRecord.Stretch;
 import io.mandate.election.internal.schedule.JobRecord.Totals;
+import io.mandate.election.internal.schedule.Repeat.Tally;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,6 +28,13 @@ public final class JobRecordText {
 
     /** This line has a version of its own, because 0.0.3 and 0.0.4 stop at a record of another format. */
     private static final String HISTORY = "history-1";
+
+    // Release 0.0.5 skips these lines, and drops them when it writes the record.
+    private static final String TALLY = "tally-1";
+    private static final String RETRIES = "retries-1";
+    private static final String EXTRAS = "extras-1";
+    private static final String GIVEN_UP = "given-up-1";
+    private static final String WAITS = "waits-1";
 
     private static final String ABSENT = "-";
     private static final int SHOWN_CHARS_MAX = 60;
@@ -72,12 +79,43 @@ public final class JobRecordText {
         list(text, "stretches", progress.stretches(), stretch -> Stream.of(stretch.schedule(), stretch.until()));
         progress.running().ifPresent(run -> line(text, "running", run));
         progress.repeat().ifPresent(it -> line(text, "repeat", it.slot(), it.attempt(), it.at(), it.until()));
+        progress.repeat().ifPresent(it -> line(text, TALLY, fields(it.tally()).toArray()));
+        list(text, RETRIES, control.retries(), retry -> Stream.of(retry.slot(), retry.asked()));
+        write(text, job.unfinished());
         totals.last().ifPresent(run -> line(text, "last", run));
         if (!totals.earlier().isEmpty()) {
             line(text, HISTORY, RunHistoryText.write(totals.earlier()));
         }
         line(text, "totals", totals.lastSuccess(), totals.runs(), totals.failures(), totals.skips());
         return text.toString();
+    }
+
+    private static void write(StringBuilder text, Unfinished unfinished) {
+        list(text, EXTRAS, unfinished.extras(), extra -> {
+            Repeat it = extra.repeat();
+            return Stream.concat(
+                    Stream.of(cause(extra.requested()), extra.asked(), it.slot(), it.attempt(), it.at(), it.until()),
+                    fields(it.tally()));
+        });
+        if (unfinished.givenUpCount() > 0) {
+            Stream<?> slots = unfinished.givenUp().stream()
+                    .flatMap(it -> Stream.of(it.slot(), cause(it.requested()), it.attempts()));
+            line(
+                    text,
+                    GIVEN_UP,
+                    Stream.concat(Stream.of(unfinished.givenUpCount()), slots).toArray());
+        }
+        if (unfinished.waits() != Unfinished.Wait.NONE) {
+            line(text, WAITS, unfinished.waits());
+        }
+    }
+
+    private static Stream<?> fields(Tally tally) {
+        return Stream.of(tally.failures(), tally.setbacks(), tally.deadline());
+    }
+
+    private static String cause(boolean requested) {
+        return requested ? "requested" : "scheduled";
     }
 
     /** Writes one line with the fields of all items, unless there are none. */
@@ -88,12 +126,11 @@ public final class JobRecordText {
     }
 
     private static void line(StringBuilder text, String word, JobRun run) {
-        String cause = run.requested() ? "requested" : "scheduled";
         line(
                 text,
                 word,
                 run.slot(),
-                cause,
+                cause(run.requested()),
                 run.attempt(),
                 run.candidate(),
                 run.began(),
@@ -152,12 +189,12 @@ public final class JobRecordText {
         Fields totals = line.apply("totals").orElseThrow();
         return new JobRecord(
                 new Holder(holder.text(), holder.number(), holder.text()),
-                control.control(line.apply("pauses")),
+                control.control(line.apply("pauses"), line.apply(RETRIES)),
                 new Progress(
                         progress.time(),
                         progress.time(),
                         line.apply("running").map(Fields::run),
-                        line.apply("repeat").map(Fields::repeat),
+                        line.apply("repeat").map(repeat -> repeat.repeat(line.apply(TALLY))),
                         progress.optionalTime(),
                         line.apply("stretches")
                                 .map(all -> all.list(Fields::stretch))
@@ -170,7 +207,18 @@ public final class JobRecordText {
                         totals.optionalTime(),
                         totals.number(),
                         totals.number(),
-                        totals.number()));
+                        totals.number()),
+                unfinished(line));
+    }
+
+    private static Unfinished unfinished(Function<String, Optional<Fields>> line) {
+        Optional<Fields> givenUp = line.apply(GIVEN_UP);
+        long count = givenUp.map(Fields::number).orElse(0L);
+        return new Unfinished(
+                line.apply(EXTRAS).map(all -> all.list(Fields::extra)).orElse(List.of()),
+                givenUp.map(all -> all.list(Fields::givenUp)).orElse(List.of()),
+                count,
+                line.apply(WAITS).map(it -> Unfinished.Wait.valueOf(it.text())).orElse(Unfinished.Wait.NONE));
     }
 
     /** The fields of a line that have not been read yet. */
@@ -185,6 +233,14 @@ public final class JobRecordText {
                 throw new IllegalArgumentException("neither " + yes + " nor " + no);
             }
             return word.equals(yes);
+        }
+
+        boolean isRequested() {
+            return is("requested", "scheduled");
+        }
+
+        int count() {
+            return Integer.parseInt(text());
         }
 
         long number() {
@@ -205,8 +261,8 @@ public final class JobRecordText {
         JobRun run() {
             return new JobRun(
                     time(),
-                    is("requested", "scheduled"),
-                    Integer.parseInt(text()),
+                    isRequested(),
+                    count(),
                     text(),
                     time(),
                     optionalTime(),
@@ -223,13 +279,16 @@ public final class JobRecordText {
         }
 
         /** 0.0.3 drops the line of the pauses when it writes the record, and knows no begin of a pause. */
-        Control control(Optional<Fields> pauses) {
+        Control control(Optional<Fields> pauses, Optional<Fields> retries) {
             boolean paused = is("paused", "active");
             Optional<Instant> resumed = optionalTime();
             List<Pause> fromTheBeginning = paused || resumed.isPresent()
                     ? List.of(new Pause(Instant.EPOCH, resumed.filter(end -> !paused)))
                     : List.of();
-            return new Control(pauses.map(all -> all.list(Fields::pause)).orElse(fromTheBeginning), optionalTime());
+            return new Control(
+                    pauses.map(all -> all.list(Fields::pause)).orElse(fromTheBeginning),
+                    optionalTime(),
+                    retries.map(all -> all.list(Fields::retry)).orElse(List.of()));
         }
 
         Pause pause() {
@@ -244,8 +303,26 @@ public final class JobRecordText {
             return new Stretch(text(), time());
         }
 
-        Repeat repeat() {
-            return new Repeat(time(), Integer.parseInt(text()), time(), optionalTime());
+        /** Without a tally, as 0.0.5 writes it, the slot's deadline is when the attempt lapses. */
+        Repeat repeat(Optional<Fields> tally) {
+            Repeat repeat = new Repeat(time(), count(), time(), optionalTime(), Tally.NONE);
+            return repeat.with(tally.map(Fields::tally).orElse(new Tally(0, 0, repeat.until())));
+        }
+
+        Tally tally() {
+            return new Tally(count(), count(), optionalTime());
+        }
+
+        Control.Retry retry() {
+            return new Control.Retry(time(), time());
+        }
+
+        Unfinished.Extra extra() {
+            return new Unfinished.Extra(isRequested(), time(), repeat(Optional.of(this)));
+        }
+
+        Unfinished.GivenUp givenUp() {
+            return new Unfinished.GivenUp(time(), isRequested(), count());
         }
     }
 }

@@ -27,8 +27,19 @@ public sealed interface JobStep {
      *
      * @param changed the job afterwards
      * @param cutOff a run whose term ended before it did
+     * @param givenUp a slot that has begun, and has no further attempt
      */
-    record Note(JobRecord changed, Optional<JobRun> cutOff, Optional<SkippedSlots> skipped) implements JobStep {
+    record Note(
+            JobRecord changed,
+            Optional<JobRun> cutOff,
+            Optional<SkippedSlots> skipped,
+            Optional<Unfinished.GivenUp> givenUp)
+            implements JobStep {
+        /** Returns a change that needs no report. */
+        public static Note of(JobRecord changed) {
+            return new Note(changed, Optional.empty(), Optional.empty(), Optional.empty());
+        }
+
         @Override
         public <T> T match(Function<Rest, T> rest, Function<Note, T> note, Function<Begin, T> begin) {
             return note.apply(this);

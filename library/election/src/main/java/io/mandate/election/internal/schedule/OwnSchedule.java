@@ -54,7 +54,7 @@ final class OwnSchedule {
         if (claim.map(SlotRecord::slot).filter(this::isOfOtherTimes).isPresent()) {
             progress = progress.withStretches(List.of(new Stretch(ScheduleText.NONE, since)));
         }
-        return new JobRecord(new Holder("", 0, text), Control.NONE, progress, Totals.NONE);
+        return new JobRecord(new Holder("", 0, text), Control.NONE, progress, Totals.NONE, Unfinished.NONE);
     }
 
     /** Whether a slot is a whole second, as those of cron are, and none of this schedule. */

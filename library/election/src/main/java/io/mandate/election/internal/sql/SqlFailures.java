@@ -4,7 +4,6 @@ import io.mandate.election.spi.jdbc.SqlStates;
 import java.sql.SQLException;
 import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTimeoutException;
-import java.sql.SQLTransientConnectionException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -70,11 +69,10 @@ public final class SqlFailures {
     }
 
     /** True if the same work can succeed when the database is back, or other transactions have ended. */
-    public static boolean isOutage(Throwable failure) {
+    public static boolean mayPass(Throwable failure) {
         return SqlStates.isOutage(failure)
-                || hasCause(failure, SQLTransientConnectionException.class)
                 || isConflict(failure)
-                || hasCause(failure, Set.of("55P03", "HYT00")::contains)
+                || hasCause(failure, Set.of("55P03", "HYT00", "25006")::contains)
                 || causes(failure)
                         .anyMatch(cause ->
                                 cause instanceof SQLException sql && OUTAGES_OF_MYSQL.contains(sql.getErrorCode()));

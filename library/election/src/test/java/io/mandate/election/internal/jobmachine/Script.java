@@ -63,8 +63,8 @@ final class Script {
 
     Script open(String job, boolean isReady) {
         Duration tolerance = Duration.ofSeconds(5);
-        JobPolicy policy =
-                new JobPolicy(schedule, MissedRuns.LATEST, FailedRuns.NEXT_SLOT, tolerance, tolerance, 3, false);
+        JobPolicy policy = new JobPolicy(
+                schedule, MissedRuns.LATEST, FailedRuns.NEXT_SLOT, tolerance, tolerance, 3, false, Duration.ofDays(7));
         return on(new JobsEvent.Opened(
                 new JobSpec(job, job, job + "/slot", policy, Duration.ofSeconds(1), true, false, false), isReady));
     }
@@ -183,7 +183,13 @@ final class Script {
     Script finish(String job, JobRun.Result result, Optional<Refusal> refusal) {
         JobRun run = JobRules.ended(Objects.requireNonNull(runs.get(job)), Optional.of(now.wallTime()), result, "");
         return on(new JobsEvent.Returned(
-                job, run, refusal.isPresent() ? new StoreException("refused") : null, true, termIsOver, refusal));
+                job,
+                run,
+                refusal.isPresent() ? new StoreException("refused") : null,
+                true,
+                false,
+                termIsOver,
+                refusal));
     }
 
     Script put(String key, String value) {

@@ -39,7 +39,8 @@ class JobRulesTest {
 
     /** As a leader that finds only a slot record. */
     private void found(Schedule schedule, MissedRuns missed, Instant slot, boolean finished, Instant now) {
-        rules = new JobRules(new JobPolicy(schedule, missed, FailedRuns.NEXT_SLOT, MINUTE, MINUTE, 2, false));
+        rules = new JobRules(
+                new JobPolicy(schedule, missed, FailedRuns.NEXT_SLOT, MINUTE, MINUTE, 2, false, Duration.ofDays(7)));
         SlotRecord last = new SlotRecord(slot, 1, Optional.of(slot).filter(any -> finished));
         job = rules.current(Optional.empty(), Optional.of(last), now, now);
         ran.clear();
@@ -65,11 +66,13 @@ class JobRulesTest {
     private void run(JobStep.Begin begin, Instant from, Instant to) {
         ran.add(begin.slot());
         JobRun run = JobRules.running(begin, "here", from);
-        job = rules.returned(
-                JobRules.begun(job, run),
-                JobRules.ended(run, Optional.of(to), JobRun.Result.SUCCEEDED, ""),
-                MINUTE,
-                JobRules.Obstacle.NONE);
+        job = rules.attempts()
+                .returned(
+                        JobRules.begun(job, run),
+                        JobRules.ended(run, Optional.of(to), JobRun.Result.SUCCEEDED, ""),
+                        Attempts.Obstacle.NONE,
+                        1)
+                .changed();
     }
 
     private static Instant hours(int hours) {
@@ -212,7 +215,9 @@ class JobRulesTest {
         JobRun run = JobRules.running(new JobStep.Begin(NOON, 1, false), "here", NOON);
         JobRun failed =
                 JobRules.ended(run, Optional.of(NOON), JobRun.Result.FAILED, "a\tb\nc\ud800" + "😀".repeat(900));
-        job = rules.returned(JobRules.begun(job, run), failed, MINUTE, JobRules.Obstacle.NONE);
+        job = rules.attempts()
+                .returned(JobRules.begun(job, run), failed, Attempts.Obstacle.NONE, 1)
+                .changed();
         String text = JobRecordText.write(job);
         assertThat(StandardCharsets.UTF_8.newEncoder().canEncode(text)).isTrue();
         assertThat(text).hasSizeLessThan(1_000);

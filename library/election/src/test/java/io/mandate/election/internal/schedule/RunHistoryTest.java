@@ -22,7 +22,8 @@ class RunHistoryTest {
             new JobRecord.Holder("shop", 1, "every PT1S"),
             Control.NONE,
             JobRecord.Progress.since(SATURDAY),
-            JobRecord.Totals.NONE);
+            JobRecord.Totals.NONE,
+            Unfinished.NONE);
 
     private void run(long minute, String failure) {
         Instant slot = SATURDAY.plusSeconds(60 * minute);

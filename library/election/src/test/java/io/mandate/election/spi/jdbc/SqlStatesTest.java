@@ -32,7 +32,7 @@ class SqlStatesTest {
         Exception wrapped = new IllegalStateException(new SQLException(what, state, code));
 
         assertThat(SqlStates.isOutage(wrapped)).isEqualTo(away);
-        assertThat(SqlFailures.isOutage(wrapped)).isEqualTo(awaited);
+        assertThat(SqlFailures.mayPass(wrapped)).isEqualTo(awaited);
     }
 
     @Test

@@ -63,8 +63,8 @@ public @interface GuardedJob {
     MissedRuns missedRuns() default MissedRuns.CATCH_UP;
 
     /**
-     * The policy for a run that has failed. By default it is retried until the next slot is due, or for as long as an
-     * outage of its database lasts.
+     * The policy for a run that has failed. By default it is retried until the next slot is due, and beyond that for as
+     * long as it cannot begin a transaction, or 3 times if it has lost its connection or a conflict.
      */
     @AliasFor(annotation = LeaderScheduled.class)
     FailedRuns failedRuns() default FailedRuns.RETRY;
@@ -73,7 +73,7 @@ public @interface GuardedJob {
     @AliasFor(annotation = LeaderScheduled.class)
     String timeLimit() default "";
 
-    /** The maximum number of attempts for one slot, including the first. Unlimited by default. */
+    /** The maximum number of attempts for one slot, including the first. By default only the policies limit it. */
     @AliasFor(annotation = LeaderScheduled.class)
     int attemptsMax() default Integer.MAX_VALUE;
 

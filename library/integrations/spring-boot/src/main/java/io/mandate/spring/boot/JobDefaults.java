@@ -5,9 +5,11 @@ import io.mandate.election.job.SessionGuard;
 import io.mandate.spring.boot.internal.JobGuards;
 import io.mandate.spring.boot.internal.SessionGuarding;
 import io.micrometer.observation.ObservationRegistry;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 
@@ -60,6 +62,9 @@ final class JobDefaults implements ApplicationListener<ApplicationReadyEvent> {
     ScheduleBuilder applyTo(ScheduleBuilder job) {
         job.enabled(properties.enabled()).spread(properties.spread()).lateTolerance(properties.lateTolerance());
         Optional.ofNullable(properties.timeLimit()).ifPresent(job::timeLimit);
+        Binder.get(context.getEnvironment())
+                .bind("mandate.jobs.failure-messages-kept", Duration.class)
+                .ifBound(job::failureMessagesKept);
         return properties.waitForReady() ? job.notBefore(ready) : job;
     }
 }

@@ -27,8 +27,8 @@ public record JobProperties(
         @DefaultValue("1m") Duration lateTolerance,
         @Nullable Duration timeLimit) {
     /**
-     * Also takes the properties of the guard, so that Spring Boot knows them. They are read where they are needed, and
-     * are no components, because a further component would break the record patterns of applications.
+     * Also takes further properties, so that Spring Boot knows them. They are read where they are needed, and are no
+     * components, because a further component would break the record patterns of applications.
      */
     @ConstructorBinding
     @SuppressWarnings("UnusedVariable")
@@ -39,7 +39,9 @@ public record JobProperties(
             @DefaultValue("1m") Duration lateTolerance,
             @Nullable Duration timeLimit,
             @DefaultValue("false") boolean guarded,
-            @DefaultValue Set<String> unguardedDataSources) {
+            @DefaultValue Set<String> unguardedDataSources,
+            @Nullable Integer transactionsMax,
+            @Nullable Duration failureMessagesKept) {
         this(enabled, spread, waitForReady, lateTolerance, timeLimit);
     }
 }

@@ -19,6 +19,9 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.boot.context.properties.bind.BindResult;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -26,6 +29,8 @@ import org.springframework.util.function.SingletonSupplier;
  * the job, such as a data source whose statements cannot be intercepted. Thread-safe.
  */
 public final class JobGuards {
+    private static final String TRANSACTIONS_MAX = "mandate.jobs.transactions-max";
+
     private final ListableBeanFactory beans;
     private final Function<DataSource, JdbcGuardBuilder> settings;
     private final boolean createsTables;
@@ -54,15 +59,9 @@ public final class JobGuards {
             throw new IllegalArgumentException("two guarded jobs have the name '" + job + "': rename one");
         }
         SingletonSupplier<GuardedRuns> runs = SingletonSupplier.of(
-                () -> prepare(job, JobTransactions.of(beans, bean, method, manager, createsTables)));
-        try {
-            if (jobsRun) {
-                runs.obtain();
-            }
-        } catch (GuardException failure) {
-            if (!SqlStates.isOutage(failure)) {
-                throw new IllegalArgumentException(failure.getMessage(), failure);
-            }
+                () -> prepare(job, JobTransactions.of(beans, bean, method, manager, createsTables, transactionsMax())));
+        if (jobsRun) {
+            runs.obtain();
         }
         return runs::obtain;
     }
@@ -84,17 +83,32 @@ public final class JobGuards {
         DataSource dataSource = transactions.dataSource();
         WatchedDataSource watched = watched(dataSource);
         JdbcGuard guard = GuardedRuns.guardOf(job, settings.apply(dataSource));
+        GuardedRuns runs = new GuardedRuns(guard, watched, transactions, null);
         try {
             if (createsTables) {
-                guard.createTables();
+                runs.createTables();
+            }
+        } catch (GuardException failure) {
+            if (!SqlStates.isOutage(failure)) {
+                throw new IllegalArgumentException(failure.getMessage(), failure);
             }
         } catch (RuntimeException failure) {
             // A routing data source may have no tenant yet. Each tenant gets the tables at its first piece.
-            if (failure instanceof GuardException || Tenants.routingIn(dataSource) == null) {
+            if (Tenants.routingIn(dataSource) == null) {
                 throw failure;
             }
         }
-        return new GuardedRuns(guard, watched, transactions, null);
+        return runs;
+    }
+
+    /** Returns 0 unless the application has set a limit. */
+    private int transactionsMax() {
+        BindResult<Integer> set = Binder.get(beans.getBean(Environment.class)).bind(TRANSACTIONS_MAX, Integer.class);
+        if (set.orElse(1) < 1) {
+            throw new IllegalArgumentException(
+                    TRANSACTIONS_MAX + " is " + set.get() + ", so no job could run: choose at least 1");
+        }
+        return set.orElse(0);
     }
 
     private static WatchedDataSource watched(DataSource dataSource) {

@@ -38,7 +38,8 @@ record JobTransactions(
         DataSource dataSource,
         TransactionDefinition definition,
         @Nullable HibernateTenants hibernate,
-        boolean createsTables)
+        boolean createsTables,
+        int openMax)
         implements GuardedRuns.Transactions {
     private static final boolean HAS_HIBERNATE =
             ClassUtils.isPresent("org.hibernate.Session", JobTransactions.class.getClassLoader());
@@ -56,7 +57,12 @@ record JobTransactions(
      * @throws IllegalArgumentException if a guard could not protect these transactions
      */
     static JobTransactions of(
-            ListableBeanFactory beans, Object bean, Method method, String qualifier, boolean createsTables) {
+            ListableBeanFactory beans,
+            Object bean,
+            Method method,
+            String qualifier,
+            boolean createsTables,
+            int openMax) {
         TransactionAttribute declared = new AnnotationTransactionAttributeSource(false)
                 .getTransactionAttribute(method, AopUtils.getTargetClass(bean));
         String ofDeclared = declared == null ? "" : Objects.requireNonNullElse(declared.getQualifier(), "");
@@ -69,7 +75,8 @@ record JobTransactions(
                     ? HibernateTenants.of(
                             properties.getPropertyValue("entityManagerFactory"), Tenants.routingIn(dataSource) != null)
                     : null;
-            return new JobTransactions(platform, dataSource, definition(method, declared), hibernate, createsTables);
+            return new JobTransactions(
+                    platform, dataSource, definition(method, declared), hibernate, createsTables, openMax);
         }
         throw new IllegalArgumentException(manager.getClass().getName() + " has no data source that a guard could"
                 + " fence: set transactionManager to a manager of JDBC or JPA, or use @LeaderScheduled");

@@ -1,0 +1,69 @@
+package io.mandate.election.job;
+
+import java.lang.reflect.Method;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+
+/** Finds a connection pool and its size. It uses reflection, because this module depends on no pool. */
+final class Pools {
+    /** The default size of HikariCP, which stands in for a size that is unknown or unlimited. */
+    private static final int USUAL_SIZE = 10;
+
+    /** The getters of HikariCP, DBCP, Tomcat's pool and Druid, c3p0 and UCP, and H2's pool. */
+    private static final List<String> GETTERS =
+            List.of("getMaximumPoolSize", "getMaxTotal", "getMaxActive", "getMaxPoolSize", "getMaxConnections");
+
+    private static final List<Class<?>> UNWRAPPED = Stream.of(
+                    "com.zaxxer.hikari.HikariDataSource", "org.apache.commons.dbcp2.BasicDataSource")
+            .flatMap(Pools::loaded)
+            .toList();
+
+    private static final ClassValue<Optional<Method>> SIZE = new ClassValue<>() {
+        @Override
+        protected Optional<Method> computeValue(Class<?> type) {
+            return Stream.of(type.getMethods())
+                    .filter(method -> GETTERS.contains(method.getName())
+                            && method.getParameterCount() == 0
+                            && method.getReturnType() == int.class)
+                    .findFirst();
+        }
+    };
+
+    private Pools() {}
+
+    private static Stream<Class<?>> loaded(String name) {
+        try {
+            return Stream.of(Class.forName(name, false, Pools.class.getClassLoader()));
+        } catch (ClassNotFoundException | LinkageError absent) {
+            return Stream.empty();
+        }
+    }
+
+    /** Returns the pool that a data source wraps or routes to now, or else the data source itself. */
+    static DataSource behind(DataSource source) {
+        try {
+            for (Class<?> type : SIZE.get(source.getClass()).isEmpty() ? UNWRAPPED : List.<Class<?>>of()) {
+                if (source.isWrapperFor(type) && source.unwrap(type) instanceof DataSource pool) {
+                    return pool;
+                }
+            }
+            return source;
+        } catch (SQLException | RuntimeException unknown) {
+            // A routing data source may have no tenant yet.
+            return source;
+        }
+    }
+
+    static int sizeOf(DataSource pool) {
+        Method getter = SIZE.get(pool.getClass()).orElse(null);
+        try {
+            int size = getter != null && getter.trySetAccessible() ? (Integer) getter.invoke(pool) : 0;
+            return size > 0 ? size : USUAL_SIZE;
+        } catch (ReflectiveOperationException unknown) {
+            return USUAL_SIZE;
+        }
+    }
+}
