@@ -47,9 +47,12 @@ final class JobMeters {
         final Map<JobRun.Result, Timer> runs = new EnumMap<>(JobRun.Result.class);
         final Map<SkippedSlots.Reason, Counter> skips = new EnumMap<>(SkippedSlots.Reason.class);
         final Counter failures;
+        final Counter givenUp;
         final Timer lateness;
+        final Timer waits;
         final List<Gauge> gauges = new CopyOnWriteArrayList<>();
         volatile @Nullable JobStatus status;
+        volatile boolean isWaiting;
 
         OfJob(Job job) {
             tags = common.and("election", job.election(), "name", job.name());
@@ -67,6 +70,9 @@ final class JobMeters {
                         counter("skips", "Slots that will not run", tags.and("reason", RuntimeMeters.word(reason))));
             }
             failures = counter("failures", "Runs that have failed, timed out or were cut off", tags);
+            givenUp =
+                    counter("given.up", "Slots that have begun, have not succeeded, and have no further attempt", tags);
+            waits = timer("waits", "How long runs have waited for the jobs' share of the connection pool", tags);
             lateness = timer("lateness", "From a slot until its first run began", tags);
         }
 
@@ -86,6 +92,7 @@ final class JobMeters {
                     job -> job.lastSuccess()
                             .map(end -> end.toEpochMilli() / 1e3)
                             .orElse(Double.NaN));
+            gauge("waiting", null, "1 while a run waits for the jobs' share of the pool", job -> isWaiting ? 1 : 0);
             gauge("paused", null, "1 while the job is paused", job -> job.paused() ? 1 : 0);
         }
 
@@ -143,6 +150,19 @@ final class JobMeters {
 
     void skipped(Job job, SkippedSlots slots) {
         Objects.requireNonNull(of(job).skips.get(slots.reason())).increment((double) slots.count());
+    }
+
+    void givenUp(Job job) {
+        of(job).givenUp.increment();
+    }
+
+    void waits(Job job) {
+        of(job).isWaiting = true;
+    }
+
+    void waited(Job job, Duration took) {
+        of(job).isWaiting = false;
+        of(job).waits.record(took);
     }
 
     /** A job that is closed here must not seem overdue. */

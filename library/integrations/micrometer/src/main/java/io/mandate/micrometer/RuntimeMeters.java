@@ -12,6 +12,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Locale;
@@ -171,6 +172,21 @@ final class RuntimeMeters implements ElectionMonitor {
     @Override
     public void slotsSkipped(Job job, SkippedSlots slots) {
         jobs.skipped(job, slots);
+    }
+
+    @Override
+    public void slotGivenUp(Job job, Instant slot) {
+        jobs.givenUp(job);
+    }
+
+    @Override
+    public void runWaits(Job job) {
+        jobs.waits(job);
+    }
+
+    @Override
+    public void runWaited(Job job, Duration took) {
+        jobs.waited(job, took);
     }
 
     @Override
