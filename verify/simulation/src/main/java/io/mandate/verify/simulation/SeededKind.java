@@ -10,6 +10,7 @@ import io.mandate.verify.simulation.lock.LockSimulation;
 import io.mandate.verify.simulation.partition.PartitionSimulation;
 import io.mandate.verify.simulation.partition.PlantedPartitionFault;
 import io.mandate.verify.simulation.raft.RaftSimulation;
+import io.mandate.verify.simulation.schedule.AttemptSimulation;
 import io.mandate.verify.simulation.schedule.RolloutSimulation;
 import io.mandate.verify.simulation.schedule.ScheduleSimulation;
 import io.mandate.verify.simulation.shared.Outcome;
@@ -33,6 +34,7 @@ enum SeededKind {
     LOCKS,
     SCHEDULES,
     ROLLOUTS,
+    ATTEMPTS,
     CHANGES,
     PARTITIONS,
     LOAD,
@@ -121,6 +123,7 @@ enum SeededKind {
             case LOCKS -> of(new LockSimulation(seed, trace).run().outcome());
             case SCHEDULES -> of(new ScheduleSimulation(seed, trace).run().outcome());
             case ROLLOUTS -> of(new RolloutSimulation(seed, trace).run().outcome());
+            case ATTEMPTS -> of(new AttemptSimulation(seed, trace).run().outcome());
             case CHANGES -> of(new ChangeSimulation(seed, trace).run().outcome());
             case LOAD -> of(new LoadSimulation(seed, trace).run().outcome());
             case RAFT -> raft(seed, trace);

@@ -4,6 +4,7 @@ import io.mandate.verify.simulation.change.ChangeSimulation;
 import io.mandate.verify.simulation.election.ElectionSimulation;
 import io.mandate.verify.simulation.load.LoadSimulation;
 import io.mandate.verify.simulation.lock.LockSimulation;
+import io.mandate.verify.simulation.schedule.AttemptSimulation;
 import io.mandate.verify.simulation.schedule.RolloutSimulation;
 import io.mandate.verify.simulation.schedule.ScheduleSimulation;
 import java.lang.reflect.Field;
@@ -64,6 +65,14 @@ public enum PlantedLibraryMistake {
             "hasHeededInterruption",
             Mistakes.AlwaysTrue.class,
             "Twice"),
+    /** A slot has no deadline, as a slot with a long fixed delay has none in 0.0.5. */
+    SLOT_IS_NEVER_GIVEN_UP(
+            AttemptSimulation.class, "internal.schedule.Repeat", "hasLapsed", Mistakes.AlwaysFalse.class, "J8"),
+    SLOT_IS_GIVEN_UP_IN_SILENCE(
+            AttemptSimulation.class, "internal.job.JobReports", "givenUp", Mistakes.Nothing.class, "Silent"),
+    /** A long job is given up after some crashes, though each attempt commits a piece. */
+    NEW_PIECES_DO_NOT_COUNT(
+            AttemptSimulation.class, "internal.job.RunClock", "advanced", Mistakes.Nothing.class, "Lost"),
     /** An observer ends a lease as soon as it has seen its connection closed twice. */
     NO_GRACE(
             EarlyTakeOverSimulationTest.Emulated.class,
