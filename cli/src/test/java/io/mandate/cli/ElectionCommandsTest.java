@@ -288,6 +288,38 @@ class ElectionCommandsTest {
     }
 
     @Test
+    void aSlotThatWasGivenUpIsListedAndRetried() {
+        try (LeaseStore connection = Stores.open("etcd://" + url.replace("http://", ""));
+                Election shop = Election.on(connection).name("mill").join()) {
+            shop.schedule(Schedule.fixedDelay(Duration.ofDays(1)))
+                    .name("bill")
+                    .initialDelay(Duration.ZERO)
+                    .startRuns(run -> {
+                        if (run.attempt() == 1) {
+                            throw new IllegalStateException("no paper");
+                        }
+                    });
+            eventually(
+                    "it is given up",
+                    () -> String.join("\n", mandate("jobs", "mill").out()),
+                    lines -> lines.matches("(?s).*\nbill: slot \\S+Z was given up after attempt 1"));
+            Outcome other = mandate("jobs", "mill", "--retry", "bill", "--slot", "2026-03-01T03:00:00Z");
+            assertThat(other.exitCode()).isEqualTo(ExitCode.NO);
+            assertThat(other.err()).contains("no unfinished slot at 2026-03-01T03:00:00Z: name one of [");
+
+            assertThat(mandate("jobs", "mill", "--retry", "bill").exitCode()).isZero();
+
+            eventually(
+                    "it has succeeded",
+                    () -> mandate("jobs", "mill", "--json").out().get(0),
+                    line -> line.contains("\"lastResult\":\"succeeded\"") && line.contains("\"givenUp\":1"));
+        }
+        assertThat(mandate("jobs", "mill", "--retry", "bill").err()).contains("has no unfinished slot");
+        assertThat(mandate("jobs", "mill", "--slot", "2026-03-01T03:00:00Z").exitCode())
+                .isEqualTo(ExitCode.USAGE);
+    }
+
+    @Test
     void aLockIsHeldByOneAndTheOtherIsToldSo() throws Exception {
         assertThat(mandate("lock", "backup", "--wait", "0s", "--", "sh", "-c", "exit 3")
                         .exitCode())

@@ -11,6 +11,7 @@ import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.Jobs;
 import io.mandate.election.NumberedRun;
+import io.mandate.election.UnfinishedSlots;
 import io.mandate.election.spi.KeyLayout;
 import io.mandate.election.store.LeaseStore;
 import java.time.Duration;
@@ -49,7 +50,7 @@ import picocli.CommandLine.Spec;
 public final class JobsCommand implements Callable<Integer> {
     private static final String NONE = "-";
 
-    private record Shown(JobStatus job, String state) {}
+    private record Shown(JobStatus job, String state, UnfinishedSlots unfinished) {}
 
     @Spec
     private CommandSpec spec;
@@ -69,6 +70,15 @@ public final class JobsCommand implements Callable<Integer> {
     @Option(names = "--run", paramLabel = "JOB", description = "Have the leader run the job once, now.")
     private @Nullable String run;
 
+    @Option(
+            names = "--retry",
+            paramLabel = "JOB",
+            description = "Run the job's latest unfinished slot again now. A guarded job skips what has committed.")
+    private @Nullable String retry;
+
+    @Option(names = "--slot", paramLabel = "TIME", description = "With --retry: another slot, as the list names it.")
+    private @Nullable Instant slot;
+
     @Option(names = "--pause", paramLabel = "JOB", description = "Skip the slots of the job until it is resumed.")
     private @Nullable String pause;
 
@@ -80,11 +90,14 @@ public final class JobsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (Stream.of(history, run, pause, resume, forget)
+        if (Stream.of(history, run, retry, pause, resume, forget)
                         .filter(Objects::nonNull)
                         .count()
                 > 1) {
-            throw new SettingException("--history, --run, --pause, --resume and --forget exclude each other: give one");
+            throw new SettingException(
+                    "--history, --run, --retry, --pause, --resume and --forget exclude each other: give one");
+        } else if (slot != null && retry == null) {
+            throw new SettingException("--slot says which slot to retry: add --retry JOB");
         }
         try (OpenStore open = store.open(name)) {
             return show(open);
@@ -99,13 +112,19 @@ public final class JobsCommand implements Callable<Integer> {
                 output.print(runs.stream().map(RunRows::fields).toList(), () -> RunRows.lines(runs));
                 return ExitCode.OK;
             }
-            List<JobStatus> jobs = ask(Jobs.of(open.store(), name)).get();
+            Jobs all = Jobs.of(open.store(), name);
+            List<JobStatus> jobs = ask(all).get();
             if (jobs.isEmpty()) {
                 return forget == null ? no(open, "election " + name + " has no job in this store") : ExitCode.OK;
             }
-            List<Shown> shown = jobs.stream()
-                    .map(job -> new Shown(job, state(open.store(), job)))
-                    .toList();
+            List<Shown> shown = new ArrayList<>();
+            for (JobStatus job : jobs) {
+                UnfinishedSlots unfinished =
+                        job.failures() == 0 && job.running().isEmpty()
+                                ? new UnfinishedSlots(List.of(), 0, false)
+                                : all.unfinished(job.name()).get();
+                shown.add(new Shown(job, state(open.store(), job), unfinished));
+            }
             output.print(shown.stream().map(JobsCommand::fields).toList(), () -> lines(shown));
             return ExitCode.OK;
         } catch (IllegalArgumentException refused) {
@@ -126,12 +145,28 @@ public final class JobsCommand implements Callable<Integer> {
     private CompletableFuture<List<JobStatus>> ask(Jobs jobs) {
         if (run != null) {
             return jobs.runNow(run).thenApply(List::of);
+        } else if (retry != null) {
+            return retry(jobs, retry).thenApply(List::of);
         } else if (pause != null) {
             return jobs.pause(pause).thenApply(List::of);
         } else if (resume != null) {
             return jobs.resume(resume).thenApply(List::of);
         }
         return forget == null ? jobs.list() : jobs.forget(forget).thenApply(gone -> List.of());
+    }
+
+    private CompletableFuture<JobStatus> retry(Jobs jobs, String job) {
+        if (slot != null) {
+            return jobs.retry(job, slot);
+        }
+        return jobs.unfinished(job)
+                .thenCompose(unfinished -> jobs.retry(
+                        job,
+                        unfinished.slots().stream()
+                                .findFirst()
+                                .orElseThrow(
+                                        () -> new NoSuchElementException("job '" + job + "' has no unfinished slot"))
+                                .slot()));
     }
 
     private String state(LeaseStore opened, JobStatus job) {
@@ -144,7 +179,7 @@ public final class JobsCommand implements Callable<Integer> {
         return job.paused() ? "paused" : "waiting";
     }
 
-    /** A table, and below it why the last runs have failed. */
+    /** A table, and below it why the last runs have failed, and the unfinished slots. */
     private static List<String> lines(List<Shown> jobs) {
         List<String> lines = new ArrayList<>(Table.lines(
                 List.of("JOB", "STATE", "NEXT SLOT", "LAST RUN", "RESULT", "TOOK", "LAST SUCCESS", "SKIPS"),
@@ -155,8 +190,19 @@ public final class JobsCommand implements Callable<Integer> {
                     .map(JobRun::failure)
                     .filter(failure -> !failure.isEmpty())
                     .ifPresent(failure -> lines.add(row(shown).get(0) + ": " + Fields.printable(failure)));
+            if (shown.unfinished.waitsForConnection()) {
+                lines.add(row(shown).get(0) + ": its run waits for the jobs' share of the connection pool");
+            }
+            shown.unfinished.slots().forEach(each -> lines.add(row(shown).get(0) + ": " + text(each)));
         }
         return lines;
+    }
+
+    private static String text(UnfinishedSlots.Slot slot) {
+        return "slot " + slot.slot()
+                + (slot.nextAttempt().isPresent()
+                        ? " has attempt " + (slot.attempts() + 1) + " from " + time(slot.nextAttempt())
+                        : " was given up after attempt " + slot.attempts());
     }
 
     private static List<String> row(Shown shown) {
@@ -207,6 +253,13 @@ public final class JobsCommand implements Callable<Integer> {
                 .with("lastSuccess", job.lastSuccess().map(Instant::toString).orElse(null))
                 .with("runs", job.runs())
                 .with("failures", job.failures())
-                .with("skips", job.skips());
+                .with("skips", job.skips())
+                .with("givenUp", shown.unfinished.givenUp())
+                .with(
+                        "unfinishedSlot",
+                        shown.unfinished.slots().stream()
+                                .findFirst()
+                                .map(latest -> latest.slot().toString())
+                                .orElse(null));
     }
 }

@@ -4,16 +4,18 @@ import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.Jobs;
 import io.mandate.election.NumberedRun;
+import io.mandate.election.UnfinishedSlots;
 import io.mandate.election.spi.KeyLayout;
 import io.mandate.election.store.LeaseStore;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Builds the console's view of scheduled jobs, and executes the user's requests to run, pause or resume a job. */
+/** Builds the console's view of scheduled jobs, and executes the user's requests to steer a job. */
 public final class JobView {
     /** Truncates a schedule or failure text. The library stores 300 characters, but other programs may store more. */
     private static final int TEXT_BYTES_MAX = 1_200;
@@ -64,6 +66,8 @@ public final class JobView {
                     .findFirst()
                     .ifPresent(
                             run -> row.with("last_failure_millis", run.began().toEpochMilli()));
+            UnfinishedSlots unfinished = job.unfinished(text);
+            unfinished.slots().stream().limit(Views.ROWS_MAX).forEach(slot -> row.add("unfinished", row(slot)));
             return row.with("schedule", shown(status.schedule()))
                     .with("paused", status.paused())
                     .with("run_requested", status.runRequested())
@@ -72,10 +76,20 @@ public final class JobView {
                     .with("runs", status.runs())
                     .with("failures", status.failures())
                     .with("skips", status.skips())
+                    .with("given_up", unfinished.givenUp())
+                    .with("waits_for_connection", unfinished.waitsForConnection())
                     .with("may_steer", viewer.maySteer(record));
         } catch (IllegalArgumentException foreign) {
             return row.with("unreadable", shown(String.valueOf(foreign.getMessage())));
         }
+    }
+
+    private static Fields row(UnfinishedSlots.Slot slot) {
+        return new Fields()
+                .with("slot", slot.slot().toString())
+                .with("requested", slot.requested())
+                .with("attempts", slot.attempts())
+                .with("next_attempt_millis", millis(slot.nextAttempt()));
     }
 
     private static Fields row(NumberedRun numbered) {
@@ -107,6 +121,7 @@ public final class JobView {
     /**
      * Carries out an action; fails as {@link Jobs} does.
      *
+     * @param job the job's name; to retry a slot, {@code JOB/SLOT}
      * @throws IllegalArgumentException if the request has no action, or a name that nothing can have
      */
     public static CompletableFuture<JobStatus> steer(LeaseStore store, String election, String job, String action) {
@@ -115,7 +130,19 @@ public final class JobView {
             case "RUN" -> jobs.runNow(job);
             case "PAUSE" -> jobs.pause(job);
             case "RESUME" -> jobs.resume(job);
-            default -> throw new IllegalArgumentException("the request has no action: name RUN, PAUSE or RESUME");
+            case "RETRY" -> retry(jobs, job);
+            default ->
+                throw new IllegalArgumentException("the request has no action: name RUN, PAUSE or RESUME, or RETRY");
         };
+    }
+
+    private static CompletableFuture<JobStatus> retry(Jobs jobs, String name) {
+        int slash = name.indexOf('/');
+        try {
+            return jobs.retry(name.substring(0, Math.max(0, slash)), Instant.parse(name.substring(slash + 1)));
+        } catch (DateTimeParseException noSlot) {
+            throw new IllegalArgumentException(
+                    "'" + shown(name) + "' names no slot to retry: write it as bill/2026-03-01T03:00:00Z", noSlot);
+        }
     }
 }

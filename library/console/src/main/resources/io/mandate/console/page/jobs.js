@@ -1,12 +1,16 @@
 // The jobs of all elections, with their actions.
 
-import { address, bad, count, duration, element, fill, good, link, literal, place, say, visible } from './elements.js';
+import {
+  address, bad, count, duration, element, fill, find, good, link, literal, place, say, visible,
+} from './elements.js';
 import { outcome, showRuns, time, took, withNote } from './runs.js';
 import { call } from './stream.js';
 
 /** Clocks differ, and a leader takes a moment to claim a slot. */
 const OVERDUE_MILLIS = 10_000;
-const DONE = { RUN: 'A run of % is requested.', PAUSE: '% is paused.', RESUME: '% is resumed.' };
+const DONE = {
+  RUN: 'A run of % is requested.', PAUSE: '% is paused.', RESUME: '% is resumed.', RETRY: 'A retry of % is requested.',
+};
 
 /** A schedule has its periods in the form of ISO 8601, such as PT1H30M. */
 const readable = (schedule) => schedule.replace(/\bPT((?:[\d.]+[HMS])+)\b/g,
@@ -14,11 +18,11 @@ const readable = (schedule) => schedule.replace(/\bPT((?:[\d.]+[HMS])+)\b/g,
 
 const on = ({ candidate }) => candidate && element('span', {}, 'on ', literal(candidate));
 
-function state({ running, run_requested: requested, paused, next_slot_millis: next }) {
+function state({ running, run_requested: requested, paused, next_slot_millis: next, waits_for_connection: waits }) {
   const isOverdue = !paused && Date.now() - next > OVERDUE_MILLIS;
   if (running?.result === 'RUNNING') {
-    return withNote(good('running'), element('span', {}, 'since ', time(running.began_millis)), on(running),
-      paused && 'then paused');
+    return withNote(waits ? 'waits for a connection' : good('running'),
+      element('span', {}, 'since ', time(running.began_millis)), on(running), paused && 'then paused');
   }
   if (running) {
     const isCutOff = running.result === 'CUT_OFF';
@@ -36,7 +40,9 @@ function result({ last_run: last, last_success_millis: success, last_failure_mil
   return outcome(last, success ? element('span', {}, 'last success ', time(success)) : 'no success yet');
 }
 
-function nextRun({ paused, running, next_slot_millis: next }) {
+function nextRun({ paused, running, next_slot_millis: next, unfinished = [] }) {
+  const retry = Math.min(...unfinished.map(({ next_attempt_millis: at = Infinity }) => Number(at)));
+  if (!paused && !running && retry < Number(next)) return withNote(time(retry), 'a further attempt');
   if (paused || !next) return '';
   const left = next - Date.now();
   if (left < 0 && running?.result === 'RUNNING') return 'after this run';
@@ -64,7 +70,7 @@ function actions(job) {
 }
 
 function row(job) {
-  const { election, name = '', schedule, last_run: last, runs, failures, skips, unreadable } = job;
+  const { election, name = '', schedule, last_run: last, runs, failures, skips, given_up: givenUp, unreadable } = job;
   const owner = element('a', { href: address({ section: 'elections', key: '', name: election }) }, literal(election));
   const id = JSON.stringify([election, name]);
   const title = withNote(link(`${election}/${name}`, name ? literal(name) : '(no name)'),
@@ -74,11 +80,23 @@ function row(job) {
   return [
     id, title, state(job), last ? withNote(time(last.began_millis), on(last), length) : 'never',
     last ? result(job) : '', nextRun(job),
-    withNote(count(runs), failures && `${count(failures)} failed`, skips && `${count(skips)} skipped`), actions(job),
+    withNote(count(runs), failures && `${count(failures)} failed`, skips && `${count(skips)} skipped`,
+      givenUp && bad(`${count(givenUp)} given up`)),
+    actions(job),
   ];
+}
+
+function unfinishedRow({ election, name = '', may_steer: maySteer }, each) {
+  const { slot, requested, attempts, next_attempt_millis: next } = each;
+  return [slot, withNote(time(Date.parse(slot)), requested && 'requested'), count(attempts),
+    next ? time(next) : bad('given up'),
+    maySteer ? button({ election, name: `${name}/${slot}` }, 'RETRY', 'Retry') : 'read-only'];
 }
 
 export function showJobs({ jobs = [], job }) {
   fill('#job-rows', jobs.map(row));
+  const unfinished = job?.unfinished ?? [];
+  find('#unfinished-rows').hidden = !unfinished.length;
+  fill('#unfinished-rows', unfinished.map((slot) => unfinishedRow(job, slot)));
   showRuns(job);
 }

@@ -3,6 +3,7 @@ package io.mandate.verify.clients;
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
 import io.mandate.election.Election;
 import io.mandate.election.Schedule;
 import io.mandate.election.store.LeaseStore;
@@ -124,8 +125,17 @@ class StoreConsoleTest {
             assertThat(browser.unnamed()).isEmpty();
             assertThat(browser.errors()).isEmpty();
             browser.screenshot("jobs");
+            retriesASlot(shop);
             fitsANarrowWindow(shop);
         }
+    }
+
+    private void retriesASlot(Election shop) {
+        Instant slot = shop.jobs().unfinished("export").join().slots().get(0).slot();
+        browser.follow("export");
+        browser.await("#unfinished-rows", "requested 1 given up Retry");
+        click("Retry export/" + slot);
+        browser.await("#unfinished-rows", "requested 2 given up Retry");
     }
 
     private void fitsANarrowWindow(Election shop) {
