@@ -46,6 +46,8 @@ module io.mandate.election {
             io.mandate.testkit;
     exports io.mandate.election.internal.runtime to
             io.mandate.testkit;
+    exports io.mandate.election.internal.sql to
+            io.mandate.testkit;
     exports io.mandate.election.internal.store to
             io.mandate.testkit;
     exports io.mandate.election.internal.time to

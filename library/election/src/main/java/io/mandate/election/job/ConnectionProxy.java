@@ -1,6 +1,7 @@
 package io.mandate.election.job;
 
 import io.mandate.election.internal.Proxies;
+import io.mandate.election.internal.sql.SnapshotReads;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -44,6 +45,8 @@ final class ConnectionProxy {
             return null;
         } else if (first == RunConnection.class) {
             return name.equals("unwrap") ? connection : true;
+        } else if (first == SnapshotReads.class) {
+            return name.equals("unwrap") ? connection.reads : true;
         } else if (name.equals("setSavepoint") && !real.getAutoCommit()) {
             return statements.send("SAVEPOINT", null, forward);
         } else if (name.equals("setReadOnly")) {
@@ -83,6 +86,7 @@ final class ConnectionProxy {
                     batch.clear();
                 }
                 Object result = RunThread.unwatched(() -> statements.send(text, statement, forward));
+                connection.reads.sent(text, real);
                 return updates ? watched(result, statement) : result;
             }
             return updates ? watched(forward.call(), statement) : forward.call();

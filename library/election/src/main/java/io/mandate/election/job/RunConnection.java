@@ -6,6 +6,7 @@ import io.mandate.election.internal.fence.GuardedTransaction;
 import io.mandate.election.internal.fence.Lanes;
 import io.mandate.election.internal.loan.HiddenCommits;
 import io.mandate.election.internal.sql.DriverInternals;
+import io.mandate.election.internal.sql.SnapshotReads;
 import io.mandate.election.internal.writes.WriteProbe;
 import io.mandate.election.job.RunThread.Rule;
 import io.mandate.election.spi.jdbc.CallerWarning;
@@ -47,6 +48,7 @@ final class RunConnection {
     final RunThread thread;
     final Connection real;
     final boolean isOfJobsDatabase;
+    final SnapshotReads reads = new SnapshotReads();
     private final RunFence fence;
     private final DataSource source;
 
@@ -222,6 +224,7 @@ final class RunConnection {
             }
         }
         state = new Fresh(new ArrayList<>());
+        reads.transactionEnded();
     }
 
     private void requireOutsideOperation(String call) {

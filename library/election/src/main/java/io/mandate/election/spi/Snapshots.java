@@ -1,6 +1,8 @@
 package io.mandate.election.spi;
 
+import io.mandate.election.internal.sql.Dialect;
 import io.mandate.election.internal.sql.DriverInternals;
+import io.mandate.election.internal.sql.SnapshotReads;
 import java.sql.Connection;
 import java.sql.SQLException;
 
@@ -21,5 +23,21 @@ public final class Snapshots {
         return !connection.getAutoCommit()
                 && !Boolean.FALSE.equals(DriverInternals.hasBegunTransaction(connection))
                 && connection.getTransactionIsolation() == Connection.TRANSACTION_REPEATABLE_READ;
+    }
+
+    /**
+     * As {@link #mayHaveBegun}, but returns false without evidence of a snapshot. On PostgreSQL, any statement begins
+     * one. Elsewhere only a query without locks does, which the connections of a guarded job or of a check tell from
+     * other statements. On any other connection, a transaction counts as soon as its driver reports that it has begun.
+     *
+     * @since 0.1
+     */
+    public static boolean hasBegun(Connection connection) throws SQLException {
+        boolean isFollowed =
+                connection.isWrapperFor(SnapshotReads.class) && Dialect.of(connection) != Dialect.POSTGRESQL;
+        boolean hasRead = isFollowed
+                ? connection.unwrap(SnapshotReads.class).exist()
+                : Boolean.TRUE.equals(DriverInternals.hasBegunTransaction(connection));
+        return hasRead && mayHaveBegun(connection);
     }
 }

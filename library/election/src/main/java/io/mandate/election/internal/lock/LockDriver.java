@@ -1,6 +1,7 @@
 package io.mandate.election.internal.lock;
 
 import io.mandate.election.TermEnd;
+import io.mandate.election.internal.LockRequests;
 import io.mandate.election.internal.candidate.ElectionDriver;
 import io.mandate.election.internal.candidate.ElectionOptions;
 import io.mandate.election.internal.candidate.ElectionSettings;
@@ -154,7 +155,9 @@ public final class LockDriver<H> {
      */
     public Acquisition begin(boolean waits) {
         requireOpen();
-        return new Acquisition(waits);
+        Acquisition acquisition = new Acquisition(waits);
+        LockRequests.report(name(), acquisition::isHeld);
+        return acquisition;
     }
 
     /**
