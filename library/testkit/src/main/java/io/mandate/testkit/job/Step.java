@@ -13,11 +13,17 @@ record Step(String sql, String caller, boolean isDeclared) {
     private static final Pattern QUERY =
             Pattern.compile("(?is)(\\s|/\\*.*?\\*/)*+(SELECT|SHOW|SET|SAVEPOINT|RELEASE|KILL)\\b");
     private static final Pattern OF_GUARD = Pattern.compile("(?i)mandate_");
+    private static final Pattern FENCE = Pattern.compile("(?i)mandate_fence");
     private static final Pattern RECORD = Pattern.compile("(?i)INSERT INTO \\S*mandate_operation");
 
-    /** Whether this looks like a write of the application. Only messages depend on the answer. */
+    /** Whether this looks like a write of the application. A query whose function writes is missed. */
     boolean writes() {
         return !QUERY.matcher(sql).lookingAt() && !OF_GUARD.matcher(sql).find();
+    }
+
+    /** Whether a guard passes its fence here, so that the transaction cannot commit after a successor's. */
+    boolean passesFence() {
+        return FENCE.matcher(sql).find();
     }
 
     /** Whether a guard records here that the transaction's work must not be repeated. */

@@ -1,0 +1,89 @@
+package io.mandate.testkit.job;
+
+import io.mandate.election.FailedRuns;
+import io.mandate.election.MissedRuns;
+import io.mandate.election.RunWork;
+import io.mandate.election.Term;
+import io.mandate.testkit.internal.StoppedTerm;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/**
+ * A job for a {@link JobCheck}, with the settings that decide whether a slot is repeated. Their defaults are those of
+ * {@link io.mandate.election.job.JdbcJob#start}, and differ from those of a
+ * {@link io.mandate.election.ScheduleBuilder}. This class is not thread-safe.
+ *
+ * @since 0.1
+ */
+public final class CheckedJob {
+    final Supplier<RunWork> works;
+    final boolean sharesObjects;
+    String name = "checked";
+    Supplier<Term> terms = () -> StoppedTerm.of("job-check", "instance", Trials.nextMillis());
+    MissedRuns missedRuns = MissedRuns.CATCH_UP;
+    FailedRuns failedRuns = FailedRuns.RETRY;
+    int attemptsMax = Integer.MAX_VALUE;
+
+    private CheckedJob(Supplier<RunWork> works, boolean sharesObjects) {
+        this.works = works;
+        this.sharesObjects = sharesObjects;
+    }
+
+    /** Returns a job whose leader and successor run the same object. */
+    public static CheckedJob of(RunWork work) {
+        Objects.requireNonNull(work, "work");
+        return new CheckedJob(() -> work, true);
+    }
+
+    /**
+     * Returns a job whose leader and successor each get an object of their own. The check takes whatever these objects
+     * still share, such as a mock or a static field, for something that real instances share too.
+     *
+     * @param works is called twice before each trial
+     */
+    public static CheckedJob perInstance(Supplier<RunWork> works) {
+        return new CheckedJob(Objects.requireNonNull(works, "works"), false);
+    }
+
+    /** Sets the name of the job; the default is {@code checked}. */
+    public CheckedJob name(String name) {
+        this.name = Objects.requireNonNull(name, "name");
+        return this;
+    }
+
+    /**
+     * Sets the source of terms; by default they are of the election {@code job-check}.
+     *
+     * @param terms returns a later term at each call, which may have ended
+     */
+    public CheckedJob terms(Supplier<Term> terms) {
+        this.terms = Objects.requireNonNull(terms, "terms");
+        return this;
+    }
+
+    /** Sets the job's policy for runs that were cut off; the default is {@link MissedRuns#CATCH_UP}. */
+    public CheckedJob missedRuns(MissedRuns policy) {
+        this.missedRuns = Objects.requireNonNull(policy, "missedRuns");
+        return this;
+    }
+
+    /** Sets the job's policy for runs that have failed; the default is {@link FailedRuns#RETRY}. */
+    public CheckedJob failedRuns(FailedRuns policy) {
+        this.failedRuns = Objects.requireNonNull(policy, "failedRuns");
+        return this;
+    }
+
+    /**
+     * Sets the job's maximum number of runs of one slot; by default there is no limit.
+     *
+     * @throws IllegalArgumentException if the number is below 1
+     */
+    public CheckedJob attemptsMax(int attempts) {
+        if (attempts < 1) {
+            throw new IllegalArgumentException(
+                    "a bound of " + attempts + " attempts is below 1: the first run of a slot counts too");
+        }
+        this.attemptsMax = attempts;
+        return this;
+    }
+}

@@ -1,0 +1,63 @@
+package io.mandate.testkit.job;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the work of one run that holds a distributed lock, but sees data from before that lock. Such work can undo what
+ * the lock's last holder wrote. Thread-safe.
+ */
+final class LateLocks {
+    private record Lock(String name, BooleanSupplier isHeld) {}
+
+    private final List<Lock> requested = new ArrayList<>();
+
+    /** By the name of the lock. */
+    private final Map<String, String> staleWork = new LinkedHashMap<>();
+
+    private final Set<String> judgedByFramework = new HashSet<>();
+
+    synchronized void requested(String lock, BooleanSupplier isHeld) {
+        requested.add(new Lock(lock, isHeld));
+    }
+
+    /** Returns how many locks the run has requested so far. */
+    synchronized int count() {
+        return requested.size();
+    }
+
+    /** Notes a statement whose snapshot has begun when the run had requested so many locks. */
+    synchronized void usesSnapshot(Step step, int locksBefore) {
+        for (Lock lock : requested.subList(locksBefore, requested.size())) {
+            if (lock.isHeld.getAsBoolean() && !judgedByFramework.contains(lock.name)) {
+                staleWork.putIfAbsent(lock.name, step.toString());
+            }
+        }
+    }
+
+    synchronized void judged(String lock, @Nullable String stale) {
+        if (judgedByFramework.add(lock)) {
+            staleWork.remove(lock);
+        }
+        if (stale != null) {
+            staleWork.putIfAbsent(lock, stale);
+        }
+    }
+
+    /** Describes the first finding, after the name of the job. */
+    synchronized Optional<String> finding() {
+        return staleWork.entrySet().stream()
+                .findFirst()
+                .map(first -> "takes the lock " + first.getKey() + " after its transaction has begun a snapshot or"
+                        + " loaded entities, so " + first.getValue() + " can undo what the lock's last holder wrote."
+                        + " Make each locked call a piece or a transaction of its own, pass a guard's fence under the"
+                        + " lock, or use READ COMMITTED and load the entities under the lock");
+    }
+}

@@ -1,0 +1,74 @@
+package io.mandate.testkit.job;
+
+import io.mandate.testkit.job.Trace.Cover;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what it means for a check that a successor was held back by something outside the database. That may be an
+ * object which it shares with its leader only in the check.
+ *
+ * <pre>
+ * the leader is   the job's writes   verdict
+ * paused          all are fenced     The trial does not count. The leader could commit nothing after a real
+ *                                    successor, so the crash at the same step stands for the pause.
+ * paused          others             doubt
+ * gone            all are recorded   The assertion decides, because a real successor would skip the same writes.
+ * gone            others             doubt
+ * </pre>
+ *
+ * <p>A doubt ends the check only after all trials, so that a certain failure is reported first.
+ */
+final class SharedObjects {
+    private final CheckedJob job;
+    private final Trace usual;
+    private final Cover fence;
+    private @Nullable String doubt;
+
+    /** @param fence the least cover that keeps a replaced leader from committing */
+    SharedObjects(CheckedJob job, Trace usual, Cover fence) {
+        this.job = job;
+        this.usual = usual;
+        this.fence = fence;
+    }
+
+    /** Whether it still matters where a blocked successor waits. */
+    boolean mayRaiseDoubt() {
+        return job.sharesObjects && doubt == null && !covers(fence, usual);
+    }
+
+    /**
+     * Judges a trial whose successor was held back, and returns whether its outcome counts.
+     *
+     * @param how says how the successor was held back
+     */
+    boolean counts(String how, Trace leader, boolean isPaused) {
+        boolean isHarmless = covers(isPaused || fence == Cover.SESSION ? fence : Cover.RECORD, leader);
+        if (!isHarmless && doubt == null) {
+            doubt = how;
+        }
+        return !(isHarmless && isPaused);
+    }
+
+    private boolean covers(Cover least, Trace leader) {
+        return usual.has(least) && !usual.writesWithout(least) && !leader.writesWithout(least);
+    }
+
+    /** Returns how a successor was first held back in a way that could hide a fault. */
+    @Nullable
+    String doubt() {
+        return doubt;
+    }
+
+    /** @param failure of the trial, which may be the shared object's fault */
+    AssertionError cannotJudge(String how, @Nullable AssertionError failure) {
+        return new AssertionError(
+                "cannot judge job '" + job.name + "': " + how
+                        + "\n  Leader and successor share their objects in this check, so a flag, a lock, a cache or a"
+                        + " small pool can hold the successor back, as it would not in another process. Remove the flag"
+                        + " or the lock, because the runs of a job never overlap on one instance, or guard all writes."
+                        + " If real instances share what has decided, such as files, use JobChecks.verifyStateless. In"
+                        + " plain Java, CheckedJob.perInstance gives each instance its own objects."
+                        + (failure == null ? "" : "\n  With shared objects, " + failure.getMessage()),
+                failure == null ? null : failure.getCause());
+    }
+}
