@@ -2,11 +2,13 @@ package io.mandate.testkit.job;
 
 import io.mandate.election.Run;
 import io.mandate.election.RunWork;
+import io.mandate.election.internal.LockRequests;
 import io.mandate.election.job.GuardedRuns;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,13 @@ import org.jspecify.annotations.Nullable;
  * crashed before a chosen SQL statement or commit. Thread-safe.
  */
 final class Instance {
+    /** How far a run has come beside a paused leader. */
+    enum Progress {
+        ENDED,
+        WAITS_FOR_DATABASE,
+        WAITS_ELSEWHERE
+    }
+
     static final int NEVER_STOPS = 0;
 
     /** The time of a check grows with the square of the steps. */
@@ -24,19 +33,29 @@ final class Instance {
     private static final long TIMEOUT_SECONDS = 120;
     private static final ThreadLocal<@Nullable Instance> OF_THREAD = new ThreadLocal<>();
 
+    final Trace trace = new Trace();
+    final LateLocks locks = new LateLocks();
+
+    /** Whether each write of the application is sent twice, which shows whether it is idempotent. */
+    final boolean doublesWrites;
+
     private final int stopsBefore;
     private final List<Step> escaped = new ArrayList<>();
     private int steps;
+    private int callsBegun;
+    private int callsEnded;
     private long lastStepNanos = System.nanoTime();
     private long longestStepNanos;
     private @Nullable Step stoppedAt;
     private boolean stopped;
     private boolean crashed;
     private boolean ended;
+    private boolean wasRefused;
     private @Nullable Throwable failure;
 
     /** @param stopsBefore the number of a step, from 1 */
-    Instance(int stopsBefore) {
+    Instance(int stopsBefore, boolean doublesWrites) {
+        this.doublesWrites = doublesWrites;
         this.stopsBefore = stopsBefore;
     }
 
@@ -52,6 +71,7 @@ final class Instance {
                         // A guarded job would move to a pool of its own, and leave the thread-local behind.
                         GuardedRuns.inOwnPool(same -> {
                                     OF_THREAD.set(this);
+                                    LockRequests.watchThisThread(locks::requested);
                                     job.run(run);
                                 })
                                 .run(run);
@@ -93,6 +113,27 @@ final class Instance {
         }
     }
 
+    /** Makes a call that can wait for the database. */
+    Object inDatabase(Callable<Object> call) throws Exception {
+        synchronized (this) {
+            callsBegun++;
+            notifyAll();
+        }
+        try {
+            return call.call();
+        } catch (SQLException refused) {
+            synchronized (this) {
+                wasRefused = true;
+            }
+            throw refused;
+        } finally {
+            synchronized (this) {
+                callsEnded++;
+                notifyAll();
+            }
+        }
+    }
+
     /** Notes writes that have committed without a guard's record. */
     synchronized void escaped(List<Step> writes) {
         escaped.addAll(writes);
@@ -124,14 +165,18 @@ final class Instance {
         return failure;
     }
 
-    /** Returns false if the run makes no step for so long, as when it waits for a lock. */
-    synchronized boolean awaitEndUnlessBlocked(long blockedNanos) throws InterruptedException {
-        for (int seen = -1; !ended && seen != steps && steps <= STEPS_MAX; ) {
-            seen = steps;
-            int before = steps;
-            await(() -> ended || steps != before, blockedNanos);
+    /** Waits until the run ends, or stays too long within one call of the database or between two calls. */
+    synchronized Progress awaitEndUnlessBlocked(long inCallNanos, long betweenCallsNanos) throws InterruptedException {
+        while (!ended && steps <= STEPS_MAX) {
+            boolean isInCall = callsBegun > callsEnded;
+            int before = callsBegun + callsEnded;
+            BooleanSupplier goesOn = () -> ended || callsBegun + callsEnded != before;
+            await(goesOn, isInCall ? inCallNanos : betweenCallsNanos);
+            if (!goesOn.getAsBoolean()) {
+                return isInCall ? Progress.WAITS_FOR_DATABASE : Progress.WAITS_ELSEWHERE;
+            }
         }
-        return ended;
+        return ended ? Progress.ENDED : Progress.WAITS_FOR_DATABASE;
     }
 
     private void require(BooleanSupplier condition) throws InterruptedException {
@@ -148,6 +193,11 @@ final class Instance {
         while (!condition.getAsBoolean() && endNanos - System.nanoTime() > 0) {
             TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
         }
+    }
+
+    /** Whether the run has failed, and the database has refused one of its calls. */
+    synchronized boolean wasStoppedByDatabase() {
+        return failure != null && wasRefused;
     }
 
     synchronized int steps() {

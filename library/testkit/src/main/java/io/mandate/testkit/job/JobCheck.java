@@ -3,7 +3,6 @@ package io.mandate.testkit.job;
 import io.mandate.election.RunWork;
 import io.mandate.election.Term;
 import io.mandate.election.internal.Proxies;
-import io.mandate.testkit.internal.StoppedTerm;
 import java.sql.Connection;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -18,6 +17,13 @@ import org.junit.jupiter.api.function.Executable;
  * step, and after the last one, the check pauses the leader, lets a successor run the same slot, wakes the leader, and
  * runs your assertion. It does the same with a crash. The old leader still believes in its term, so only the database
  * can refuse it.
+ *
+ * <p>Unless the job is {@linkplain CheckedJob#perInstance made for each instance}, leader and successor share its
+ * objects, as real instances do not. The check notices a successor that waits outside the database, or leaves out a
+ * write although the database has answered as usual. It then throws an {@link AssertionError} that begins with "cannot
+ * judge", unless the job's guards or its idempotent writes make that harmless.
+ *
+ * <p>The check also fails a job that takes one of Mandate's locks, and goes on with a snapshot from before the lock.
  *
  * <p>Steps on other threads count for the run that is active, so nothing else may use these data sources meanwhile. A
  * crash makes all further statements fail; unlike a real one, it lets {@code catch} and {@code finally} blocks run.
@@ -49,13 +55,33 @@ public final class JobCheck {
 
     /** Observes a connection that was just opened. This is for frameworks that wrap data sources themselves. */
     public Connection observe(Connection connection) {
-        Instance own = Instance.ofThread();
-        Instance owner = own == null ? active.get() : own;
+        Instance owner = ownerOfThisThread();
         return owner == null ? connection : new ObservedConnection(connection, owner).proxy;
     }
 
     /**
+     * Reports work that this thread has done under a lock. This is for frameworks that know the work's transaction and
+     * its cached entities. The report replaces the check's own verdict on that lock.
+     *
+     * @param lock the name of the lock
+     * @param staleWork names the work if it had a snapshot or entities from before the lock, and is otherwise null
+     * @since 0.1
+     */
+    public void observeLock(String lock, @Nullable String staleWork) {
+        Instance owner = ownerOfThisThread();
+        if (owner != null) {
+            owner.locks.judged(lock, staleWork);
+        }
+    }
+
+    private @Nullable Instance ownerOfThisThread() {
+        Instance own = Instance.ofThread();
+        return own == null ? active.get() : own;
+    }
+
+    /**
      * Runs the check with terms of the election {@code job-check}. No other election may write to the job's resources.
+     * The job is taken to have the settings of {@link io.mandate.election.job.JdbcJob#start}.
      *
      * @param job has at most 1,000 steps. Each trial gives it a new slot near the present time
      * @param setUp brings your tables and mocks to their state before a run; it runs before each trial
@@ -64,7 +90,7 @@ public final class JobCheck {
      *     the statements that have escaped the guard with their lines
      */
     public Report verify(RunWork job, Executable setUp, Executable assertion) {
-        return verify("checked", JobCheck::nextTerm, job, setUp, assertion);
+        return verify(CheckedJob.of(job), setUp, assertion);
     }
 
     /**
@@ -74,7 +100,17 @@ public final class JobCheck {
      * @param terms returns a later term at each call, which may have ended
      */
     public Report verify(String name, Supplier<Term> terms, RunWork job, Executable setUp, Executable assertion) {
-        return run(name, new Trials(name, terms, job, setUp, assertion, active::set, Trials.Promise.ONCE));
+        return verify(CheckedJob.of(job).name(name).terms(terms), setUp, assertion);
+    }
+
+    /**
+     * Runs the check as {@link #verify(RunWork, Executable, Executable)} does, with the job's own settings. Where these
+     * do not repeat a run, the assertion must hold without that run.
+     *
+     * @since 0.1
+     */
+    public Report verify(CheckedJob job, Executable setUp, Executable assertion) {
+        return run(job.name, new Trials(job, setUp, assertion, active::set, Trials.Promise.ONCE));
     }
 
     /**
@@ -90,7 +126,7 @@ public final class JobCheck {
      * @since 0.1
      */
     public Report verifyFence(RunWork job, Executable setUp, Executable assertion) {
-        return verifyFence("checked", JobCheck::nextTerm, job, setUp, assertion);
+        return verifyFence(CheckedJob.of(job), setUp, assertion);
     }
 
     /**
@@ -101,11 +137,17 @@ public final class JobCheck {
      * @since 0.1
      */
     public Report verifyFence(String name, Supplier<Term> terms, RunWork job, Executable setUp, Executable assertion) {
-        return run(name, new Trials(name, terms, job, setUp, assertion, active::set, Trials.Promise.FENCE));
+        return verifyFence(CheckedJob.of(job).name(name).terms(terms), setUp, assertion);
     }
 
-    private static Term nextTerm() {
-        return StoppedTerm.of("job-check", "instance", Trials.nextMillis());
+    /**
+     * Runs the check as {@link #verifyFence(RunWork, Executable, Executable)} does. The job's policies do not matter,
+     * because this guard does not promise that a slot completes.
+     *
+     * @since 0.1
+     */
+    public Report verifyFence(CheckedJob job, Executable setUp, Executable assertion) {
+        return run(job.name, new Trials(job, setUp, assertion, active::set, Trials.Promise.FENCE));
     }
 
     private synchronized Report run(String name, Trials trials) {

@@ -1,15 +1,18 @@
 package io.mandate.testkit.job;
 
+import io.mandate.election.FailedRuns;
+import io.mandate.election.MissedRuns;
 import io.mandate.election.Run;
 import io.mandate.election.RunWork;
-import io.mandate.election.Term;
 import io.mandate.election.spi.jdbc.Callers;
 import io.mandate.testkit.internal.StoppedTerm;
+import io.mandate.testkit.job.Trace.Cover;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,36 +38,32 @@ final class Trials {
      */
     private static final long BLOCKED_NANOS_MIN = 150_000_000;
 
+    /** A successor that stays away from the database for so much longer is not just slow, but waits for its leader. */
+    private static final long HELD_NANOS = 5_000_000_000L;
+
     /** A successor may fail while the old leader is in its way, and is then retried. */
     private static final int ATTEMPTS_MAX = 4;
 
     private static final int ESCAPES_SHOWN_MAX = 10;
     private static final AtomicLong LAST_MILLIS = new AtomicLong();
 
-    private final String name;
-    private final Supplier<Term> terms;
-    private final RunWork job;
+    private final CheckedJob job;
     private final Executable setUp;
     private final Executable assertion;
     private final Consumer<@Nullable Instance> activate;
     private final Promise promise;
     private Instant slot = Instant.EPOCH;
-    private long blockedNanos;
     private int count;
     private int waits;
 
     /** @param activate learns for which instance the steps of other threads count */
     Trials(
-            String name,
-            Supplier<Term> terms,
-            RunWork job,
+            CheckedJob job,
             Executable setUp,
             Executable assertion,
             Consumer<@Nullable Instance> activate,
             Promise promise) {
         this.promise = promise;
-        this.name = name;
-        this.terms = terms;
         this.job = job;
         this.setUp = setUp;
         this.assertion = assertion;
@@ -79,106 +78,261 @@ final class Trials {
     /** Returns the number of steps of an undisturbed run. */
     int runAll() throws InterruptedException {
         // The first run loads classes and fills caches, so the second one shows the usual steps.
-        undisturbed("without any fault");
-        Instance usual = undisturbed("in a second run without any fault, before which the set-up must undo the first");
+        undisturbed("without any fault", false);
+        Instance usual =
+                undisturbed("in a second run without any fault, before which the set-up must undo the first", false);
         if (usual.steps() == 0 || usual.steps() > Instance.STEPS_MAX) {
-            throw new AssertionError("job '" + name + "' has " + usual.steps() + " steps, not 1 to "
+            throw new AssertionError("job '" + job.name + "' has " + usual.steps() + " steps, not 1 to "
                     + Instance.STEPS_MAX + ": let it use an observed data source, with a few rows");
         }
-        blockedNanos = BLOCKED_NANOS_MIN + 2 * usual.longestStepNanos();
+        SharedObjects shared =
+                new SharedObjects(job, usual.trace, promise == Promise.ONCE ? Cover.FENCE : Cover.SESSION);
         // The number of steps varies, as when a library reserves ids. So this goes on until a leader is not stopped.
-        for (int step = 1; step <= Instance.STEPS_MAX && trial(step, false); step++) {
-            trial(step, true);
+        for (int step = 1; step <= Instance.STEPS_MAX && new Trial(usual, shared, step, false).run(); step++) {
+            new Trial(usual, shared, step, true).run();
+        }
+        if (promise == Promise.ONCE && (job.missedRuns == MissedRuns.SKIP || job.attemptsMax == 1)) {
+            crashWithoutSuccessor();
+        }
+        String doubt = shared.doubt();
+        if (doubt != null && !(promise == Promise.ONCE && isIdempotent(usual))) {
+            throw shared.cannotJudge(doubt, null);
         }
         return usual.steps();
     }
 
-    private Instance undisturbed(String when) throws InterruptedException {
-        Instance alone = begin(Instance.NEVER_STOPS);
+    private Instance undisturbed(String when, boolean doublesWrites) throws InterruptedException {
+        Instance alone = begin(new Instance(Instance.NEVER_STOPS, doublesWrites));
         judge(when, alone, alone.awaitEnd());
+        requireEarlyLocks(alone);
         return alone;
     }
 
-    /** Returns false if the leader's run has ended before this step. */
-    private boolean trial(int number, boolean crashes) throws InterruptedException {
-        count++;
-        Instance leader = begin(number);
-        Step step;
-        Instance successor;
-        boolean isReplaced;
+    /** Whether each write may happen twice. A query could make the second write differ, so there must be none. */
+    private boolean isIdempotent(Instance usual) throws InterruptedException {
+        if (!usual.trace.onlyWrites()) {
+            return false;
+        }
         try {
-            step = leader.awaitStop();
-            if (crashes) {
-                leader.crash();
-                leader.awaitEnd();
+            undisturbed("if each write happens twice", true);
+            return true;
+        } catch (AssertionError notIdempotent) {
+            return false;
+        }
+    }
+
+    /** Runs the crashes again as the job's settings have them: nobody repeats the slot. */
+    private void crashWithoutSuccessor() throws InterruptedException {
+        String remedy = (job.missedRuns == MissedRuns.SKIP ? ". Set missedRuns to CATCH_UP" : "")
+                + (job.attemptsMax == 1 ? ". Raise attemptsMax" : "");
+        for (int number = 1; number <= Instance.STEPS_MAX; number++) {
+            count++;
+            Instance leader = begin(new Instance(number, false));
+            Step step = leader.awaitStop();
+            leader.crash();
+            leader.awaitEnd();
+            if (step == null) {
+                judge("without any fault", leader, null);
+                return;
             }
-            successor = start(promise == Promise.ONCE ? job : this::runAfresh, 2, Instance.NEVER_STOPS);
-            isReplaced = successor.awaitEndUnlessBlocked(blockedNanos);
+            judge(
+                    "if its leader crashes before step " + number + ", " + step + "\n  The slot is lost: with"
+                            + " missedRuns = " + job.missedRuns + (job.attemptsMax == 1 ? " and attemptsMax = 1" : "")
+                            + ", a run that was cut off is not repeated" + remedy,
+                    leader,
+                    null);
+        }
+    }
+
+    /** One pause or crash of a leader, and the runs of its successor. */
+    private final class Trial {
+        private final Instance usual;
+        private final SharedObjects shared;
+        private final int number;
+        private final boolean crashes;
+        private final RunWork ofSuccessor;
+        private final Instance leader;
+
+        /** Says how something outside the database has held the successor back. */
+        private Optional<String> heldBack = Optional.empty();
+
+        /** Null if the leader's run has ended before the step with this number. */
+        private @Nullable Step step;
+
+        private boolean isReplaced;
+
+        Trial(Instance usual, SharedObjects shared, int number, boolean crashes) {
+            this.usual = usual;
+            this.shared = shared;
+            this.number = number;
+            this.crashes = crashes;
+            RunWork work = job.works.get();
+            this.ofSuccessor = promise == Promise.ONCE ? work : run -> runAfresh(work, run);
+            this.leader = new Instance(number, false);
+        }
+
+        /** Returns false if the leader's run has ended before this step. */
+        boolean run() throws InterruptedException {
+            count++;
+            begin(leader);
+            Throwable failure = replaceLeader();
+            String where = step == null ? "after its last step" : "before step " + number + ", " + step;
+            String when = "if its leader " + (crashes ? "crashes " : "is paused ") + where;
+            Optional<String> how = heldBack.filter(any -> job.sharesObjects).map(way -> when + ", " + way);
+            boolean counts = how.isEmpty() || shared.counts(how.get(), leader.trace, !crashes && step != null);
+            Throwable last = retry(failure);
+            try {
+                conclude(when, last);
+            } catch (AssertionError wrong) {
+                if (counts) {
+                    throw how.isEmpty() ? wrong : shared.cannotJudge(how.get(), wrong);
+                }
+            }
+            return step != null;
+        }
+
+        /** Returns what the successor's first run has thrown, when that run and the leader's have ended. */
+        private @Nullable Throwable replaceLeader() throws InterruptedException {
+            List<Trace.Entry> sent;
+            Instance successor;
+            try {
+                step = leader.awaitStop();
+                sent = leader.trace.entries();
+                if (crashes) {
+                    leader.crash();
+                    leader.awaitEnd();
+                }
+                successor = succeed(2);
+                awaitSuccessor(successor);
+                if (isReplaced) {
+                    compare(successor, sent);
+                }
+                if (promise == Promise.FENCE) {
+                    leader.forgetWrites();
+                }
+                if (!crashes) {
+                    activate.accept(leader);
+                }
+            } finally {
+                leader.wake();
+            }
+            leader.awaitEnd();
+            activate.accept(successor);
+            Throwable failure = successor.awaitEnd();
+            if (!isReplaced) {
+                compare(successor, sent);
+            }
+            requireEarlyLocks(successor);
+            return failure;
+        }
+
+        private void awaitSuccessor(Instance successor) throws InterruptedException {
+            long blockedNanos = BLOCKED_NANOS_MIN + 2 * usual.longestStepNanos();
+            boolean looksClosely = !crashes && shared.mayRaiseDoubt();
+            Instance.Progress progress =
+                    successor.awaitEndUnlessBlocked(blockedNanos, blockedNanos + (looksClosely ? HELD_NANOS : 0));
+            isReplaced = progress == Instance.Progress.ENDED;
             if (!isReplaced && !crashes) {
                 waits++;
             }
+            if (looksClosely && progress == Instance.Progress.WAITS_ELSEWHERE) {
+                heldBack = Optional.of("its successor waits for something outside the database");
+            }
+        }
+
+        private void compare(Instance successor, List<Trace.Entry> sent) {
+            Optional<Step> leftOut = promise == Promise.ONCE
+                    ? leader.trace.leftOutBy(successor.trace, sent, usual.trace)
+                    : successor.trace.leavesOut(usual.trace);
+            heldBack = heldBack.or(() -> leftOut.filter(any -> !successor.wasStoppedByDatabase())
+                    .map(left -> "its successor leaves out " + left + ", although the database has given no reason"));
+        }
+
+        /** Returns what the successor's last run has thrown. */
+        private @Nullable Throwable retry(@Nullable Throwable first) throws InterruptedException {
+            Throwable failure = first;
+            for (int attempt = 3; failure != null && attempt <= lastAttempt(); attempt++) {
+                failure = succeed(attempt).awaitEnd();
+            }
+            if (promise == Promise.FENCE && !isReplaced && failure == null) {
+                // The leader has woken at any time of the successor's runs, so their effect is unknown.
+                failure = succeed(2).awaitEnd();
+            }
+            return failure;
+        }
+
+        private int lastAttempt() {
             if (promise == Promise.FENCE) {
-                leader.forgetWrites();
+                return ATTEMPTS_MAX;
             }
-            if (!crashes) {
-                activate.accept(leader);
+            return job.failedRuns == FailedRuns.RETRY ? Math.min(job.attemptsMax, ATTEMPTS_MAX) : 2;
+        }
+
+        private void conclude(String when, @Nullable Throwable failure) {
+            if (failure != null && lastAttempt() < ATTEMPTS_MAX) {
+                // The slot is given up, which does no harm if the leader has done the work.
+                String setting = job.failedRuns == FailedRuns.RETRY
+                        ? "attemptsMax = " + job.attemptsMax
+                        : "failedRuns = " + job.failedRuns;
+                judge(
+                        when + "\n  Its successor fails, and with " + setting + " is not retried: " + failure,
+                        leader,
+                        null);
+                return;
             }
-        } finally {
-            leader.wake();
+            if (promise == Promise.FENCE
+                    && isReplaced
+                    && !leader.guardedWrites().isEmpty()) {
+                activate.accept(null);
+                throw new AssertionError("job '" + job.name + "' commits after it was replaced " + when
+                        + describe(leader.guardedWrites()));
+            }
+            judge(when, leader, failure);
         }
-        leader.awaitEnd();
-        activate.accept(successor);
-        Throwable failure = successor.awaitEnd();
-        for (int attempt = 3; failure != null && attempt <= ATTEMPTS_MAX; attempt++) {
-            failure = start(promise == Promise.ONCE ? job : this::runAfresh, attempt, Instance.NEVER_STOPS)
-                    .awaitEnd();
+
+        private Instance succeed(int attempt) {
+            return start(new Instance(Instance.NEVER_STOPS, false), ofSuccessor, attempt);
         }
-        String where = step == null ? "after its last step" : "before step " + number + ", " + step;
-        String when = "if its leader " + (crashes ? "crashes " : "is paused ") + where;
-        if (promise == Promise.FENCE && isReplaced && !leader.guardedWrites().isEmpty()) {
-            activate.accept(null);
-            throw new AssertionError(
-                    "job '" + name + "' commits after it was replaced " + when + describe(leader.guardedWrites()));
-        }
-        if (promise == Promise.FENCE && !isReplaced && failure == null) {
-            // The leader has woken at any time of the successor's runs, so their effect is unknown.
-            failure = start(this::runAfresh, 2, Instance.NEVER_STOPS).awaitEnd();
-        }
-        judge(when, leader, failure);
-        return step != null;
     }
 
     /** The first run takes the fences, and may fail on what the leader has left half done. */
-    private void runAfresh(Run run) throws Exception {
+    private void runAfresh(RunWork work, Run run) throws Exception {
         try {
-            job.run(run);
+            work.run(run);
         } catch (Exception onHalfDoneWork) {
             // The second run shows whether the job can complete.
         }
         runSetUp();
-        job.run(run);
+        Objects.requireNonNull(Instance.ofThread()).trace.clear();
+        work.run(run);
     }
 
-    private Instance begin(int stopsBefore) {
+    private Instance begin(Instance leader) {
+        RunWork work = job.works.get();
         runSetUp();
         slot = Instant.ofEpochMilli(nextMillis());
-        return start(job, 1, stopsBefore);
+        return start(leader, work, 1);
     }
 
     private void runSetUp() {
         try {
             setUp.execute();
         } catch (Throwable failure) {
-            throw new AssertionError("the set-up of job '" + name + "' has failed: " + failure, failure);
+            throw new AssertionError("the set-up of job '" + job.name + "' has failed: " + failure, failure);
         }
     }
 
-    private Instance start(RunWork work, int attempt, int stopsBefore) {
-        Run run = new Run(StoppedTerm.of(terms.get()), name, slot, attempt, false);
-        Instance instance = new Instance(stopsBefore);
+    private Instance start(Instance instance, RunWork work, int attempt) {
+        Run run = new Run(StoppedTerm.of(job.terms.get()), job.name, slot, attempt, false);
         activate.accept(instance);
         instance.start(work, run);
         return instance;
+    }
+
+    private void requireEarlyLocks(Instance instance) {
+        instance.locks.finding().ifPresent(finding -> {
+            throw new AssertionError("job '" + job.name + "' " + finding);
+        });
     }
 
     /** @param failure what the last run of the slot has thrown */
@@ -187,14 +341,14 @@ final class Trials {
         String escaped = promise == Promise.ONCE ? describe(leader.escapedWrites()) : "";
         if (failure != null) {
             throw new AssertionError(
-                    "job '" + name + "' does not complete " + when + escaped + "\n  " + failure + place(failure),
+                    "job '" + job.name + "' does not complete " + when + escaped + "\n  " + failure + place(failure),
                     failure);
         }
         try {
             assertion.execute();
         } catch (Throwable wrong) {
             throw new AssertionError(
-                    "job '" + name + "' has the wrong effect " + when + escaped + "\n  " + wrong, wrong);
+                    "job '" + job.name + "' has the wrong effect " + when + escaped + "\n  " + wrong, wrong);
         }
     }
 
