@@ -173,9 +173,15 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
         }
         LeaderJob.of(name, singleton(name), method, annotation, texts, defaults).ifPresent(job -> {
             candidate.add(job);
+            JobObserver.Policies policies = new JobObserver.Policies(
+                    annotation.missedRuns(), annotation.failedRuns(), annotation.attemptsMax());
             beans.getBeanProvider(JobObserver.class)
                     .ifAvailable(observer -> observer.declared(
-                            candidate.name(), job.name(), job.work(), job.work().isGuardedAsItIs()));
+                            candidate.name(),
+                            job.name(),
+                            job.work(),
+                            policies,
+                            job.work().isGuardedAsItIs()));
         });
     }
 

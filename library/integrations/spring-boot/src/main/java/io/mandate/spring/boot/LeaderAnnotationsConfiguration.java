@@ -1,5 +1,6 @@
 package io.mandate.spring.boot;
 
+import io.mandate.spring.boot.internal.JobObserver;
 import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -46,6 +47,7 @@ public class LeaderAnnotationsConfiguration {
             ObjectProvider<Elections> elections, ConfigurableListableBeanFactory beans, Environment environment) {
         return new WithLockAdvisor(
                 elections,
+                beans.getBeanProvider(JobObserver.class),
                 name -> beans.getBeanProvider(ApplicationCandidates.class)
                         .ifAvailable(candidates -> candidates.addLock(name)),
                 new AnnotationTexts(beans),

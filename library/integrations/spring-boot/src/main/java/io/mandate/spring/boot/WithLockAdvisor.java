@@ -7,6 +7,7 @@ import io.mandate.election.LockMovedException;
 import io.mandate.election.Term;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.spring.boot.internal.EarlierReads;
+import io.mandate.spring.boot.internal.JobObserver;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Map;
@@ -53,15 +54,22 @@ final class WithLockAdvisor extends AdmissionAdvisor {
 
     private final Calls calls;
     private final Supplier<Elections> elections;
+    private final Supplier<Optional<JobObserver>> observer;
     private final Consumer<String> names;
     private final AnnotationTexts texts;
     private final Map<MethodClassKey, Lock> locks = new ConcurrentHashMap<>();
 
     /** @param names receives the name in each annotation before its first lock is built */
-    WithLockAdvisor(ObjectProvider<Elections> elections, Consumer<String> names, AnnotationTexts texts, Calls calls) {
+    WithLockAdvisor(
+            ObjectProvider<Elections> elections,
+            ObjectProvider<JobObserver> observers,
+            Consumer<String> names,
+            AnnotationTexts texts,
+            Calls calls) {
         this.calls = calls;
         this.names = names;
         this.elections = SingletonSupplier.of(elections::getObject);
+        this.observer = SingletonSupplier.of(() -> observers.stream().findFirst());
         this.texts = texts;
         setAdvice((MethodInterceptor) this::invoke);
         // A follower takes no lock, and the lock outlasts the transaction.
@@ -140,9 +148,11 @@ final class WithLockAdvisor extends AdmissionAdvisor {
                 + lock.key.map(key -> "/" + key(lock, key, bean, call)).orElse("");
         EarlierReads reads = followsReads(call, name) ? new EarlierReads() : null;
         Object result = calls.proceed(call, (caller, transactions) -> admit(lock, name, caller, transactions));
-        if (reads != null) {
-            reads.warnUnlessFenced(lock.method);
+        String stale = reads == null || reads.areFenced() ? null : ClassUtils.getQualifiedMethodName(lock.method);
+        if (stale != null) {
+            EarlierReads.warn(stale);
         }
+        observer.get().ifPresent(test -> test.locked(name, stale));
         return result;
     }
 

@@ -15,7 +15,7 @@ final class CapturedJobs implements JobObserver {
     private final Map<String, RunWork> jobs = new ConcurrentHashMap<>();
 
     @Override
-    public void declared(String election, String job, RunWork work, boolean isGuardedAsItIs) {
+    public void declared(String election, String job, RunWork work, Policies policies, boolean isGuardedAsItIs) {
         jobs.put(job, work);
     }
 

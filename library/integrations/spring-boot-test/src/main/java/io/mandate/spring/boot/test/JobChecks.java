@@ -2,9 +2,11 @@ package io.mandate.spring.boot.test;
 
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
+import io.mandate.election.RunWork;
 import io.mandate.election.Term;
+import io.mandate.testkit.job.CheckedJob;
 import io.mandate.testkit.job.JobCheck;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.junit.jupiter.api.function.Executable;
 
 /**
@@ -24,7 +26,8 @@ public final class JobChecks {
 
     /**
      * Pauses and crashes the job's leader at each step, lets a successor run the slot, and asserts. The test must not
-     * be {@code @Transactional}, because the job has to see what the set-up has written.
+     * be {@code @Transactional}, because the job has to see what the set-up has written. The job's {@code missedRuns},
+     * {@code failedRuns} and {@code attemptsMax} apply, so a job fails if they lose its slot.
      *
      * <p>A job that is {@linkplain io.mandate.spring.boot.LeaderScheduled#guarded guarded as it is} may be cut off half
      * done. It is {@linkplain JobCheck#verifyFence checked for what it promises}: the replaced leader changes nothing.
@@ -32,19 +35,42 @@ public final class JobChecks {
      * @param job the job's name, which is {@code beanName.methodName} by default, or {@code ELECTION/NAME}
      * @param setUp brings your tables and mocks to their state before a run; it runs before each trial
      * @param assertion throws unless the job has had its effect exactly once
-     * @throws AssertionError naming the step, and the statements that have escaped the guard with their lines
+     * @throws AssertionError naming the step, and the statements that have escaped the guard with their lines; or
+     *     saying that the check cannot judge, because leader and successor share the application's beans
      */
     public JobCheck.Report verify(String job, Executable setUp, Executable assertion) {
+        return verify(job, CheckedJob::of, setUp, assertion);
+    }
+
+    /**
+     * Runs the check as {@link #verify} does, on your word that the job's beans keep no flag, lock or cache of done
+     * work. Use this if {@code verify} cannot judge a job because of something that real instances share too, such as a
+     * directory or another service.
+     *
+     * @since 0.1
+     */
+    public JobCheck.Report verifyStateless(String job, Executable setUp, Executable assertion) {
+        return verify(job, work -> CheckedJob.perInstance(() -> work), setUp, assertion);
+    }
+
+    private JobCheck.Report verify(
+            String job, Function<RunWork, CheckedJob> instances, Executable setUp, Executable assertion) {
         ObservedJobs.Job found = jobs.named(job);
         try (ContextStore store = new ContextStore();
                 Election election = Election.on(store)
                         .name(found.election())
                         .shutdownHook(false)
                         .join()) {
-            Supplier<Term> terms = () -> nextTerm(election);
+            CheckedJob checked = instances
+                    .apply(found.work())
+                    .name(found.name())
+                    .terms(() -> nextTerm(election))
+                    .missedRuns(found.policies().missedRuns())
+                    .failedRuns(found.policies().failedRuns())
+                    .attemptsMax(found.policies().attemptsMax());
             return found.isGuardedAsItIs()
-                    ? jobs.check.verifyFence(found.name(), terms, found.work(), setUp, assertion)
-                    : jobs.check.verify(found.name(), terms, found.work(), setUp, assertion);
+                    ? jobs.check.verifyFence(checked, setUp, assertion)
+                    : jobs.check.verify(checked, setUp, assertion);
         } finally {
             // The application needs a later term than those of the check, or guards would refuse it in the next test.
             leadership.handOver(found.election());

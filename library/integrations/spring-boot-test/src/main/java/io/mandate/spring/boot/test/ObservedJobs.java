@@ -6,13 +6,14 @@ import io.mandate.testkit.job.JobCheck;
 import java.sql.Connection;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the application's scheduled jobs so that {@link JobChecks} can find them by name, and wraps the
  * application's JDBC connections so that a {@link JobCheck} sees their statements. Thread-safe.
  */
 final class ObservedJobs implements JobObserver {
-    record Job(String election, String name, RunWork work, boolean isGuardedAsItIs) {
+    record Job(String election, String name, RunWork work, Policies policies, boolean isGuardedAsItIs) {
         @Override
         public String toString() {
             return election + "/" + name;
@@ -23,13 +24,18 @@ final class ObservedJobs implements JobObserver {
     private final List<Job> jobs = new CopyOnWriteArrayList<>();
 
     @Override
-    public void declared(String election, String job, RunWork work, boolean isGuardedAsItIs) {
-        jobs.add(new Job(election, job, work, isGuardedAsItIs));
+    public void declared(String election, String job, RunWork work, Policies policies, boolean isGuardedAsItIs) {
+        jobs.add(new Job(election, job, work, policies, isGuardedAsItIs));
     }
 
     @Override
     public Connection opened(Connection connection) {
         return check.observe(connection);
+    }
+
+    @Override
+    public void locked(String lock, @Nullable String staleMethod) {
+        check.observeLock(lock, staleMethod);
     }
 
     Job named(String name) {

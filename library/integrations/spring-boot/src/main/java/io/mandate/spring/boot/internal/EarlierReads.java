@@ -3,12 +3,10 @@ package io.mandate.spring.boot.internal;
 import io.mandate.election.spi.Snapshots;
 import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.spring.boot.internal.jpa.EarlierEntities;
-import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /**
  * Warns when a {@code @WithLock} method may see stale data, because its thread had a database snapshot or loaded JPA
@@ -33,7 +31,7 @@ public final class EarlierReads {
 
     /** Whether this thread has entities or a snapshot. */
     public static boolean exist() {
-        return EarlierEntities.exist()
+        return EarlierEntities.mayBeOutdated()
                 || (TransactionSynchronizationManager.isActualTransactionActive()
                         && TransactionSynchronizationManager.getResourceMap().values().stream()
                                 .anyMatch(each -> each instanceof ConnectionHolder holder && hasSnapshot(holder)));
@@ -44,17 +42,20 @@ public final class EarlierReads {
             // A question would make a lazy proxy connect before the application has chosen its database.
             return holder.getConnectionHandle() != null
                     && !holder.getConnection().toString().startsWith("Lazy Connection")
-                    && Snapshots.mayHaveBegun(holder.getConnection());
+                    && Snapshots.hasBegun(holder.getConnection());
         } catch (SQLException broken) {
             // The application's next statement reports that.
             return false;
         }
     }
 
-    /** Warns unless this thread has passed a fence since this object was made. */
-    public void warnUnlessFenced(Method locked) {
-        if (FENCES.get().get() == fencesBefore) {
-            WARNING.log("method=" + ClassUtils.getQualifiedMethodName(locked));
-        }
+    /** Whether this thread has passed a fence since this object was made. */
+    public boolean areFenced() {
+        return FENCES.get().get() != fencesBefore;
+    }
+
+    /** Logs the warning, once for each method. */
+    public static void warn(String method) {
+        WARNING.log("method=" + method);
     }
 }

@@ -1,16 +1,29 @@
 package io.mandate.spring.boot.internal;
 
+import io.mandate.election.FailedRuns;
+import io.mandate.election.MissedRuns;
 import io.mandate.election.RunWork;
 import java.sql.Connection;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A hook for the test starter. If a bean of this type exists, it is told of each scheduled job and may wrap each JDBC
  * connection, so that a test can pause a job between two statements.
  */
 public interface JobObserver {
+    /** The settings of a job that decide whether a slot is repeated. */
+    record Policies(MissedRuns missedRuns, FailedRuns failedRuns, int attemptsMax) {}
+
     /** Learns of a job at the application's start. */
-    void declared(String election, String job, RunWork work, boolean isGuardedAsItIs);
+    void declared(String election, String job, RunWork work, Policies policies, boolean isGuardedAsItIs);
 
     /** Returns what the application gets in place of a connection that it has opened. */
     Connection opened(Connection connection);
+
+    /**
+     * Learns that a {@code @WithLock} method has returned on this thread.
+     *
+     * @param staleMethod its name if it had a snapshot or entities from before the lock, and otherwise null
+     */
+    default void locked(String lock, @Nullable String staleMethod) {}
 }

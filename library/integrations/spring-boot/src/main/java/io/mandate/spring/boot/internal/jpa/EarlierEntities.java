@@ -4,6 +4,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.function.Predicate;
 import javax.sql.DataSource;
 import org.springframework.orm.jpa.EntityManagerFactoryInfo;
 import org.springframework.orm.jpa.EntityManagerHolder;
@@ -28,12 +29,20 @@ public final class EarlierEntities {
 
     /** Whether Hibernate has entities in a persistence context of this thread. */
     public static boolean exist() {
+        return anySession(session -> SessionRefresh.hasEntities(session));
+    }
+
+    /** Whether another transaction can have changed one of those entities, as it cannot a new one. */
+    public static boolean mayBeOutdated() {
+        return anySession(session -> SessionRefresh.mayBeOutdated(session));
+    }
+
+    private static boolean anySession(Predicate<Object> test) {
         return JPA
                 && HIBERNATE
                 && TransactionSynchronizationManager.getResourceMap().values().stream()
                         .anyMatch(resource -> resource instanceof EntityManagerHolder holder
-                                && SessionRefresh.hasEntities(
-                                        holder.getEntityManager().getDelegate()));
+                                && test.test(holder.getEntityManager().getDelegate()));
     }
 
     /**

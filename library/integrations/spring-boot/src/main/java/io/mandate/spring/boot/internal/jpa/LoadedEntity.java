@@ -55,6 +55,11 @@ record LoadedEntity(SessionImplementor session, Object entity, EntityEntry entry
         return entry.getLockMode() == LockMode.WRITE;
     }
 
+    /** Whether this transaction has written or locked the entity's row, so that no other one can change the row. */
+    boolean isLocked() {
+        return isWritten() || entry.getLockMode() == LockMode.PESSIMISTIC_WRITE;
+    }
+
     boolean isChanged() {
         EntityPersister persister = entry.getPersister();
         Values values = new Values(session);

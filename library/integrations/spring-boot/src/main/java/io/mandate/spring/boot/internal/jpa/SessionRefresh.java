@@ -72,6 +72,13 @@ final class SessionRefresh {
         return session instanceof Session known && known.getStatistics().getEntityCount() > 0;
     }
 
+    static boolean mayBeOutdated(Object session) {
+        return session instanceof SessionImplementor known
+                && Stream.of(known.getPersistenceContext().reentrantSafeEntityEntries())
+                        .map(each -> new LoadedEntity(known, each.getKey(), each.getValue()))
+                        .anyMatch(each -> each.hasRow() && !each.isLocked());
+    }
+
     void run(Connection fenced) throws SQLException {
         boolean isFirst = !hasRun;
         hasRun = true;
