@@ -53,6 +53,14 @@ class JobsOnMySqlTest {
     }
 
     @Test
+    void theCheckUsesTheSettingsOfTheAnnotation() {
+        assertThat(failureOf("run-once", none -> shop.insert(shop.jdbc, 1)))
+                .contains("The slot is lost", "Set missedRuns to CATCH_UP");
+        assertThat(failureOf("one-attempt", none -> shop.insert(shop.jdbc, 1)))
+                .contains("The slot is lost", "Raise attemptsMax");
+    }
+
+    @Test
     @Tag("long")
     void aJobOfTwentyStatementsPasses() {
         Integer[] customers = IntStream.range(0, 20).boxed().toArray(Integer[]::new);

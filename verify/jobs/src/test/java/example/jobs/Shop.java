@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.mandate.election.MissedRuns;
 import io.mandate.election.Run;
 import io.mandate.election.job.Pieces;
 import io.mandate.spring.boot.CurrentTerm;
@@ -111,6 +112,11 @@ final class Shop implements AutoCloseable {
             body.accept(AT_ONCE);
         }
 
+        @GuardedJob(name = "one-attempt", cron = "@daily", attemptsMax = 1)
+        void oneAttempt() {
+            body.accept(AT_ONCE);
+        }
+
         @GuardedJob(name = "jpa-pieces", cron = "@daily")
         void jpaPieces(Pieces pieces) {
             body.accept(pieces);
@@ -138,6 +144,11 @@ final class Shop implements AutoCloseable {
 
         @LeaderScheduled(name = "unguarded", cron = "@daily")
         void unguarded() {
+            body.accept(AT_ONCE);
+        }
+
+        @LeaderScheduled(name = "catching-up", cron = "@daily", missedRuns = MissedRuns.CATCH_UP)
+        void catchingUp() {
             body.accept(AT_ONCE);
         }
 
@@ -183,6 +194,12 @@ final class Shop implements AutoCloseable {
 
         @WithLock(name = "ledger")
         public void lockedOnly(Runnable work) {
+            work.run();
+        }
+
+        /** A method is warned of only once, so a test of silence needs its own. */
+        @WithLock(name = "ledger")
+        public void lockedFirst(Runnable work) {
             work.run();
         }
 

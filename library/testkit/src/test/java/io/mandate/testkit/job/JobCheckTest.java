@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.Election;
+import io.mandate.election.FailedRuns;
+import io.mandate.election.MissedRuns;
 import io.mandate.election.RunWork;
 import io.mandate.election.Schedule;
 import io.mandate.election.guard.jdbc.JdbcGuard;
@@ -56,6 +58,10 @@ class JobCheckTest {
     }
 
     private JobCheck.Report verify(RunWork job) {
+        return verify(CheckedJob.of(job));
+    }
+
+    private JobCheck.Report verify(CheckedJob job) {
         return check.verify(
                 job,
                 () -> update("DELETE FROM due; INSERT INTO due VALUES (1)"),
@@ -68,6 +74,33 @@ class JobCheckTest {
                 verify(JdbcJob.guarded("bill", database, (connection, slot) -> update(connection, BILL)));
 
         assertThat(report.trials()).isEqualTo(2 * report.steps() + 1);
+    }
+
+    private CheckedJob idempotent() {
+        return CheckedJob.of(run -> update("MERGE INTO invoice KEY (customer) VALUES (1)"));
+    }
+
+    @Test
+    void aJobFailsIfItsSettingsDoNotRepeatARunThatWasCutOff() {
+        verify(idempotent().missedRuns(MissedRuns.LATEST).attemptsMax(2));
+
+        assertThatThrownBy(() -> verify(idempotent().missedRuns(MissedRuns.SKIP)))
+                .hasMessageContainingAll("crashes before step 1", "The slot is lost", "Set missedRuns to CATCH_UP");
+        assertThatThrownBy(() -> verify(idempotent().attemptsMax(1)))
+                .hasMessageContainingAll("The slot is lost", "Raise attemptsMax");
+    }
+
+    @Test
+    void aSuccessorIsRetriedOnlyAsTheSettingsAllow() {
+        RunWork failsOnce = run -> {
+            update("MERGE INTO invoice KEY (customer) VALUES (1" + (run.attempt() == 2 ? " / 0)" : ")"));
+        };
+        verify(CheckedJob.of(failsOnce).attemptsMax(3));
+
+        assertThatThrownBy(() -> verify(CheckedJob.of(failsOnce).attemptsMax(2)))
+                .hasMessageContaining("with attemptsMax = 2 is not retried");
+        assertThatThrownBy(() -> verify(CheckedJob.of(failsOnce).failedRuns(FailedRuns.NEXT_SLOT)))
+                .hasMessageContaining("with failedRuns = NEXT_SLOT is not retried");
     }
 
     @Test
