@@ -6,6 +6,7 @@ import io.mandate.election.RunWork;
 import io.mandate.election.Term;
 import io.mandate.testkit.internal.StoppedTerm;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -16,10 +17,12 @@ import java.util.function.Supplier;
  * @since 0.1
  */
 public final class CheckedJob {
+    private static final AtomicLong LAST_MILLIS = new AtomicLong();
+
     final Supplier<RunWork> works;
     final boolean sharesObjects;
     String name = "checked";
-    Supplier<Term> terms = () -> StoppedTerm.of("job-check", "instance", Trials.nextMillis());
+    Supplier<Term> terms = () -> StoppedTerm.of("job-check", "instance", nextMillis());
     MissedRuns missedRuns = MissedRuns.CATCH_UP;
     FailedRuns failedRuns = FailedRuns.RETRY;
     int attemptsMax = Integer.MAX_VALUE;
@@ -27,6 +30,11 @@ public final class CheckedJob {
     private CheckedJob(Supplier<RunWork> works, boolean sharesObjects) {
         this.works = works;
         this.sharesObjects = sharesObjects;
+    }
+
+    /** Returns a larger number at each call. It follows the clock, because a test's database can outlive its JVM. */
+    static long nextMillis() {
+        return LAST_MILLIS.updateAndGet(last -> Math.max(last + 1, System.currentTimeMillis()));
     }
 
     /** Returns a job whose leader and successor run the same object. */

@@ -180,7 +180,7 @@ final class ObservedConnection {
                         || type.getClassLoader() == null
                         || Proxy.isProxyClass(type)
                         || type.getName().startsWith(LIBRARY)
-                        || type.getName().startsWith("jdk.internal.reflect."))
+                        || type.getName().startsWith("jdk."))
                 .toList());
         return IntStream.range(1, callers.size())
                 .anyMatch(i -> Proxy.isProxyClass(callers.get(i - 1))

@@ -11,7 +11,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,7 +44,6 @@ final class Trials {
     private static final int ATTEMPTS_MAX = 4;
 
     private static final int ESCAPES_SHOWN_MAX = 10;
-    private static final AtomicLong LAST_MILLIS = new AtomicLong();
 
     private final CheckedJob job;
     private final Executable setUp;
@@ -68,11 +66,6 @@ final class Trials {
         this.setUp = setUp;
         this.assertion = assertion;
         this.activate = activate;
-    }
-
-    /** Returns a larger number at each call. It follows the clock, because a test's database can outlive its JVM. */
-    static long nextMillis() {
-        return LAST_MILLIS.updateAndGet(last -> Math.max(last + 1, System.currentTimeMillis()));
     }
 
     /** Returns the number of steps of an undisturbed run. */
@@ -310,7 +303,7 @@ final class Trials {
     private Instance begin(Instance leader) {
         RunWork work = job.works.get();
         runSetUp();
-        slot = Instant.ofEpochMilli(nextMillis());
+        slot = Instant.ofEpochMilli(CheckedJob.nextMillis());
         return start(leader, work, 1);
     }
 

@@ -150,7 +150,7 @@ final class WithLockAdvisor extends AdmissionAdvisor {
         Object result = calls.proceed(call, (caller, transactions) -> admit(lock, name, caller, transactions));
         String stale = reads == null || reads.areFenced() ? null : ClassUtils.getQualifiedMethodName(lock.method);
         if (stale != null) {
-            EarlierReads.warn(stale);
+            EarlierReads.warnOf(stale);
         }
         observer.get().ifPresent(test -> test.locked(name, stale));
         return result;

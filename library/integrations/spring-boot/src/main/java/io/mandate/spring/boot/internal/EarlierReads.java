@@ -55,7 +55,7 @@ public final class EarlierReads {
     }
 
     /** Logs the warning, once for each method. */
-    public static void warn(String method) {
+    public static void warnOf(String method) {
         WARNING.log("method=" + method);
     }
 }
