@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * cover them.
  *
  * <p>The listing keys serve as an index of the jobs, because some stores cannot list recursively, and would rewrite all
- * records together if they shared a directory. An operator's change also rewrites the listing key, so the leader needs
+ * records together if they shared a directory. An operator's change also rewrites the listing key, so a candidate needs
  * to watch only those.
  *
  * @param election the application's election, even if the job is spread and so has an election of its own
@@ -76,7 +76,7 @@ public record JobKeys(String election, String name) {
         return election.endsWith(SPREAD + job);
     }
 
-    /** An empty key that lists the job. An operator writes it again to tell the leader of a change. */
+    /** An empty key that lists the job. It is written again to tell the candidates of a change. */
     public String listing() {
         return listings(election) + name;
     }

@@ -78,6 +78,14 @@ record JobRequests(StoreLoop loop, Consumer<JobsEvent> jobs) {
         });
     }
 
+    /** If this is lost, each other candidate reads the job's record when it is the job's turn. */
+    void touchListing(JobKeys keys) {
+        loop.store()
+                .read(keys.listing())
+                .thenAccept(found -> found.ifPresent(
+                        listing -> loop.store().compareAndSet(listing.key(), listing.version(), "", 0)));
+    }
+
     private void ask(String job, long attempt, Supplier<CompletionStage<JobsEvent>> request) {
         try {
             request.get()

@@ -191,12 +191,19 @@ final class JobsDriver {
 
     /** Begins to follow what operators change, if the candidate leads and has a job. */
     private void followChanges() {
-        if (changes == null && !termIsOver() && !open.isEmpty()) {
+        if (!termIsOver() && !open.isEmpty()) {
+            changes().follow();
+        }
+    }
+
+    private JobChanges changes() {
+        if (changes == null) {
             // A schedule that is spread keeps its records under the election that it was started in.
             JobKeys any = open.values().iterator().next().settings.keys();
             changes = new JobChanges(
                     loop.lanes().polls(), scheduler, any.election(), job -> driver.on(new JobsEvent.Changed(job)));
         }
+        return changes;
     }
 
     /** One campaign, of one or more terms: turns what happens to the candidate into events for the work. */
@@ -242,8 +249,7 @@ final class JobsDriver {
         protected void ended() {
             driver.on(new JobsEvent.TermEnded());
             if (changes != null) {
-                changes.close();
-                changes = null;
+                changes.stopFollowing();
             }
             if (everyTerm != null) {
                 everyTerm.interrupt();
@@ -297,6 +303,18 @@ final class JobsDriver {
         @Override
         public void writeListing(JobsEffect.WriteListing effect) {
             requests.writeListing(schedule(effect.job()).settings.keys());
+        }
+
+        @Override
+        public void touchListing(JobsEffect.TouchListing effect) {
+            requests.touchListing(schedule(effect.job()).settings.keys());
+        }
+
+        @Override
+        public void readListings(JobsEffect.ReadListings effect) {
+            if (!open.isEmpty()) {
+                changes().read();
+            }
         }
 
         @Override

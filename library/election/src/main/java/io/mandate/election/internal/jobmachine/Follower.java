@@ -22,8 +22,8 @@ import java.util.Optional;
  *
  * <p>The leader may not have this job, as during a rollout, so the follower polls the job's records. It requests a
  * hand-over if the job is overdue and nobody runs it, or if its own schedule differs from the stored one and no leader
- * owns the job. While nothing is overdue, polling costs two reads after each slot, at most every five seconds and at
- * least every minute.
+ * owns the job. While nothing is overdue, polling costs two reads after each slot, at most every five seconds. Between
+ * the slots, the job rests until the {@link Sweep} wakes it.
  */
 record Follower(Records records, JobRules rules, Step step) {
     /** How late a slot must be to count as overdue. Even a newly elected leader claims it sooner. */
@@ -34,13 +34,13 @@ record Follower(Records records, JobRules rules, Step step) {
 
     private static final Duration FIRST_POLL = Duration.ofSeconds(1);
     private static final Duration BUSY_POLL = Duration.ofSeconds(5);
-    private static final Duration POLL_MAX = Duration.ofMinutes(1);
 
     JobState begin() {
         return attended(FIRST_POLL);
     }
 
     JobState poll(Following state) {
+        records.setOutdated(false);
         records.readBoth();
         return new Polling(state.overdue(), records.slot());
     }
@@ -67,14 +67,16 @@ record Follower(Records records, JobRules rules, Step step) {
             return new Registering(overdue);
         }
         Optional<Instant> due = rules.dueAt(job, now);
-        Duration left = due.map(at -> Duration.between(now, at).plus(GRACE)).orElse(POLL_MAX);
+        Duration left = due.map(at -> Duration.between(now, at).plus(GRACE)).orElse(Step.REST_MAX);
         boolean isOverdue = left.isNegative() || left.isZero();
         if (isOverdue || (due.isPresent() && rules.changesSchedule(job))) {
             records.findLeader(step.election);
             return new FindingLeader(overdue, job, isOverdue ? due : Optional.empty());
         }
-        return attended(
-                Collections.min(List.of(POLL_MAX, advanced ? Collections.max(List.of(left, BUSY_POLL)) : left)));
+        if (records.mayBeOutdated()) {
+            return attended(FIRST_POLL);
+        }
+        return attended(advanced ? Collections.max(List.of(left, BUSY_POLL)) : left);
     }
 
     private JobState leaderFound(FindingLeader state, long leader) {
@@ -113,6 +115,6 @@ record Follower(Records records, JobRules rules, Step step) {
     }
 
     private JobState attended(Duration pause) {
-        return new Following(new Overdue(null, step.now(), false), step.after(pause));
+        return new Following(new Overdue(null, step.now(), false), step.afterRest(pause));
     }
 }

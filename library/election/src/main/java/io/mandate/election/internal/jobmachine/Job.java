@@ -32,6 +32,10 @@ import org.jspecify.annotations.Nullable;
 final class Job {
     final JobSpec spec;
     final Records records;
+
+    /** The number of the last {@link Sweep} in which it was this job's turn. */
+    long lastTurn;
+
     private final JobRules rules;
     private final Step step;
     private final Predicate<Instant> mayBegin;
@@ -141,7 +145,21 @@ final class Job {
         records.setOutdated(true);
         if (state instanceof Waiting) {
             enter(leader().refresh());
+        } else if (state instanceof Following following) {
+            enter(follower.poll(following));
         }
+    }
+
+    /** Null unless the job waits for a time, and for nothing else. */
+    @Nullable
+    Moment restsUntil() {
+        return state instanceof Waiting || state instanceof Following ? wakeAt : null;
+    }
+
+    /** Whether the job, if left alone, may send no request by this time. */
+    boolean restsBeyond(Moment time) {
+        Moment until = restsUntil();
+        return until != null && (until.nanosSince(time) > 0 || (state instanceof Waiting waiting && waiting.paused()));
     }
 
     boolean mayResume() {

@@ -67,8 +67,7 @@ sealed interface JobState {
 
     record Taking(Instant decidedAt) implements Reads {}
 
-    /** A long wait is cut into several, between which the job's record is read. */
-    record Waiting(Instant until, Moment wakeAt, boolean refreshes) implements Timed {}
+    record Waiting(Instant until, Moment wakeAt, boolean paused) implements Timed {}
 
     record Refreshing() implements Reads {}
 

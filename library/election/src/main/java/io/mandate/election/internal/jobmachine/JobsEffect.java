@@ -25,6 +25,10 @@ public sealed interface JobsEffect {
 
         void writeListing(WriteListing effect);
 
+        void touchListing(TouchListing effect);
+
+        void readListings(ReadListings effect);
+
         void startWork(StartWork effect);
 
         void interrupt(Interrupt effect);
@@ -87,6 +91,22 @@ public sealed interface JobsEffect {
         @Override
         public void accept(Handler handler) {
             handler.writeListing(this);
+        }
+    }
+
+    /** Write the job's listing again, so that the other candidates read its record. */
+    record TouchListing(String job) implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.touchListing(this);
+        }
+    }
+
+    /** Read the listings of all jobs, and send {@link JobsEvent.Changed} for each that has changed. */
+    record ReadListings() implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.readListings(this);
         }
     }
 

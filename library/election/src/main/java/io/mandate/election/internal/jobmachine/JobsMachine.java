@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * of its own. Confined to one thread at a time.
  *
  * <p>Each {@link Job} has a {@link JobState}, which changes as {@link Transitions} lists. In a term its {@link Leader}
- * runs the slots, and otherwise its {@link Follower} watches them. The {@link HandOver} reads those states.
+ * runs the slots, and otherwise its {@link Follower} watches them. The {@link HandOver} and the {@link Sweep} read
+ * those states.
  *
  * <p>Decisions that depend on all jobs, such as releasing the term, are deferred to an immediate tick. Many jobs that
  * end together then need only one pass, and closing a job and starting its replacement does not end the term.
@@ -28,6 +29,7 @@ public final class JobsMachine {
     private final Events events = new Events();
     private final Step step;
     private final HandOver handOver;
+    private final Sweep sweep;
     private final Duration drainTimeout;
     private @Nullable JobTerm term;
     private boolean termWorkRuns;
@@ -40,6 +42,7 @@ public final class JobsMachine {
     public JobsMachine(String election, Duration ttl, Duration drainTimeout, RandomGenerator random) {
         this.step = new Step(election, ttl, random);
         this.handOver = new HandOver(jobs.values(), step);
+        this.sweep = new Sweep(jobs.values(), step);
         this.drainTimeout = drainTimeout;
     }
 
@@ -56,6 +59,7 @@ public final class JobsMachine {
         Moment planned = wakeAt;
         event.accept(events);
         wakeBy(unsettled ? now : handOver.wakeAt());
+        wakeBy(sweep.plan());
         if (wakeAt != null && !wakeAt.equals(planned)) {
             effects.add(new JobsEffect.WakeAt(wakeAt));
         }
@@ -151,6 +155,7 @@ public final class JobsMachine {
         @Override
         public void termBegan(JobsEvent.TermBegan event) {
             handOver.termBegan();
+            sweep.termChanged(true);
             term = event.term();
             changeAll(job -> job.termChanged(term));
             unsettled = true;
@@ -176,6 +181,7 @@ public final class JobsMachine {
         @Override
         public void termEnded(JobsEvent.TermEnded event) {
             handOver.termEnded();
+            sweep.termChanged(false);
             term = null;
             changeAll(job -> job.termChanged(null));
             unsettled = true;
@@ -258,6 +264,7 @@ public final class JobsMachine {
                     change(job, JobsMachine.this::drain);
                 }
             }
+            sweep.advance().forEach(outdated -> change(outdated, Job::changed));
             if (unsettled || step.isDue(handOver.wakeAt())) {
                 settle();
             }

@@ -48,12 +48,6 @@ import java.util.function.Predicate;
  * @param mayBegin whether the hand-over allows a run that became due at a time
  */
 record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step step, Predicate<Instant> mayBegin) {
-    /**
-     * The longest timer, after which the job's record is read again: the wall clock may have been set, or a
-     * notification lost.
-     */
-    private static final Duration POLL_MAX = Duration.ofSeconds(30);
-
     /** How often to check whether the term of another election still has the job. */
     private static final Duration OTHER_HOLDER_POLL = Duration.ofSeconds(2);
 
@@ -174,15 +168,15 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         if (records.mayBeOutdated()) {
             return refresh();
         }
-        Duration left = Duration.between(now(), rest.until());
-        boolean isFar = left.compareTo(POLL_MAX) > 0;
-        Duration pause = isFar ? POLL_MAX : left.isNegative() ? Duration.ZERO : left;
         return new Waiting(
-                rest.until(), step.after(pause), isFar || stored().control().paused());
+                rest.until(),
+                step.afterRest(Duration.between(now(), rest.until())),
+                stored().control().paused());
     }
 
+    /** A pause may have ended a moment ago, so the record is read before slots are counted as paused. */
     JobState woke(Waiting state) {
-        return state.refreshes() ? refresh() : decide(now());
+        return state.paused() && !(rules.step(stored(), now()) instanceof JobStep.Rest) ? refresh() : decide(now());
     }
 
     JobState refresh() {

@@ -222,8 +222,13 @@ final class Records {
     }
 
     private Optional<Answer> written(Write<?> write, Optional<Entry> entry) {
+        Optional<JobRecord.Holder> before = job().map(JobRecord::holder);
         boolean written = write.isIn(entry);
         complete(write.record);
+        if (written && before.isPresent() && !hasScheduleOf(before.get())) {
+            // A follower with the former schedule has to bring it back if this candidate leaves.
+            step.add(new JobsEffect.TouchListing(name));
+        }
         if (entry.isEmpty()) {
             report(log -> log.recordDeleted(write.record.key));
             listed = false;
@@ -231,6 +236,10 @@ final class Records {
             return Optional.empty();
         }
         return Optional.of(new Answer(written, 0));
+    }
+
+    private boolean hasScheduleOf(JobRecord.Holder holder) {
+        return job().orElseThrow().holder().schedule().equals(holder.schedule());
     }
 
     Answer leaderFound(long token) {

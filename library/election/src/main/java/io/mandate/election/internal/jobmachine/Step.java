@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * that collects the effects, and the election's settings. One instance is reused for all events.
  */
 final class Step {
+    /** The longest timer of a job, which keeps its nanoseconds from overflowing. */
+    static final Duration REST_MAX = Duration.ofDays(366);
+
     final String election;
     final Duration ttl;
     final RandomGenerator random;
@@ -42,6 +45,11 @@ final class Step {
 
     Moment after(Duration pause) {
         return now.plusNanos(pause.toNanos());
+    }
+
+    /** As {@link #after}, for a pause that may be negative or endless. */
+    Moment afterRest(Duration pause) {
+        return pause.isNegative() ? now : after(pause.compareTo(REST_MAX) < 0 ? pause : REST_MAX);
     }
 
     boolean isDue(@Nullable Moment when) {
