@@ -74,6 +74,9 @@ final class RunConnection {
     /** Makes this the transaction of the slot or a piece, and runs work unless an operation with this id is done. */
     void once(String operationId, GuardedAction<Connection> work) throws Exception {
         hasHadUnit = true;
+        if (fence.inPieces && fence.run.attempt() > 1 && RunThread.unwatched(() -> isKnownAsDone(operationId))) {
+            return;
+        }
         Fenced fenced = state instanceof Fenced already ? already : RunThread.unwatched(this::enterFence);
         fence.unit = new RunFence.Unit();
         state = new Fenced(fenced.transaction, fenced.lane, fenced.home, fenced.hiddenCommits, fence.unit);
@@ -88,6 +91,25 @@ final class RunConnection {
         } finally {
             inOperation = false;
         }
+    }
+
+    /** Asks on the piece's own connection, because no other one is sure to lead to its tenant. */
+    private boolean isKnownAsDone(String operationId) throws SQLException {
+        try {
+            return state instanceof Fresh fresh
+                    && canBeginAgain(fresh)
+                    && fence.database
+                            .lanesOf(source)
+                            .isKnownAsDone(operationId, fence.run.term(), real, fresh.settings);
+        } catch (SQLException failure) {
+            fence.fenceFailure = failure;
+            throw failure;
+        }
+    }
+
+    /** A wrapper of the data source may have begun the transaction, with settings that are unknown here. */
+    private boolean canBeginAgain(Fresh fresh) throws SQLException {
+        return !(fresh.settings.isEmpty() && Boolean.TRUE.equals(DriverInternals.hasBegunTransaction(real)));
     }
 
     Fenced enterFence() throws SQLException {
@@ -105,9 +127,7 @@ final class RunConnection {
 
     private GuardedTransaction enter(int lane) throws SQLException {
         Lanes lanes = fence.database.lanesOf(source);
-        // A wrapper of the data source may have begun the transaction, with settings that are unknown here.
-        if (state instanceof Fresh fresh
-                && !(fresh.settings.isEmpty() && Boolean.TRUE.equals(DriverInternals.hasBegunTransaction(real)))) {
+        if (state instanceof Fresh fresh && canBeginAgain(fresh)) {
             return lanes.enterFirst(lane, fence.run.term(), real, fresh.settings);
         }
         if (lane > 0 || !hasHadUnit) {

@@ -10,6 +10,7 @@ import io.mandate.election.internal.sql.SqlFailures;
 import io.mandate.election.internal.sql.Transaction;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
@@ -75,6 +76,18 @@ public final class Lanes {
     /** Returns the lanes of the same resource in another data source. */
     public Lanes on(DataSource other) {
         return new Lanes(new GuardedResource(other, resource.options), createsTables);
+    }
+
+    /**
+     * Returns true if an operation is known to have committed, and writes nothing. The transaction has done nothing but
+     * its settings, and may be committed and begun again.
+     */
+    public boolean isKnownAsDone(String operationId, Term term, Connection connection, List<Settings> settings)
+            throws SQLException {
+        term.requireValid(Duration.ZERO);
+        FenceTable fence = FenceTable.of(connection, resource.schema, resource.options);
+        return unfinishedToken != term.token()
+                && new OperationLookup(fence, resource.schema, settings).isDone(term, operationId);
     }
 
     /** Fences a transaction that has done nothing but its settings, and so can be committed and begun again. */
