@@ -14,7 +14,10 @@ import io.mandate.election.internal.work.RunPool;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.sql.Connection;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Objects;
+import java.util.Set;
+import java.util.WeakHashMap;
 import javax.sql.DataSource;
 
 /** Starts a guarded job without a framework. */
@@ -47,6 +50,10 @@ public final class JdbcJob {
     }
 
     private interface Pooled extends RunWork, RunPool.Wanted {}
+
+    /** The data sources whose tables an earlier job has checked. If those are gone, the next run creates them. */
+    private static final Set<DataSource> PREPARED =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     private JdbcJob() {}
 
@@ -130,7 +137,10 @@ public final class JdbcJob {
 
     private static GuardedRuns runsOf(String name, WatchedDataSource dataSource) {
         JdbcGuard guard = GuardedRuns.guardOf(name, JdbcGuard.on(dataSource.unwatched()));
-        guard.createTables();
+        if (!PREPARED.contains(dataSource.unwatched())) {
+            guard.createTables();
+            PREPARED.add(dataSource.unwatched());
+        }
         GuardedRuns.Transactions transactions = work -> {
             try (Transaction transaction = Transaction.begin(dataSource, null)) {
                 work.run(transaction.connection());

@@ -7,6 +7,8 @@ import io.mandate.election.Run;
 import io.mandate.election.RunWork;
 import io.mandate.election.guard.FixedTerm;
 import io.mandate.election.guard.OutcomeUnknownException;
+import io.mandate.election.internal.Proxies;
+import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -19,6 +21,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.h2.jdbc.JdbcConnection;
@@ -94,6 +97,26 @@ class JdbcJobTest {
 
         assertThatThrownBy(() -> run(job)).hasMessageContainingAll("1 of its pieces", "'broken'", "no paper");
         assertThat(ids()).containsExactly(2);
+    }
+
+    @Test
+    void onlyTheFirstJobOfADataSourceChecksTheTablesAndARunCreatesThemIfTheyAreGone() throws Exception {
+        AtomicInteger connections = new AtomicInteger();
+        DataSource counting = Proxies.of(DataSource.class, (method, arguments) -> {
+            connections.incrementAndGet();
+            return Proxies.forward(((WatchedDataSource) database).unwatched(), method, arguments);
+        });
+        JdbcJob.guarded("mail", counting, (connection, slot) -> {});
+        assertThat(connections.getAndSet(0)).isPositive();
+        try (Connection own = database.getConnection();
+                Statement statement = own.createStatement()) {
+            statement.execute("DROP TABLE mandate_fence, mandate_operation");
+        }
+
+        RunWork second = JdbcJob.guarded("bill", counting, (connection, slot) -> insert(connection, 1));
+        assertThat(connections).hasValue(0);
+        run(second);
+        assertThat(ids()).containsExactly(1);
     }
 
     /** Only the stream's other thread writes. */
