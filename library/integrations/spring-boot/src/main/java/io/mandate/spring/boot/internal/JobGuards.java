@@ -36,6 +36,7 @@ public final class JobGuards {
     private final boolean createsTables;
     private final boolean jobsRun;
     private final Set<String> names = ConcurrentHashMap.newKeySet();
+    private final Set<DataSource> withTables = ConcurrentHashMap.newKeySet();
 
     /** @param jobsRun false if jobs are turned off, so that they need no database */
     public JobGuards(
@@ -85,8 +86,9 @@ public final class JobGuards {
         JdbcGuard guard = GuardedRuns.guardOf(job, settings.apply(dataSource));
         GuardedRuns runs = new GuardedRuns(guard, watched, transactions, null);
         try {
-            if (createsTables) {
+            if (createsTables && !withTables.contains(dataSource)) {
                 runs.createTables();
+                withTables.add(dataSource);
             }
         } catch (GuardException failure) {
             if (!SqlStates.isOutage(failure)) {
