@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One write to a record is in flight at a time. Changes that arrive meanwhile are combined into the next write.
  *
- * <p>A write normally first reads the record and the leases of the changed keys. It uses cached copies instead if the
- * only lease involved is this client's, and the store can check that lease as a precondition of the write. An outdated
+ * <p>A write normally first reads the record and the leases of the changed keys. If the store can check a lease as a
+ * precondition of the write, cached copies are used instead, unless a lease of another client is involved. An outdated
  * copy then costs one extra request.
  */
 final class Keys {
@@ -342,9 +342,9 @@ final class Keys {
             Optional<CasStore.Witness> precondition = involved.size() == 1
                     ? leases.precondition(involved.iterator().next())
                     : Optional.empty();
-            return precondition.isEmpty()
+            return precondition.isEmpty() && !involved.isEmpty()
                     ? readAndWrite(changes, named, last)
-                    : write(changes, last, precondition.get())
+                    : write(changes, last, false, precondition.orElse(null))
                             .thenCompose(written -> written
                                     ? CompletableFuture.completedFuture(true)
                                     : readAndWrite(changes, named, last));
@@ -362,7 +362,7 @@ final class Keys {
                             unshared.add(name);
                         }
                         return leases.endedAmong(replacedLeases(found.keys, changes, named))
-                                .thenCompose(ended -> write(changes, found, null));
+                                .thenCompose(ended -> write(changes, found, true, null));
                     });
         }
 
@@ -372,9 +372,9 @@ final class Keys {
             return leasesOf(keys, entry -> changed.contains(entry.key()), except);
         }
 
-        /** @param precondition null if the record has just been read; otherwise only a write proves the answers */
+        /** @param isFresh whether the record has just been read; otherwise only a write proves the answers */
         private CompletableFuture<Boolean> write(
-                List<Change<?>> changes, Found found, CasStore.@Nullable Witness precondition) {
+                List<Change<?>> changes, Found found, boolean isFresh, CasStore.@Nullable Witness precondition) {
             KeysRecord next =
                     found.keys.without(entry -> entry.leaseId() != 0 && leases.isKnownToHaveEnded(entry.leaseId()));
             List<Runnable> answers = new ArrayList<>();
@@ -387,10 +387,10 @@ final class Keys {
                 }
             }
             if (!writes || next.equals(found.keys)) {
-                if (precondition == null) {
+                if (isFresh) {
                     answers.forEach(Runnable::run);
                 }
-                return CompletableFuture.completedFuture(precondition == null);
+                return CompletableFuture.completedFuture(isFresh);
             }
             KeysRecord written = next;
             String content = written.content();

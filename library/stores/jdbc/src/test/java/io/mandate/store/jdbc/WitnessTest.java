@@ -65,6 +65,24 @@ class WitnessTest {
     }
 
     @Test
+    void aKeyWithoutALeaseIsChangedByOneStatementUnlessAnotherClientHasChangedIt() throws Exception {
+        long first = put("plain/k", 0);
+        statements.clear();
+        CasResult second = Answers.get(store.compareAndSet("plain/k", first, "second", 0));
+        assertThat(statements).containsExactly("UPDATE");
+
+        long known = ((CasResult.Written) second).entry().version();
+        CasResult.Written foreign = (CasResult.Written) Answers.get(other.compareAndSet("plain/k", known, "other", 0));
+        assertThat(Answers.get(store.compareAndSet("plain/k", known, "late", 0)))
+                .isEqualTo(new CasResult.Refused(foreign.entry()));
+
+        known = foreign.entry().version();
+        foreign = (CasResult.Written) Answers.get(other.compareAndSet("plain/k", known, "again", 0));
+        assertThat(Answers.get(store.compareAndSet("plain/k", foreign.entry().version(), "in time", 0)))
+                .isInstanceOf(CasResult.Written.class);
+    }
+
+    @Test
     void noKeyIsPutOnALeaseThatAnotherClientHasRevoked() throws Exception {
         long lease = leaseThatHasUsed("revoked/k");
         other.revoke(lease).toCompletableFuture().join();
