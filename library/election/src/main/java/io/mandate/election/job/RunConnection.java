@@ -82,7 +82,7 @@ final class RunConnection {
         state = new Fenced(fenced.transaction, fenced.lane, fenced.home, fenced.hiddenCommits, fence.unit);
         inOperation = true;
         try {
-            fenced.transaction.once(operationId, same -> {
+            fenced.transaction.onceAlone(operationId, same -> {
                 work.run(same);
                 fenced.home.enter();
                 return "";

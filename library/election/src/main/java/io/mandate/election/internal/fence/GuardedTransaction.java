@@ -79,9 +79,19 @@ public final class GuardedTransaction {
 
     /** Runs an operation unless one with this id has committed, and returns its result. */
     public String once(String operationId, GuardedWork<Connection, String> operation) throws Exception {
+        return once(operationId, operation, fenced().passage.isGuardsOwn());
+    }
+
+    /** As {@link #once}, for the only operation of a transaction that cannot commit without {@link #confirm}. */
+    public void onceAlone(String operationId, GuardedWork<Connection, String> operation) throws Exception {
+        once(operationId, operation, true);
+    }
+
+    private String once(String operationId, GuardedWork<Connection, String> operation, boolean mayPostpone)
+            throws Exception {
         Fenced fenced = fenced();
         Operations.Outcome outcome =
-                resource.operations.unlessDone(fenced.connection, fenced.passage, operationId, operation);
+                resource.operations.unlessDone(fenced.connection, fenced.passage, operationId, operation, mayPostpone);
         if (outcome.postponed() != null) {
             state = new Fenced(fenced.connection, fenced.passage, outcome.postponed());
         }

@@ -30,7 +30,7 @@ final class Operations {
      * The result of an operation.
      *
      * @param postponed the INSERT that records it, if that is left to {@link Fencing#unmark} to save a request. That
-     *     happens only in the guard's own transactions on PostgreSQL
+     *     happens only on PostgreSQL
      */
     record Outcome(String result, @Nullable Sql postponed) {}
 
@@ -54,10 +54,15 @@ final class Operations {
     /**
      * Returns the result of an operation, which is run and recorded unless it was before.
      *
+     * @param mayPostpone whether the transaction has no further operation, and cannot commit without its confirmation
      * @throws IllegalStateException if the operation runs within itself
      */
     Outcome unlessDone(
-            Connection connection, Passage passage, String operationId, GuardedWork<Connection, String> operation)
+            Connection connection,
+            Passage passage,
+            String operationId,
+            GuardedWork<Connection, String> operation,
+            boolean mayPostpone)
             throws Exception {
         OperationTable table = new OperationTable(
                 FenceTable.of(connection, schema, options), schema.table(connection, OperationTable.NAME));
@@ -86,7 +91,7 @@ final class Operations {
         long token = passage.term().token();
         Sql insert =
                 table.inserting(operationId, found.last() + 1, token, retention.base() + found.nowMillis(), result);
-        boolean postpones = passage.isGuardsOwn() && PostgresServer.has(table.fence());
+        boolean postpones = mayPostpone && PostgresServer.has(table.fence());
         if (!postpones) {
             record(table, passage, insert);
         }
