@@ -35,6 +35,9 @@ record Follower(Records records, JobRules rules, Step step) {
     private static final Duration FIRST_POLL = Duration.ofSeconds(1);
     private static final Duration BUSY_POLL = Duration.ofSeconds(5);
 
+    /** Polls are rounded up to a multiple of this, so that jobs that are due together share their requests. */
+    private static final long GRID_NANOS = 200_000_000;
+
     JobState begin() {
         return attended(FIRST_POLL);
     }
@@ -115,6 +118,10 @@ record Follower(Records records, JobRules rules, Step step) {
     }
 
     private JobState attended(Duration pause) {
-        return new Following(new Overdue(null, step.now(), false), step.afterRest(pause));
+        return new Following(new Overdue(null, step.now(), false), onGrid(step.afterRest(pause)));
+    }
+
+    private static Moment onGrid(Moment time) {
+        return time.plusNanos(Math.floorMod(-time.monotonicNanos(), GRID_NANOS));
     }
 }
