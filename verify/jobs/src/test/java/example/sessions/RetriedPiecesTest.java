@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /** A retry skips exactly the pieces that have committed, and does not write to do so. */
-@Tag("integration")
+@Tag("servers")
 @Timeout(120)
 class RetriedPiecesTest {
     private final List<String> prepared = new ArrayList<>();
