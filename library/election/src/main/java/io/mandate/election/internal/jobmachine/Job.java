@@ -2,6 +2,7 @@ package io.mandate.election.internal.jobmachine;
 
 import io.mandate.election.internal.jobmachine.JobState.Beginning;
 import io.mandate.election.internal.jobmachine.JobState.Claiming;
+import io.mandate.election.internal.jobmachine.JobState.Deferred;
 import io.mandate.election.internal.jobmachine.JobState.Delayed;
 import io.mandate.election.internal.jobmachine.JobState.Following;
 import io.mandate.election.internal.jobmachine.JobState.Follows;
@@ -98,6 +99,18 @@ final class Job {
         }
     }
 
+    /** As {@link #termChanged} for a job that rests as a follower, but the job is taken only after a pause. */
+    void defer(JobTerm term, Duration pause) {
+        leader = new Leader(spec, term, records, rules, step, mayBegin);
+        records.setOutdated(false);
+        enter(new Deferred(step.after(pause)));
+    }
+
+    /** Whether the job, as a follower, has seen nothing that is due by this time. */
+    boolean followsUntil(Moment time) {
+        return !closing && state instanceof Following && restsBeyond(time);
+    }
+
     private void takeRole(@Nullable JobTerm term) {
         records.abandon();
         records.setOutdated(false);
@@ -132,7 +145,7 @@ final class Job {
             start(term);
         } else if (state instanceof Following following) {
             enter(follower.poll(following));
-        } else if (state instanceof Yielding) {
+        } else if (state instanceof Yielding || state instanceof Deferred) {
             enter(leader().read());
         } else if (state instanceof Waiting waiting) {
             enter(leader().woke(waiting));

@@ -58,6 +58,9 @@ sealed interface JobState {
 
     record FindingHolder(Overdue overdue, JobRecord job, Optional<Instant> due, long leader) implements Follows {}
 
+    /** A term has begun, and the job lets those that are due use the store first. */
+    record Deferred(Moment wakeAt) implements Timed {}
+
     record Reading() implements Reads {}
 
     /** A term of another election has taken the job, which is spread on some candidates and not on others. */

@@ -23,6 +23,11 @@ import org.jspecify.annotations.Nullable;
  * end together then need only one pass, and closing a job and starting its replacement does not end the term.
  */
 public final class JobsMachine {
+    /** When a term begins, the jobs that may be due within this time have the store to themselves for a moment. */
+    private static final Duration DUE_SOON = Duration.ofSeconds(15);
+
+    private static final Duration HEAD_START = Duration.ofMillis(500);
+
     /** The open jobs by name, in the order of their opening. */
     private final Map<String, Job> jobs = new LinkedHashMap<>();
 
@@ -118,6 +123,19 @@ public final class JobsMachine {
         jobs.values().forEach(job -> change(job, transition));
     }
 
+    /** Taking a job is a write. A run that the last leader has left must not wait behind hundreds of those. */
+    private void takeJobs(JobTerm begun) {
+        Moment soon = step.after(DUE_SOON);
+        boolean anyIsDue = jobs.values().stream().anyMatch(job -> job.hasStarted() && !job.followsUntil(soon));
+        changeAll(job -> {
+            if (anyIsDue && job.followsUntil(soon)) {
+                job.defer(begun, HEAD_START);
+            } else {
+                job.termChanged(begun);
+            }
+        });
+    }
+
     private List<Job> jobsThat(Predicate<Job> wanted) {
         return jobs.values().stream().filter(wanted).toList();
     }
@@ -157,7 +175,7 @@ public final class JobsMachine {
             handOver.termBegan();
             sweep.termChanged(true);
             term = event.term();
-            changeAll(job -> job.termChanged(term));
+            takeJobs(event.term());
             unsettled = true;
         }
 

@@ -3,6 +3,7 @@ package io.mandate.election.internal.jobmachine;
 import io.mandate.election.internal.jobmachine.JobState.Beginning;
 import io.mandate.election.internal.jobmachine.JobState.CheckingHolder;
 import io.mandate.election.internal.jobmachine.JobState.Claiming;
+import io.mandate.election.internal.jobmachine.JobState.Deferred;
 import io.mandate.election.internal.jobmachine.JobState.Delayed;
 import io.mandate.election.internal.jobmachine.JobState.FindingHolder;
 import io.mandate.election.internal.jobmachine.JobState.FindingLeader;
@@ -43,12 +44,13 @@ final class Transitions {
             from(Unready.class, Delayed.class),
             from(Delayed.class, Following.class, Reading.class),
             // A follower watches.
-            from(Following.class, Polling.class),
+            from(Following.class, Polling.class, Deferred.class),
             from(Polling.class, Following.class, Registering.class, FindingLeader.class),
             from(Registering.class, Following.class, FindingLeader.class),
             from(FindingLeader.class, Following.class, FindingHolder.class),
             from(FindingHolder.class, Following.class),
             // A leader takes the job, and waits for a slot.
+            from(Deferred.class, Reading.class),
             from(Reading.class, Taking.class, CheckingHolder.class),
             from(CheckingHolder.class, Taking.class, Yielding.class),
             from(Yielding.class, Reading.class),

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.JobRun;
+import io.mandate.election.Schedule;
 import io.mandate.election.ScheduleHealth;
 import io.mandate.election.internal.Refusal;
 import io.mandate.election.internal.schedule.JobStep;
 import io.mandate.election.spi.Frameworks;
 import io.mandate.election.store.StoreException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -86,6 +88,22 @@ class JobTransitionsTest {
                             .answerAll(),
                     "Following Polling Following",
                     ""),
+            new Story(
+                    "a new leader takes a job that is not due after one that may be",
+                    script -> script.with(Schedule.fixedRate(Duration.ofHours(1)))
+                            .open("a", true)
+                            .with(Schedule.fixedRate(Duration.ofSeconds(10)))
+                            .open("b", true)
+                            .second(1)
+                            .answerAll()
+                            .forget()
+                            .second(10)
+                            .lead()
+                            .answerAll()
+                            .second(11)
+                            .answerAll(),
+                    "Following Deferred Reading Taking Waiting",
+                    "StartWork"),
             new Story(
                     "a follower checks the holder's election",
                     script -> script.open("a", true)
