@@ -6,6 +6,7 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,11 +68,13 @@ final class RunHistoryText {
         List<NumberedRun> runs = new ArrayList<>();
         long number = 0;
         Instant slot = Instant.EPOCH;
+        // Most distances are equal, and parsing one takes longer than the rest of its run.
+        Map<String, Duration> distances = new HashMap<>();
         try {
             for (String text : fields.get(0).split(",", -1)) {
                 Iterator<String> words = List.of(text.split(" ", -1)).iterator();
                 number -= Long.parseLong(words.next());
-                slot = Times.possible(slot.minus(Duration.parse(words.next())));
+                slot = Times.possible(slot.minus(distances.computeIfAbsent(words.next(), Duration::parse)));
                 runs.add(new NumberedRun(number, run(slot, words, fields)));
             }
         } catch (ArithmeticException | DateTimeException | IndexOutOfBoundsException | NoSuchElementException other) {

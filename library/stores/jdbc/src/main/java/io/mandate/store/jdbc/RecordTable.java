@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * statement, so its result is the same at every isolation level from READ COMMITTED up. Immutable.
  */
 final class RecordTable {
+    private static final Pattern NOT_PRINTABLE = Pattern.compile("[^ -~]");
+
     /** The arguments of a compare-and-set. */
     record Write(
             String name,
@@ -98,7 +101,7 @@ final class RecordTable {
                 statement.setString(1, next.stored());
                 statement.setBytes(2, write.content.getBytes(StandardCharsets.UTF_8));
                 // Any character set has these characters, and a summary is for people only.
-                statement.setString(3, write.summary.replaceAll("[^ -~]", "?"));
+                statement.setString(3, NOT_PRINTABLE.matcher(write.summary).replaceAll("?"));
                 statement.setString(4, name);
                 int place = 5;
                 if (!creates) {
