@@ -1,6 +1,8 @@
 package io.mandate.election.job;
 
+import io.mandate.election.Run;
 import io.mandate.election.guard.GuardedAction;
+import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.fence.FenceHome;
 import io.mandate.election.internal.fence.GuardedTransaction;
 import io.mandate.election.internal.fence.Lanes;
@@ -12,6 +14,7 @@ import io.mandate.election.job.RunThread.Rule;
 import io.mandate.election.spi.jdbc.CallerWarning;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
@@ -44,6 +47,9 @@ final class RunConnection {
             "job-has-committed-early",
             "a call within the job's transaction has committed, so writes can be lost or happen twice",
             "remove COMMIT and DDL from its procedures and prepared texts");
+
+    /** Between the leader, which sets a slot's time, and the database, which records its commits. */
+    private static final Duration CLOCK_ERROR_MAX = Duration.ofMinutes(1);
 
     final RunThread thread;
     final Connection real;
@@ -83,6 +89,7 @@ final class RunConnection {
         inOperation = true;
         try {
             fenced.transaction.onceAlone(operationId, same -> {
+                requireRecords(fenced.transaction);
                 work.run(same);
                 fenced.home.enter();
                 return "";
@@ -90,6 +97,16 @@ final class RunConnection {
             fenced.home.leave();
         } finally {
             inOperation = false;
+        }
+    }
+
+    /** Later slots may have run since the first attempt, and pushed the records of this slot's commits out. */
+    private void requireRecords(GuardedTransaction transaction) throws SQLException {
+        Run run = fence.run;
+        if (RunSignals.of(run).filter(RunSignals::isResumed).isPresent()
+                && transaction.mayHaveForgottenSince(run.slot().minus(CLOCK_ERROR_MAX))) {
+            throw new IllegalStateException("job '" + run.job() + "' cannot tell what has committed for " + run.slot()
+                    + ", because it keeps only its last " + Pieces.PIECES_MAX + " commits: complete that slot by hand");
         }
     }
 
@@ -102,7 +119,7 @@ final class RunConnection {
                             .lanesOf(source)
                             .isKnownAsDone(operationId, fence.run.term(), real, fresh.settings);
         } catch (SQLException failure) {
-            fence.fenceFailure = failure;
+            fence.failureToBegin = failure;
             throw failure;
         }
     }

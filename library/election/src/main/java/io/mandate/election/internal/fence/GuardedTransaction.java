@@ -9,6 +9,7 @@ import io.mandate.election.internal.sql.Transaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,6 +97,15 @@ public final class GuardedTransaction {
             state = new Fenced(fenced.connection, fenced.passage, outcome.postponed());
         }
         return outcome.result();
+    }
+
+    /** Returns whether the records of operations that committed after a time may have been deleted as too many. */
+    public boolean mayHaveForgottenSince(Instant time) throws SQLException {
+        Connection connection = fenced().connection;
+        FenceTable table = FenceTable.of(connection, resource.schema, resource.options);
+        OperationTable.Found kept =
+                new OperationTable(table, resource.schema.table(connection, OperationTable.NAME)).find("none");
+        return kept.first() > 1 && kept.firstMillis() % Retention.TIMES > time.toEpochMilli();
     }
 
     /** Notes a rollback to a savepoint that is older than the fence. */

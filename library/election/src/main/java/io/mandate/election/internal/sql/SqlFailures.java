@@ -50,8 +50,8 @@ public final class SqlFailures {
     private static final List<String> REFUSED_STATEMENTS =
             List.of("0A", "21", "22", "25006", "3F", "42", "44", "45", "55P03", "HYT00");
 
-    /** Errors of MySQL with a general state: a lock timeout, and a read-only server (2). */
-    private static final Set<Integer> OUTAGES_OF_MYSQL = Set.of(1205, 1290, 1836);
+    /** Errors of MySQL with a general state: a server that is read-only by an option, or by its mode. */
+    private static final Set<Integer> READ_ONLY_MYSQL = Set.of(1290, 1836);
 
     /** More than frameworks wrap around an SQLException; bounds the search if causes form a ring. */
     private static final int CAUSES_MAX = 16;
@@ -72,10 +72,15 @@ public final class SqlFailures {
     public static boolean mayPass(Throwable failure) {
         return SqlStates.isOutage(failure)
                 || isConflict(failure)
-                || hasCause(failure, Set.of("55P03", "HYT00", "25006")::contains)
-                || causes(failure)
-                        .anyMatch(cause ->
-                                cause instanceof SQLException sql && OUTAGES_OF_MYSQL.contains(sql.getErrorCode()));
+                || hasCause(failure, Set.of("55P03", "HYT00")::contains)
+                || takesNoWrites(failure);
+    }
+
+    /** True if the server is read-only, as a former primary is, also if a framework has wrapped the failure. */
+    public static boolean takesNoWrites(Throwable failure) {
+        return causes(failure)
+                .anyMatch(cause -> cause instanceof SQLException sql
+                        && (isReadOnly(sql) || READ_ONLY_MYSQL.contains(sql.getErrorCode())));
     }
 
     static boolean hasCause(Throwable failure, Class<? extends Throwable> type) {

@@ -1,0 +1,138 @@
+package io.mandate.election.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.mandate.election.Run;
+import io.mandate.election.RunWork;
+import io.mandate.election.guard.FixedTerm;
+import io.mandate.election.internal.DatabaseOutageException;
+import io.mandate.election.internal.Proxies;
+import io.mandate.election.internal.RunSignals;
+import io.mandate.election.internal.SetbackException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
+import java.sql.Statement;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.h2.jdbc.JdbcConnection;
+import org.h2.jdbcx.JdbcDataSource;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** What a guarded job tells its schedule of a failure: an outage, a setback, or its own. */
+class FailuresOfARunTest {
+    private static final Instant SLOT = Instant.parse("2026-03-01T03:00:00Z");
+
+    private final DataSource database;
+    private final Run first = new Run(FixedTerm.of(1), "bill", SLOT, 1, false);
+    private final Run second = new Run(first.term(), "bill", SLOT, 2, false);
+    private @Nullable SQLException refusal;
+
+    FailuresOfARunTest() {
+        JdbcDataSource h2 = new JdbcDataSource();
+        h2.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+        database = JdbcJob.watch(Proxies.of(DataSource.class, (method, arguments) -> {
+            if (refusal != null && method.getName().equals("getConnection")) {
+                throw refusal;
+            }
+            return Proxies.forward(h2, method, arguments);
+        }));
+    }
+
+    private RunWork throwing(SQLException failure) {
+        return JdbcJob.guarded("bill", database, (connection, slot) -> {
+            throw failure;
+        });
+    }
+
+    @Test
+    void aRunThatGetsNoConnectionHasMetAnOutageWhateverTheDriverSays() {
+        RunWork whole = JdbcJob.guarded("bill", database, (connection, slot) -> {});
+        RunWork inPieces = JdbcJob.guardedInPieces("bill", database, (pieces, slot) -> database.getConnection());
+        refusal = new SQLException("the password has expired", "28000");
+
+        assertThatThrownBy(() -> whole.run(first)).isInstanceOf(DatabaseOutageException.class);
+        assertThatThrownBy(() -> inPieces.run(first)).isInstanceOf(DatabaseOutageException.class);
+    }
+
+    @Test
+    void aTriggersRefusalIsTheJobsOwnFailureWhateverItsClass() {
+        SQLException asOnMariaDb = new SQLTransientConnectionException("negative amount", "45000");
+
+        assertThatThrownBy(() -> throwing(asOnMariaDb).run(first)).isSameAs(asOnMariaDb);
+    }
+
+    @Test
+    void aLostConnectionOrConflictIsASetback() {
+        RunWork endsItsSession = JdbcJob.guarded("bill", database, (connection, slot) -> {
+            connection.unwrap(JdbcConnection.class).close();
+            throw new IllegalStateException("hides the cause");
+        });
+
+        assertThatThrownBy(() -> endsItsSession.run(first)).isInstanceOf(SetbackException.class);
+        assertThatThrownBy(() -> throwing(new SQLException("deadlock", "40P01")).run(first))
+                .isInstanceOf(SetbackException.class);
+    }
+
+    private RunWork secondTenantMeets(SQLException failure) {
+        return JdbcJob.guardedInPieces("bill", database, (pieces, slot) -> {
+            refusal = null;
+            pieces.once("first tenant", connection -> {});
+            refusal = failure;
+            pieces.once("second tenant", connection -> {});
+        });
+    }
+
+    @Test
+    void aTenantThatIsDownIsNoOutageOfTheOthersButAReadOnlyServerIs() {
+        RunWork down = secondTenantMeets(new SQLException("refused", "08001"));
+        RunWork readOnly = secondTenantMeets(new SQLException("read-only", "25006"));
+
+        assertThatThrownBy(() -> down.run(first)).isInstanceOf(SetbackException.class);
+        assertThatThrownBy(() -> down.run(second)).isInstanceOf(SetbackException.class);
+        assertThatThrownBy(() -> readOnly.run(second)).isInstanceOf(DatabaseOutageException.class);
+    }
+
+    @Test
+    void aResumedSlotWhoseRecordsMayBeGoneRunsNoPieceAgain() throws Exception {
+        List<String> ran = new ArrayList<>();
+        RunWork job = JdbcJob.guardedInPieces("bill", database, (pieces, slot) -> {
+            for (String piece : List.of("a", "b")) {
+                pieces.once(piece, connection -> ran.add(piece));
+            }
+        });
+        job.run(first);
+        try (Connection own = database.getConnection();
+                Statement purge = own.createStatement()) {
+            purge.execute("DELETE FROM mandate_operation WHERE operation_number = 1");
+        }
+        RunSignals resumed = new Resumed();
+        resumed.open(second);
+
+        assertThatThrownBy(() -> job.run(second)).hasMessageContaining("cannot tell what has committed for " + SLOT);
+
+        resumed.close(second);
+        assertThat(ran).containsExactly("a", "b");
+    }
+
+    private static final class Resumed extends RunSignals {
+        @Override
+        public void waits(boolean beforeWork) {}
+
+        @Override
+        public void goesOn() {}
+
+        @Override
+        public void advanced() {}
+
+        @Override
+        public boolean isResumed() {
+            return true;
+        }
+    }
+}
