@@ -145,6 +145,7 @@ class ElectionMetricsTest {
 
         await(1, "job.runs", "result", "failed");
         await(2, "job.failures");
+        await(2, "job.given.up");
         eventually(
                 "a closed job is not overdue",
                 () -> registry.find("mandate.client.job.overdue").gauge() == null);
