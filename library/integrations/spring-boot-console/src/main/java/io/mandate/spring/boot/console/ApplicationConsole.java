@@ -6,10 +6,9 @@ import io.mandate.console.store.StoreConsole;
 import io.mandate.console.view.Fields;
 import io.mandate.console.view.Query;
 import java.net.HttpURLConnection;
-import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Supplier;
-import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
-import org.springframework.util.MimeType;
 import org.springframework.util.MimeTypeUtils;
 import org.springframework.web.util.HtmlUtils;
 
@@ -30,7 +29,7 @@ final class ApplicationConsole implements AutoCloseable {
     }
 
     /** Serves the page, or what the page asks for. The page holds no data, so a link from anywhere may open it. */
-    WebEndpointResponse<byte[]> read(Exchange exchange) {
+    Answer read(Exchange exchange) {
         return switch (exchange.parameter("ask")) {
             case "view" ->
                 data(
@@ -42,8 +41,7 @@ final class ApplicationConsole implements AutoCloseable {
             case "csrf" -> data(exchange, () -> exchange.csrf().get().json());
             default ->
                 respond(
-                        exchange,
-                        WebEndpointResponse.STATUS_OK,
+                        HttpURLConnection.HTTP_OK,
                         ConsoleFiles.page(HtmlUtils.htmlEscape("./" + lastSegment(exchange))));
         };
     }
@@ -55,18 +53,17 @@ final class ApplicationConsole implements AutoCloseable {
     }
 
     /** Serves a file of the page, and leads from a trailing slash to the page. */
-    WebEndpointResponse<byte[]> part(Exchange exchange, String... segments) {
+    Answer part(Exchange exchange, String... segments) {
         String name = String.join("/", segments);
         if (name.isEmpty()) {
-            exchange.responseHeaders().accept("Location", "../" + lastSegment(exchange));
-            return new WebEndpointResponse<>(HttpURLConnection.HTTP_SEE_OTHER);
+            return new Answer(HttpURLConnection.HTTP_SEE_OTHER, Map.of("Location", "../" + lastSegment(exchange)), "");
         }
         return ConsoleFiles.part(name)
-                .map(file -> respond(exchange, WebEndpointResponse.STATUS_OK, file))
-                .orElseGet(() -> new WebEndpointResponse<>(WebEndpointResponse.STATUS_NOT_FOUND));
+                .map(file -> respond(HttpURLConnection.HTTP_OK, file))
+                .orElseGet(() -> new Answer(HttpURLConnection.HTTP_NOT_FOUND, Map.of(), ""));
     }
 
-    WebEndpointResponse<byte[]> steer(Exchange exchange, String election, String job, String action) {
+    Answer steer(Exchange exchange, String election, String job, String action) {
         return data(exchange, () -> {
             if (!allowsActions) {
                 throw new Refusal(
@@ -78,13 +75,13 @@ final class ApplicationConsole implements AutoCloseable {
         });
     }
 
-    private static WebEndpointResponse<byte[]> data(Exchange exchange, Supplier<String> json) {
+    private static Answer data(Exchange exchange, Supplier<String> json) {
         try {
             exchange.requireOwnPage();
-            return respond(exchange, WebEndpointResponse.STATUS_OK, json(json.get()));
+            return respond(HttpURLConnection.HTTP_OK, json(json.get()));
         } catch (Refusal refused) {
             Fields error = new Fields().with("message", String.valueOf(refused.getMessage()));
-            return respond(exchange, refused.status(), json(error.json()));
+            return respond(refused.status(), json(error.json()));
         }
     }
 
@@ -93,11 +90,11 @@ final class ApplicationConsole implements AutoCloseable {
     }
 
     /** By the header {@code Mandate-Console}, the page tells these answers from those of a login or a proxy. */
-    private static WebEndpointResponse<byte[]> respond(Exchange exchange, int status, ConsoleFiles.Content body) {
-        ConsoleFiles.HEADERS.forEach(exchange.responseHeaders());
-        exchange.responseHeaders().accept("Mandate-Console", "1");
-        return new WebEndpointResponse<>(
-                body.text().getBytes(StandardCharsets.UTF_8), status, MimeType.valueOf(body.type()));
+    private static Answer respond(int status, ConsoleFiles.Content body) {
+        Map<String, String> headers = new HashMap<>(ConsoleFiles.HEADERS);
+        headers.put("Mandate-Console", "1");
+        headers.put("Content-Type", body.type());
+        return new Answer(status, headers, body.text());
     }
 
     @Override

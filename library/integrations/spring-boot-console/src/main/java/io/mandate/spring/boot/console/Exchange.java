@@ -4,13 +4,12 @@ import io.mandate.console.store.Refusal;
 import io.mandate.console.view.Fields;
 import java.net.URI;
 import java.util.Objects;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of an HTTP request and its response that the console needs, independent of Spring MVC and WebFlux.
+ * The parts of an HTTP request that the console needs, independent of Spring MVC and WebFlux.
  *
  * @param uri as the application sees it, after the forwarded headers that it trusts
  * @param csrf the header and the token that Spring Security expects of an action, if any; may block
@@ -19,8 +18,7 @@ record Exchange(
         URI uri,
         Function<String, @Nullable String> headers,
         Function<String, @Nullable String> parameters,
-        Supplier<Fields> csrf,
-        BiConsumer<String, String> responseHeaders) {
+        Supplier<Fields> csrf) {
 
     String parameter(String name) {
         return Objects.requireNonNullElse(parameters.apply(name), "");

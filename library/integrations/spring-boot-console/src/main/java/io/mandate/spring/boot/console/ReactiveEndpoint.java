@@ -10,6 +10,7 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.http.server.reactive.ServerHttpRequest;
+import org.springframework.http.server.reactive.ServerHttpResponse;
 import org.springframework.security.web.server.csrf.CsrfToken;
 import org.springframework.util.MimeTypeUtils;
 import org.springframework.web.server.ServerWebExchange;
@@ -26,23 +27,36 @@ class ReactiveEndpoint {
     }
 
     @ReadOperation(produces = MimeTypeUtils.ALL_VALUE)
-    public Mono<WebEndpointResponse<byte[]>> read() {
-        return blocking(exchange -> console.read(exchange));
+    public Mono<WebEndpointResponse<Void>> read() {
+        return serve(exchange -> console.read(exchange));
     }
 
     @ReadOperation(produces = MimeTypeUtils.ALL_VALUE)
-    public Mono<WebEndpointResponse<byte[]>> part(@Selector(match = Selector.Match.ALL_REMAINING) String... part) {
-        return blocking(exchange -> console.part(exchange, part));
+    public Mono<WebEndpointResponse<Void>> part(@Selector(match = Selector.Match.ALL_REMAINING) String... part) {
+        return serve(exchange -> console.part(exchange, part));
     }
 
     @WriteOperation
-    public Mono<WebEndpointResponse<byte[]>> steer(String election, String name, String action) {
-        return blocking(exchange -> console.steer(exchange, election, name, action));
+    public Mono<WebEndpointResponse<Void>> steer(String election, String name, String action) {
+        return serve(exchange -> console.steer(exchange, election, name, action));
     }
 
-    private static <T> Mono<T> blocking(Function<Exchange, T> answer) {
-        return Mono.deferContextual(context -> Mono.just(answer.apply(exchange(context.get(ServerWebExchange.class)))))
+    /** Writes the answer, and leaves the actuator no body to encode. The handler may block. */
+    private static Mono<WebEndpointResponse<Void>> serve(Function<Exchange, Answer> handler) {
+        return Mono.deferContextual(context -> {
+                    ServerWebExchange present = context.get(ServerWebExchange.class);
+                    return write(handler.apply(exchange(present)), present.getResponse());
+                })
                 .subscribeOn(Schedulers.boundedElastic());
+    }
+
+    private static Mono<WebEndpointResponse<Void>> write(Answer answer, ServerHttpResponse response) {
+        byte[] body = answer.body();
+        response.setRawStatusCode(answer.status());
+        answer.headers().forEach(response.getHeaders()::set);
+        response.getHeaders().setContentLength(body.length);
+        return response.writeWith(Mono.just(response.bufferFactory().wrap(body)))
+                .thenReturn(new WebEndpointResponse<>(answer.status()));
     }
 
     private static Exchange exchange(ServerWebExchange present) {
@@ -51,8 +65,7 @@ class ReactiveEndpoint {
                 request.getURI(),
                 request.getHeaders()::getFirst,
                 request.getQueryParams()::getFirst,
-                () -> csrf(present.getAttribute("org.springframework.security.web.server.csrf.CsrfToken")),
-                present.getResponse().getHeaders()::set);
+                () -> csrf(present.getAttribute("org.springframework.security.web.server.csrf.CsrfToken")));
     }
 
     /** Without Spring Security the attribute is null, and its class is not loaded. */

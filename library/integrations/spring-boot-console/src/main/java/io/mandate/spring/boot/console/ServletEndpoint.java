@@ -3,7 +3,9 @@ package io.mandate.spring.boot.console;
 import io.mandate.console.view.Fields;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
@@ -27,30 +29,44 @@ class ServletEndpoint {
     }
 
     @ReadOperation(produces = MimeTypeUtils.ALL_VALUE)
-    public WebEndpointResponse<byte[]> read() {
-        return console.read(exchange());
+    public WebEndpointResponse<Void> read() {
+        return serve(console::read);
     }
 
     @ReadOperation(produces = MimeTypeUtils.ALL_VALUE)
-    public WebEndpointResponse<byte[]> part(@Selector(match = Selector.Match.ALL_REMAINING) String... part) {
-        return console.part(exchange(), part);
+    public WebEndpointResponse<Void> part(@Selector(match = Selector.Match.ALL_REMAINING) String... part) {
+        return serve(exchange -> console.part(exchange, part));
     }
 
     @WriteOperation
-    public WebEndpointResponse<byte[]> steer(String election, String name, String action) {
-        return console.steer(exchange(), election, name, action);
+    public WebEndpointResponse<Void> steer(String election, String name, String action) {
+        return serve(exchange -> console.steer(exchange, election, name, action));
     }
 
-    private static Exchange exchange() {
+    /** Writes the answer, and leaves the actuator no body to convert. */
+    private static WebEndpointResponse<Void> serve(Function<Exchange, Answer> handler) {
         ServletRequestAttributes present = (ServletRequestAttributes) RequestContextHolder.currentRequestAttributes();
-        HttpServletRequest request = present.getRequest();
+        Answer answer = handler.apply(exchange(present.getRequest()));
         HttpServletResponse response = Objects.requireNonNull(present.getResponse());
+        byte[] body = answer.body();
+        response.setStatus(answer.status());
+        answer.headers().forEach(response::setHeader);
+        response.setContentLength(body.length);
+        try {
+            response.getOutputStream().write(body);
+            response.flushBuffer();
+        } catch (IOException disconnected) {
+            // The browser has left, and nobody reads the answer.
+        }
+        return new WebEndpointResponse<>(answer.status());
+    }
+
+    private static Exchange exchange(HttpServletRequest request) {
         return new Exchange(
                 new ServletServerHttpRequest(request).getURI(),
                 request::getHeader,
                 request::getParameter,
-                () -> csrf(request.getAttribute("org.springframework.security.web.csrf.CsrfToken")),
-                response::setHeader);
+                () -> csrf(request.getAttribute("org.springframework.security.web.csrf.CsrfToken")));
     }
 
     /** Without Spring Security the attribute is null, and its class is not loaded. */

@@ -3,6 +3,8 @@ package io.mandate.spring.boot.console.shop;
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.mandate.election.Election;
 import io.mandate.election.ElectionRuntime;
 import io.mandate.election.Jobs;
@@ -28,6 +30,14 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.http.MediaType;
+import org.springframework.http.codec.ServerCodecConfigurer;
+import org.springframework.http.codec.json.Jackson2JsonDecoder;
+import org.springframework.http.codec.json.Jackson2JsonEncoder;
+import org.springframework.http.converter.HttpMessageConverter;
+import org.springframework.http.converter.json.MappingJackson2HttpMessageConverter;
+import org.springframework.web.reactive.config.WebFluxConfigurer;
+import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
 /** The console over HTTP, behind the default rules of Spring Security, in Spring MVC and WebFlux. */
 @Tag("slow")
@@ -70,12 +80,37 @@ class ApplicationConsoleTest {
         void bill() {}
     }
 
+    /** Puts a JSON converter first that claims every type, and that expects an envelope around each request. */
+    static class OwnJson implements WebMvcConfigurer {
+        static ObjectMapper mapper() {
+            return new ObjectMapper().enable(DeserializationFeature.UNWRAP_ROOT_VALUE);
+        }
+
+        @Override
+        public void extendMessageConverters(List<HttpMessageConverter<?>> converters) {
+            MappingJackson2HttpMessageConverter json = new MappingJackson2HttpMessageConverter(mapper());
+            json.setSupportedMediaTypes(List.of(MediaType.APPLICATION_JSON, MediaType.ALL));
+            converters.add(0, json);
+        }
+    }
+
+    /** Leaves WebFlux no codec but that for JSON. */
+    static class OwnCodecs implements WebFluxConfigurer {
+        @Override
+        public void configureHttpMessageCodecs(ServerCodecConfigurer codecs) {
+            codecs.registerDefaults(false);
+            codecs.customCodecs().register(new Jackson2JsonEncoder(OwnJson.mapper()));
+            codecs.customCodecs().register(new Jackson2JsonDecoder(OwnJson.mapper()));
+        }
+    }
+
     private final HttpClient client =
             HttpClient.newBuilder().cookieHandler(new CookieManager()).build();
+    private final SpringApplicationBuilder application = new SpringApplicationBuilder(Shop.class);
     private String page = "";
 
     private ConfigurableApplicationContext start(String stack, String path, String... properties) {
-        ConfigurableApplicationContext context = new SpringApplicationBuilder(Shop.class)
+        ConfigurableApplicationContext context = application
                 .properties(
                         "spring.main.web-application-type=" + stack,
                         "spring.main.banner-mode=off",
@@ -106,12 +141,15 @@ class ApplicationConsoleTest {
     }
 
     private HttpRequest.Builder pause(String election) throws Exception {
+        return post("", "{\"election\":\"" + election + "\",\"name\":\"bill\",\"action\":\"PAUSE\"}");
+    }
+
+    private HttpRequest.Builder post(String query, String body) throws Exception {
         String token = send(request("?ask=csrf")).replaceFirst(".*'token':'(.*)'.*", "$1");
-        return request("")
+        return request(query)
                 .header("Content-Type", "application/json")
                 .header("X-CSRF-TOKEN", token)
-                .POST(HttpRequest.BodyPublishers.ofString(
-                        "{\"election\":\"" + election + "\",\"name\":\"bill\",\"action\":\"PAUSE\"}"));
+                .POST(HttpRequest.BodyPublishers.ofString(body));
     }
 
     private String awaitJob() {
@@ -186,6 +224,31 @@ class ApplicationConsoleTest {
 
             assertThat(send(pause("shop"), "Origin", page.replace("/manage/jobs", "")))
                     .startsWith("200");
+            assertThat(isPaused(context)).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"servlet", "reactive"})
+    void needsNoneOfTheApplicationsConverters(String stack) throws Exception {
+        application.sources(OwnJson.class, OwnCodecs.class);
+        try (ConfigurableApplicationContext context = start(
+                stack, "/actuator/mandateconsole", EXPOSED, "management.endpoint.mandateconsole.access=unrestricted")) {
+            assertThat(send(request(""), "Accept", "text/html"))
+                    .startsWith("200")
+                    .contains("text/html", "<script");
+            assertThat(send(request("/main.js"))).startsWith("200").contains("text/javascript", "import ");
+            assertThat(awaitJob())
+                    .startsWith("200")
+                    .contains("application/json")
+                    .endsWith("}");
+            assertThat(send(post("?election=other&name=bill&action=PAUSE", "")))
+                    .startsWith("403")
+                    .contains("{'message':");
+
+            assertThat(send(post("?election=shop&name=bill&action=PAUSE", "")))
+                    .startsWith("200")
+                    .endsWith(" {}");
             assertThat(isPaused(context)).isTrue();
         }
     }
