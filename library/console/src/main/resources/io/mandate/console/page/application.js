@@ -14,10 +14,10 @@ export async function steer(request, signal) {
   const csrf = await send({ ask: 'csrf' }, signal);
   if (!csrf.ok) return csrf;
   const { header, token } = await csrf.json();
-  const post = (value) => send({}, signal, {
+  // The action is in the query, because the application's JSON converter would read a body by its own rules.
+  const post = (value) => send(request, signal, {
     method: 'POST',
     headers: { 'content-type': 'application/json', ...(header && { [header]: value }) },
-    body: JSON.stringify(request),
   });
   const answer = await post(token);
   const cookie = /(?:^|; )XSRF-TOKEN=([^;]+)/.exec(document.cookie);
