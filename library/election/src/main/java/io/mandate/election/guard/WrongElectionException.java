@@ -3,6 +3,7 @@ package io.mandate.election.guard;
 import io.mandate.election.Term;
 import io.mandate.election.internal.Refusal;
 import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermOrigin;
 
 /** Thrown if a guard refuses a write because the resource belongs to another election. Nothing was written. */
 public final class WrongElectionException extends GuardException {
@@ -16,8 +17,8 @@ public final class WrongElectionException extends GuardException {
     public WrongElectionException(String resource, String owner, Term term) {
         super(
                 "write to " + resource + " refused, nothing was written: it is guarded by election '" + owner
-                        + "', not by '" + term.election() + "', and tokens of two elections cannot be compared; give"
-                        + " each its own resource. After a rename, with --former-name, " + Refusal.REMEDY,
+                        + "', not by '" + term.election() + "', and tokens of two elections cannot be compared; "
+                        + remedy(owner, term),
                 null);
     }
 
@@ -25,6 +26,23 @@ public final class WrongElectionException extends GuardException {
     WrongElectionException(String resource, String owner, long largestToken, Term term) {
         this(resource, owner, term);
         TermAccess.stateOf(term)
-                .refused(new Refusal(resource, term.token(), largestToken, "election " + owner, true, getClass()));
+                .refused(new Refusal(
+                        resource,
+                        term.token(),
+                        largestToken,
+                        "election " + owner,
+                        true,
+                        getClass(),
+                        remedy(owner, term)));
+    }
+
+    /** A move to another name closes the former election, and so stops whatever else has remained in it. */
+    private static String remedy(String owner, Term term) {
+        if (TermOrigin.isWithin(owner, term.election()) || TermOrigin.isWithin(term.election(), owner)) {
+            return "give each election its own resource, or after a change of spreading, " + Refusal.REMEDY;
+        }
+        return "do this work in that election, or give it its own resource; a guarded job gets one by another name."
+                + " Only if nothing uses that election any more, as after a rename, move it with --former-name or"
+                + " mandate.move.former-election";
     }
 }

@@ -8,14 +8,26 @@ package io.mandate.election.internal;
  *     if an ordinary successor may have written
  * @param suspect whether the likely cause is a replaced or restored store, rather than a paused leader
  * @param thrown the class of the exception that the guard throws
+ * @param remedy the advice if the refusal is suspect
  */
-public record Refusal(String resource, long token, long largestToken, String writer, boolean suspect, Class<?> thrown) {
+public record Refusal(
+        String resource,
+        long token,
+        long largestToken,
+        String writer,
+        boolean suspect,
+        Class<?> thrown,
+        String remedy) {
     /** The advice for a refusal that would repeat in every term. */
     public static final String REMEDY = "move the election to the deployment that is to lead, by 'mandate move ELECTION"
             + " --name ANY --store NEW --from OLD' or mandate.move.*; if that was done, add --above-token";
 
     /** More than frameworks wrap around an exception; bounds the search if causes form a ring. */
     private static final int CAUSES_MAX = 16;
+
+    public Refusal(String resource, long token, long largestToken, String writer, boolean suspect, Class<?> thrown) {
+        this(resource, token, largestToken, writer, suspect, thrown, REMEDY);
+    }
 
     /** Whether the next term will be refused too. */
     public boolean lasting() {
@@ -25,7 +37,7 @@ public record Refusal(String resource, long token, long largestToken, String wri
     /** Names the resource, both tokens and any remedy. It is short, because the record of a job keeps it. */
     public String text() {
         return "resource " + resource + " has token " + largestToken + (lasting() ? " of " + writer : "")
-                + " and refuses token " + token + ": " + (suspect ? REMEDY : "another leader has begun");
+                + " and refuses token " + token + ": " + (suspect ? remedy : "another leader has begun");
     }
 
     /** Whether work has failed by a refusal of this kind. */

@@ -77,7 +77,7 @@ final class Refusals {
                 refusal.largestToken(),
                 refusal.lasting() ? LogText.escaped(refusal.writer()) : "a later term",
                 terms,
-                refusal.suspect() ? Refusal.REMEDY : "none, if a later leader has begun");
+                refusal.suspect() ? refusal.remedy() : "none, if a later leader has begun");
     }
 
     /** Whether a term before the one with this token was refused, and its resource has accepted none since. */
