@@ -140,7 +140,7 @@ public final class JobReports implements JobLog {
                     "schedule-asks-for-turn {} due={} cause=\"the leader does not run this job\" remedy=\"{}\"",
                     fields,
                     due,
-                    "unless this is a rollout, spread the job or give it an election of its own");
+                    "unless this is a rollout, spread the job, with a move if it uses a guard");
         }
     }
 
