@@ -1,5 +1,6 @@
 package io.mandate.election.spi;
 
+import io.mandate.election.Schedule;
 import io.mandate.election.Term;
 import io.mandate.election.TermRecord;
 import io.mandate.election.internal.TermAccess;
@@ -8,6 +9,7 @@ import io.mandate.election.internal.origin.Clearance;
 import io.mandate.election.internal.origin.Origins;
 import io.mandate.election.internal.queue.ElectionQueue;
 import io.mandate.election.internal.queue.Names;
+import io.mandate.election.internal.schedule.ScheduleText;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.RequestLimits;
@@ -103,6 +105,15 @@ public final class StoredElections {
         return Origins.readOrNone(store)
                 .thenApply(origins -> origins.transits().stream()
                         .anyMatch(transit -> transit.move().equals(move)));
+    }
+
+    /**
+     * Returns the text by which {@link io.mandate.election.JobStatus#schedule} describes a schedule.
+     *
+     * @since 0.1
+     */
+    public static String textOf(Schedule schedule) {
+        return ScheduleText.of(schedule);
     }
 
     /** Returns the {@link Entry#creation} of the entry with which the term's candidate leads. */

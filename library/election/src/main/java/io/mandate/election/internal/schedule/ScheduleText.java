@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
  * <p>The text of a framework's schedule, or of a very long cron expression, cannot be parsed back. A change of such a
  * schedule is detected by the stored next slot, and only that slot stays due.
  */
-final class ScheduleText {
+public final class ScheduleText {
     /** Stands for a time without slots. */
     static final String NONE = "none";
 
@@ -27,7 +27,7 @@ final class ScheduleText {
 
     private ScheduleText() {}
 
-    static String of(Schedule schedule) {
+    public static String of(Schedule schedule) {
         if (schedule instanceof Schedule.FixedRate rate) {
             return RATE + rate.period();
         }
