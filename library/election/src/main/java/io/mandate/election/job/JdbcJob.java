@@ -4,11 +4,13 @@ import io.mandate.election.Election;
 import io.mandate.election.FailedRuns;
 import io.mandate.election.LeaderSchedule;
 import io.mandate.election.MissedRuns;
+import io.mandate.election.Run;
 import io.mandate.election.RunWork;
 import io.mandate.election.Schedule;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.internal.Proxies;
+import io.mandate.election.internal.job.ElectionCheck;
 import io.mandate.election.internal.sql.Transaction;
 import io.mandate.election.internal.work.RunPool;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
@@ -18,6 +20,7 @@ import java.util.Collections;
 import java.util.Objects;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.function.Function;
 import javax.sql.DataSource;
 
 /** Starts a guarded job without a framework. */
@@ -49,7 +52,13 @@ public final class JdbcJob {
         void once(String name, GuardedAction<Connection> work);
     }
 
-    private interface Pooled extends RunWork, RunPool.Wanted {}
+    private record Guarded(ElectionCheck check, RunWork work)
+            implements RunWork, RunPool.Wanted, ElectionCheck.Checked {
+        @Override
+        public void run(Run run) throws Exception {
+            work.run(run);
+        }
+    }
 
     /** The data sources whose tables an earlier job has checked. If those are gone, the next run creates them. */
     private static final Set<DataSource> PREPARED =
@@ -98,6 +107,7 @@ public final class JdbcJob {
      * @param name the {@linkplain io.mandate.election.ScheduleBuilder#name name} of the job, which no other guarded job
      *     on this database may have
      * @throws io.mandate.election.guard.GuardException if the tables cannot be created
+     * @throws IllegalStateException if the job has committed in another election, which was not renamed to this one
      */
     public static LeaderSchedule start(
             Election election, String name, Schedule schedule, DataSource dataSource, Work work) {
@@ -124,18 +134,22 @@ public final class JdbcJob {
      */
     public static RunWork guarded(String name, DataSource dataSource, Work work) {
         Objects.requireNonNull(work, "work");
-        GuardedRuns runs = runsOf(name, watch(dataSource));
-        return (Pooled) run -> runs.wholeOnConnection(run, connection -> work.run(connection, run.slot()));
+        return workOf(
+                name,
+                watch(dataSource),
+                runs -> run -> runs.wholeOnConnection(run, connection -> work.run(connection, run.slot())));
     }
 
     /** As {@link #guarded}, for {@link #startInPieces}. */
     public static RunWork guardedInPieces(String name, DataSource dataSource, WorkInPieces work) {
         Objects.requireNonNull(work, "work");
-        GuardedRuns runs = runsOf(name, watch(dataSource));
-        return (Pooled) run -> runs.inPiecesOnConnections(run, pieces -> work.run(pieces::onConnection, run.slot()));
+        return workOf(
+                name,
+                watch(dataSource),
+                runs -> run -> runs.inPiecesOnConnections(run, pieces -> work.run(pieces::onConnection, run.slot())));
     }
 
-    private static GuardedRuns runsOf(String name, WatchedDataSource dataSource) {
+    private static RunWork workOf(String name, WatchedDataSource dataSource, Function<GuardedRuns, RunWork> inRuns) {
         JdbcGuard guard = GuardedRuns.guardOf(name, JdbcGuard.on(dataSource.unwatched()));
         if (!PREPARED.contains(dataSource.unwatched())) {
             guard.createTables();
@@ -147,6 +161,7 @@ public final class JdbcJob {
                 transaction.commit();
             }
         };
-        return new GuardedRuns(guard, dataSource, transactions, null);
+        return new Guarded(
+                JobOwner.read(name, guard).check, inRuns.apply(new GuardedRuns(guard, dataSource, transactions, null)));
     }
 }

@@ -107,7 +107,7 @@ public final class ElectionDriver {
                 loop.predecessors().ownMark());
         this.candidate = new Candidate(loop, settings, candidacy, history);
         this.participant = new Participant(
-                "election " + options.name(),
+                participantName(options.name()),
                 options.leavesAtShutdown(),
                 this::closeAsync,
                 candidate.threads()::requireOtherThread);
@@ -161,6 +161,15 @@ public final class ElectionDriver {
     /** The store, for requests that do not go through the loop. */
     public LeaseStore store() {
         return store;
+    }
+
+    /** Whether this candidate's runtime has an open candidate in the given election. */
+    public boolean processHasJoined(String election) {
+        return runtime.hasParticipant(participantName(election));
+    }
+
+    private static String participantName(String election) {
+        return "election " + election;
     }
 
     /** Opens the same candidate in the election of a job that is spread. */

@@ -2,7 +2,9 @@ package io.mandate.election.internal.fence;
 
 import io.mandate.election.Term;
 import io.mandate.election.TermEndedException;
+import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.GuardException;
+import io.mandate.election.internal.sql.AutoCommit;
 import io.mandate.election.internal.sql.SqlFailures;
 import io.mandate.election.internal.sql.Transaction;
 import java.sql.Connection;
@@ -56,6 +58,15 @@ public final class GuardedResource {
     public void createTables() throws SQLException {
         new TableCreation(dataSource, schema).run();
         fence.prepare();
+    }
+
+    /** Reads the fence without locking it. */
+    public Fence readFence() throws SQLException {
+        try (Connection connection = dataSource.getConnection();
+                AutoCommit alone = AutoCommit.on(connection)) {
+            FenceRow row = FenceTable.of(alone.connection(), schema, options).read("");
+            return row == null ? Fence.NONE : row.fence();
+        }
     }
 
     /** Deletes the expired fences of all resources. */

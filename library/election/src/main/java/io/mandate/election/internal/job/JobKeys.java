@@ -76,6 +76,11 @@ public record JobKeys(String election, String name) {
         return election.endsWith(SPREAD + job);
     }
 
+    /** Returns the application's election for the one that a spread job has to itself, and any other as it is. */
+    static String withoutSpreading(String election, String job) {
+        return isSpread(election, job) ? election.substring(0, election.length() - (SPREAD + job).length()) : election;
+    }
+
     /** An empty key that lists the job. It is written again to tell the candidates of a change. */
     public String listing() {
         return listings(election) + name;

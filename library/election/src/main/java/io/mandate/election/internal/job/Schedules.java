@@ -59,9 +59,17 @@ public final class Schedules {
     /**
      * Starts a schedule.
      *
-     * @throws IllegalStateException if the candidate is closed, campaigns for other work, or has no room for the name
+     * @throws IllegalStateException if the candidate is closed, campaigns for other work, or has no room for the name,
+     *     or if the {@link ElectionCheck} fails
      */
-    public synchronized OpenSchedule start(ScheduleSettings settings, RunWork given) {
+    public OpenSchedule start(ScheduleSettings settings, RunWork given) {
+        if (given instanceof ElectionCheck.Checked guarded && settings.enabled()) {
+            guarded.check().require(election.store(), electionName(), election::processHasJoined);
+        }
+        return open(settings, given);
+    }
+
+    private synchronized OpenSchedule open(ScheduleSettings settings, RunWork given) {
         RunWork work = given instanceof RunPool.Wanted ? inPool(given) : given;
         String name = settings.name();
         requireRoomFor(name);

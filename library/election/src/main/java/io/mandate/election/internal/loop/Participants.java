@@ -65,6 +65,10 @@ final class Participants {
         open.remove(participant);
     }
 
+    synchronized boolean has(String name) {
+        return open.stream().anyMatch(participant -> participant.name().equals(name));
+    }
+
     private Thread addHook() {
         Thread added = new Thread(this::leaveAtShutdown, "mandate-shutdown");
         // The hook must not keep the application that began the first election.

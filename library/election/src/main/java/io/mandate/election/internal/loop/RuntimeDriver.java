@@ -202,6 +202,10 @@ public final class RuntimeDriver {
         participants.remove(participant);
     }
 
+    public boolean hasParticipant(String name) {
+        return participants.has(name);
+    }
+
     /** The participants that the end of the JVM waits for. */
     List<Participant> leavingAtShutdown() {
         return participants.leavingAtShutdown();

@@ -1,0 +1,48 @@
+package io.mandate.election.job;
+
+import io.mandate.election.guard.Fence;
+import io.mandate.election.guard.jdbc.JdbcGuard;
+import io.mandate.election.internal.fence.GuardAccess;
+import io.mandate.election.internal.job.ElectionCheck;
+import io.mandate.election.store.LeaseStore;
+import java.sql.SQLException;
+import java.util.Set;
+
+/**
+ * The election in which a guarded job has last committed. This class is for integrations, which refuse to start the job
+ * in another one, as {@link JdbcJob} does. It is immutable.
+ *
+ * @since 0.1
+ */
+public final class JobOwner {
+    final ElectionCheck check;
+
+    private JobOwner(ElectionCheck check) {
+        this.check = check;
+    }
+
+    /**
+     * Reads the owner from the job's database, and blocks meanwhile. If that fails, the owner is unknown.
+     *
+     * @param guard made by {@link GuardedRuns#guardOf}
+     */
+    public static JobOwner read(String job, JdbcGuard guard) {
+        try {
+            return new JobOwner(
+                    new ElectionCheck(job, GuardAccess.resourceOf(guard).readFence()));
+        } catch (SQLException unanswered) {
+            return new JobOwner(new ElectionCheck(job, Fence.NONE));
+        }
+    }
+
+    /**
+     * Returns if the job may start in an election. That is so if the owner is unknown, or is that election, or may have
+     * been renamed to it. For another owner, this method waits up to 10 s for the store.
+     *
+     * @param joined all elections in which the application takes part
+     * @throws IllegalStateException if the guard would refuse every run; the message has the remedies
+     */
+    public void requireAdmits(LeaseStore store, String election, Set<String> joined) {
+        check.require(store, election, joined::contains);
+    }
+}
