@@ -69,6 +69,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
             }
         }
         candidates.all().forEach(this::complete);
+        beans.getBeanProvider(LeaseStore.class).ifUnique(candidates::compareJobsWith);
     }
 
     private void complete(ApplicationCandidate candidate) {
@@ -165,11 +166,11 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                             + " would run only while one instance leads two elections.",
                     "Name the same election in @LeaderScheduled and in @LeaderOnly.");
         }
-        if (restriction != null && defaults.properties().spread()) {
+        if (restriction != null && defaults.spreads(annotation)) {
             throw new MandateConfigurationException(
                     ClassUtils.getQualifiedMethodName(method)
                             + " is spread, but @LeaderOnly would skip it on all instances except one.",
-                    "Remove @LeaderOnly from it and its class, or do not set mandate.jobs.spread.");
+                    "Remove @LeaderOnly from it and its class, or set neither spread nor mandate.jobs.spread.");
         }
         LeaderJob.of(name, singleton(name), method, annotation, texts, defaults).ifPresent(job -> {
             candidate.add(job);

@@ -97,6 +97,10 @@ public final class ApplicationCandidate {
         beans.sort(Comparator.comparingInt(each -> each instanceof Phased phased ? phased.getPhase() : 0));
     }
 
+    List<LeaderJob> jobs() {
+        return List.copyOf(jobs);
+    }
+
     boolean hasWork() {
         return jobs.stream().anyMatch(LeaderJob::isEnabled) || !beans.isEmpty();
     }

@@ -1,6 +1,7 @@
 package io.mandate.spring.boot;
 
 import io.mandate.election.Election;
+import io.mandate.election.store.LeaseStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationListener;
@@ -31,6 +33,8 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
     private final ApplicationEventPublisher events;
     private final Map<String, ApplicationCandidate> candidates = new ConcurrentSkipListMap<>();
     private final Set<String> lockNames = new ConcurrentSkipListSet<>();
+
+    private volatile @Nullable LeaseStore store;
 
     /** Completes at the stop; null while it does not run. */
     private volatile @Nullable CompletableFuture<Boolean> running;
@@ -73,6 +77,10 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
         return List.copyOf(lockNames);
     }
 
+    void compareJobsWith(LeaseStore shared) {
+        store = shared;
+    }
+
     void addLock(String name) {
         lockNames.add(name);
     }
@@ -110,6 +118,7 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
         if (isRunning() || !enabled) {
             return;
         }
+        Optional.ofNullable(store).ifPresent(this::compareJobs);
         try {
             all().forEach(candidate -> candidate.start(elections));
         } catch (RuntimeException refused) {
@@ -124,6 +133,14 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
             keepAlive.setDaemon(false);
             keepAlive.start();
         }
+    }
+
+    /** Comes before any candidate starts, so that a refused start does not disturb the instances that run. */
+    private void compareJobs(LeaseStore shared) {
+        Map<String, List<LeaderJob>> declared =
+                all().stream().collect(Collectors.toMap(ApplicationCandidate::name, ApplicationCandidate::jobs));
+        declared.forEach(
+                (election, jobs) -> jobs.forEach(job -> job.requireOwner(shared, election, declared.keySet())));
     }
 
     /**

@@ -47,9 +47,20 @@ public @interface GuardedJob {
     @AliasFor(annotation = LeaderScheduled.class)
     String fixedDelay() default "";
 
-    /** The election whose leader runs the job. Defaults to the property {@code mandate.election}. */
+    /**
+     * The election whose leader runs the job. Defaults to the property {@code mandate.election}. A job that has
+     * committed cannot leave its election, but can be {@linkplain #spread spread}.
+     */
     @AliasFor(annotation = LeaderScheduled.class)
     String election() default "";
+
+    /**
+     * Whether the job has an election of its own, as in {@link LeaderScheduled#spread}. A change needs a move.
+     *
+     * @since 0.1
+     */
+    @AliasFor(annotation = LeaderScheduled.class)
+    boolean spread() default false;
 
     /**
      * The name of the job, which no other guarded job on the database may have. Defaults to

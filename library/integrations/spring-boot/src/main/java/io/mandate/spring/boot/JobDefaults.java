@@ -59,8 +59,12 @@ final class JobDefaults implements ApplicationListener<ApplicationReadyEvent> {
         return Optional.of(guards().sessions());
     }
 
+    boolean spreads(LeaderScheduled annotation) {
+        return annotation.spread() || properties.spread();
+    }
+
     ScheduleBuilder applyTo(ScheduleBuilder job) {
-        job.enabled(properties.enabled()).spread(properties.spread()).lateTolerance(properties.lateTolerance());
+        job.enabled(properties.enabled()).lateTolerance(properties.lateTolerance());
         Optional.ofNullable(properties.timeLimit()).ifPresent(job::timeLimit);
         Binder.get(context.getEnvironment())
                 .bind("mandate.jobs.failure-messages-kept", Duration.class)

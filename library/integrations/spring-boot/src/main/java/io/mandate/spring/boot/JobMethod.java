@@ -93,6 +93,10 @@ final class JobMethod implements RunWork {
         }
     }
 
+    boolean countsOnce() {
+        return guarded != null;
+    }
+
     boolean isGuardedAsItIs() {
         return sessionGuard != null;
     }

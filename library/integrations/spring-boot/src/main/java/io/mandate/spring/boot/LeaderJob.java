@@ -6,10 +6,12 @@ import io.mandate.election.Schedule;
 import io.mandate.election.ScheduleBuilder;
 import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.SessionGuard;
+import io.mandate.election.store.LeaseStore;
 import java.lang.reflect.Method;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -122,13 +124,25 @@ record LeaderJob(
 
     /** Whether it runs only while this instance leads the election that the annotation names. */
     boolean needsThisElection() {
-        return isEnabled() && !defaults.properties().spread();
+        return isEnabled() && !defaults.spreads(annotation);
+    }
+
+    /** Refuses a {@link GuardedJob} that has left the election in which it has committed. */
+    void requireOwner(LeaseStore store, String election, Set<String> joined) {
+        try {
+            if (isEnabled() && work.countsOnce()) {
+                defaults.guards().ownerOf(name).ifPresent(owner -> owner.requireAdmits(store, election, joined));
+            }
+        } catch (IllegalStateException refused) {
+            throw wrong(method, refused);
+        }
     }
 
     LeaderSchedule startIn(Election election) {
         try {
             ScheduleBuilder job = defaults.applyTo(election.schedule(schedule))
                     .name(name)
+                    .spread(defaults.spreads(annotation))
                     .missedRuns(annotation.missedRuns())
                     .failedRuns(annotation.failedRuns())
                     .attemptsMax(annotation.attemptsMax());

@@ -59,6 +59,15 @@ public @interface LeaderScheduled {
     String election() default "";
 
     /**
+     * Whether the job has an election of its own, as {@code mandate.jobs.spread} gives to all jobs. The job keeps its
+     * slots and its history. To change this for a job that writes through a guard, make a move.
+     *
+     * @see io.mandate.election.ScheduleBuilder#spread
+     * @since 0.1
+     */
+    boolean spread() default false;
+
+    /**
      * The name under which the store keeps the job's status and last slot. Defaults to {@code beanName.methodName}, so
      * without an explicit name, renaming the bean or the method creates a new job.
      */

@@ -7,6 +7,7 @@ import io.mandate.election.store.StoreException;
 import io.mandate.spring.boot.Elections;
 import io.mandate.spring.boot.JobProperties;
 import io.mandate.spring.boot.MandateConfigurationException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -34,7 +35,7 @@ class MoveConfiguration {
                 new MovedNames(move, properties.defaultElection(context.getEnvironment()), context.getBeanFactory()),
                 name -> elections.getObject().named(name),
                 () -> context.getBean(LeaseStore.class),
-                jobs.spread(),
+                Objects.requireNonNullElse(move.spread(), jobs.spread()),
                 from -> StoreConfiguration.openForMove("mandate.move.from", from, context));
     }
 

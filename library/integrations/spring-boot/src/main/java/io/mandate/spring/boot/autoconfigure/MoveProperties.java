@@ -27,6 +27,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param except Locks of integrations that are not moved, such as 'locks' if another application uses Spring
  *     Integration's default registry in the former store. Old and new instances do not exclude each other on these
  *     locks.
+ * @param spread Whether the move lets jobs become spread, rather than return to their shared election. Defaults to
+ *     'mandate.jobs.spread'.
  */
 @ConfigurationProperties(prefix = "mandate.move", ignoreUnknownFields = false)
 public record MoveProperties(
@@ -37,10 +39,24 @@ public record MoveProperties(
         @DefaultValue("0") long aboveToken,
         @DefaultValue("5m") Duration timeout,
         @NestedConfigurationProperty @Nullable StoreProperties to,
-        @DefaultValue List<String> except) {
+        @DefaultValue List<String> except,
+        @Nullable Boolean spread) {
     /** Creates the properties. */
     @ConstructorBinding
     public MoveProperties {}
+
+    /** Creates the properties without {@code spread}. */
+    public MoveProperties(
+            @Nullable String name,
+            @Nullable StoreProperties from,
+            @Nullable String formerElection,
+            List<String> also,
+            long aboveToken,
+            Duration timeout,
+            @Nullable StoreProperties to,
+            List<String> except) {
+        this(name, from, formerElection, also, aboveToken, timeout, to, except, null);
+    }
 
     /** Creates the properties without {@code to} and {@code except}. */
     public MoveProperties(

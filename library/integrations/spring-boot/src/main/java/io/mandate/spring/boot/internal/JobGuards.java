@@ -4,13 +4,18 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.guard.jdbc.JdbcGuardBuilder;
 import io.mandate.election.job.GuardedRuns;
+import io.mandate.election.job.JobOwner;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.SqlStates;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -31,12 +36,17 @@ import org.springframework.util.function.SingletonSupplier;
 public final class JobGuards {
     private static final String TRANSACTIONS_MAX = "mandate.jobs.transactions-max";
 
+    /** How long a start waits for the owners of all jobs. A pool waits much longer for a database that is down. */
+    private static final long OWNERS_SECONDS_MAX = 5;
+
     private final ListableBeanFactory beans;
     private final Function<DataSource, JdbcGuardBuilder> settings;
     private final boolean createsTables;
     private final boolean jobsRun;
     private final Set<String> names = ConcurrentHashMap.newKeySet();
     private final Set<DataSource> withTables = ConcurrentHashMap.newKeySet();
+    private final Map<String, JdbcGuard> guards = new ConcurrentHashMap<>();
+    private final SingletonSupplier<Map<String, JobOwner>> owners = SingletonSupplier.of(this::readOwners);
 
     /** @param jobsRun false if jobs are turned off, so that they need no database */
     public JobGuards(
@@ -80,6 +90,34 @@ public final class JobGuards {
         return guards.guard();
     }
 
+    /** Returns the owner that a job had at the start; empty if its database did not answer then. */
+    public Optional<JobOwner> ownerOf(String job) {
+        return Optional.ofNullable(owners.obtain().get(job));
+    }
+
+    private Map<String, JobOwner> readOwners() {
+        Map<String, JobOwner> read = new ConcurrentHashMap<>();
+        CompletableFuture<Boolean> over = new CompletableFuture<>();
+        Thread reader = new Thread(
+                () -> {
+                    guards.forEach((job, guard) -> {
+                        try {
+                            if (!over.isDone()) {
+                                read.put(job, JobOwner.read(job, guard));
+                            }
+                        } catch (RuntimeException noTenant) {
+                            // A routing data source may have no database outside a run.
+                        }
+                    });
+                    over.complete(true);
+                },
+                "mandate-job-owners");
+        reader.setDaemon(true);
+        reader.start();
+        over.completeOnTimeout(false, OWNERS_SECONDS_MAX, TimeUnit.SECONDS).join();
+        return Map.copyOf(read);
+    }
+
     private GuardedRuns prepare(String job, JobTransactions transactions) {
         DataSource dataSource = transactions.dataSource();
         WatchedDataSource watched = watched(dataSource);
@@ -100,6 +138,7 @@ public final class JobGuards {
                 throw failure;
             }
         }
+        guards.put(job, guard);
         return runs;
     }
 
