@@ -4,6 +4,7 @@ import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.election.Jobs;
 import io.mandate.election.Run;
 import java.util.List;
 import java.util.UUID;
@@ -11,6 +12,9 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
@@ -20,6 +24,7 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 
 /** Deployments that change the name or the election of a job. */
 @Tag("integration")
+@ExtendWith(OutputCaptureExtension.class)
 class ChangedJobsTest {
     @AutoClose
     private final Instances instances = new Instances();
@@ -139,5 +144,58 @@ class ChangedJobsTest {
 
         awaitCommit("report", "store");
         awaitCommit("bill", "store");
+    }
+
+    static class Yearly {
+        @LeaderScheduled(name = "${name}", cron = "${cron:@yearly}", election = "${election:}")
+        void run() {}
+
+        @LeaderScheduled(name = "steady", cron = "@yearly")
+        void steady() {}
+    }
+
+    /** Runs an instance until the store has its jobs. */
+    private void runYearly(String election, String name, String more) {
+        ConfigurableApplicationContext instance =
+                instances.start("name=" + name + " election=" + election + " " + more, Yearly.class);
+        for (List<String> job : List.of(List.of(election, name), List.of("shop", "steady"))) {
+            eventually(
+                    "the job is stored",
+                    () -> jobs(job.get(0)).list().join().stream()
+                            .anyMatch(status -> status.name().equals(job.get(1))));
+        }
+        instance.close();
+    }
+
+    private Jobs jobs(String election) {
+        return Jobs.of(instances.store, election);
+    }
+
+    @Test
+    void onlyTheStartThatReplacesAJobWithOneOfItsScheduleWarns(CapturedOutput log) {
+        runYearly("shop", "first", "");
+        runYearly("shop", "first", "");
+        runYearly("shop", "monthly", "cron=@monthly");
+        jobs("shop").pause("monthly").join();
+        runYearly("shop", "after-pause", "cron=@monthly");
+
+        runYearly("shop", "second", "");
+        runYearly("shop", "second", "");
+
+        eventually("the warning", () -> log.getAll().contains("job=second former-election=shop former=first "));
+        assertThat(log.getAll())
+                .containsOnlyOnce("job-may-be-renamed")
+                .contains("set its name to first", "mandate jobs shop --pause first");
+    }
+
+    @Test
+    void aJobWithoutAGuardThatChangesItsElectionStartsWithAWarning(CapturedOutput log) {
+        runYearly("shop", "report", "");
+
+        runYearly("reports", "report", "");
+
+        eventually(
+                "the warning",
+                () -> log.getAll().contains("election=reports job=report former-election=shop former=report "));
     }
 }
