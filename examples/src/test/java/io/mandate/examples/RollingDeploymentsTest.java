@@ -3,6 +3,7 @@ package io.mandate.examples;
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Objects;
 import io.mandate.postgres.Postgres;
 import io.mandate.testkit.StoreProcess;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
@@ -28,14 +29,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Three processes of the Spring example on PostgreSQL, through rolling deployments that each change a setting. The
- * system property {@code deployments} runs only so many of them. The logs are in {@code target/deployments}.
+ * Three processes of the Spring example on PostgreSQL, through rolling deployments that each change a setting. Every
+ * third version runs on the jars of the last release, which {@code verify/servers/install} builds. The system property {@code deployments} runs only so many of them. The logs are in {@code target/deployments}.
  */
 @Tag("long")
 @Timeout(3_600)
 class RollingDeploymentsTest {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final int INSTANCES = 3;
+    private static final String LAST_RELEASE = "2f435b65";
 
     /** The example starts faster without its web server and its actuator. */
     private static final String UNUSED_JARS =
@@ -216,12 +218,25 @@ class RollingDeploymentsTest {
 
     private void start(Version version) throws IOException {
         String name = "instance-" + started.size() + "-version-" + version.number();
-        String classPath = jars + File.pathSeparator + version.build(directory, jars);
-        StoreProcess process = launch(name, List.of("-XX:SharedArchiveFile=" + archive(), "-cp", classPath), version);
+        String classes = File.pathSeparator + version.build(directory, jars);
+        List<String> options = version.number() % 3 == 0
+                ? List.of("-cp", jarsOfLastRelease() + classes)
+                : List.of("-XX:SharedArchiveFile=" + archive(), "-cp", jars + classes);
+        StoreProcess process = launch(name, options, version);
         Instance instance = new Instance(name, version, process);
         started.add(instance);
         running.add(instance);
         process.await(name + " has started", LIMIT, () -> process.output().contains("Started BillingApplication"));
+    }
+
+    private String jarsOfLastRelease() {
+        String builds = Objects.requireNonNull(
+                System.getenv("RELEASED_BUILDS"), "RELEASED_BUILDS is not set: see verify/servers/install");
+        return Stream.concat(
+                        Stream.of(Path.of(builds, LAST_RELEASE, "library") + File.separator + "*"),
+                        Stream.of(jars.split(File.pathSeparator, -1))
+                                .filter(jar -> !jar.matches(".*/mandate-(?!example)[^/]*")))
+                .collect(Collectors.joining(File.pathSeparator));
     }
 
     private StoreProcess launch(String name, List<String> options, Version version) throws IOException {
