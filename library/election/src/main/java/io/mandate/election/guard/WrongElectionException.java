@@ -42,7 +42,7 @@ public final class WrongElectionException extends GuardException {
             return "give each election its own resource, or after a change of spreading, " + Refusal.REMEDY;
         }
         return "do this work in that election, or give it its own resource; a guarded job gets one by another name."
-                + " Only if nothing uses that election any more, as after a rename, move it with --former-name or"
-                + " mandate.move.former-election";
+                + " Only if nothing uses that election any more, as after a rename, use 'mandate move --former-name'"
+                + " or mandate.move.former-election";
     }
 }
