@@ -3,7 +3,6 @@ package io.mandate.examples;
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Objects;
 import io.mandate.postgres.Postgres;
 import io.mandate.testkit.StoreProcess;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
@@ -20,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Three processes of the Spring example on PostgreSQL, through rolling deployments that each change a setting. Every
- * third version runs on the jars of the last release, which {@code verify/servers/install} builds. The system property {@code deployments} runs only so many of them. The logs are in {@code target/deployments}.
+ * third version runs on the jars of the last release, which {@code verify/servers/install} builds. The system property
+ * {@code deployments} runs only so many of them. The logs are in {@code target/deployments}.
  */
 @Tag("long")
 @Timeout(3_600)

@@ -67,7 +67,11 @@ class NamesTest {
                     type);
         }
         // Parameters of a constructor of JobProperties, but no components.
-        DOTTED_NAMES.addAll(List.of("mandate.jobs.guarded", "mandate.jobs.transactions-max", "mandate.jobs.failure-messages-kept", "mandate.jobs.unguarded-data-sources"));
+        DOTTED_NAMES.addAll(List.of(
+                "mandate.jobs.guarded",
+                "mandate.jobs.transactions-max",
+                "mandate.jobs.failure-messages-kept",
+                "mandate.jobs.unguarded-data-sources"));
         Set<String> library = Meters.ofTheLibrary();
         DOTTED_NAMES.addAll(library);
         // The keys of a run's MDC, and a system property.

@@ -3,7 +3,6 @@ package io.mandate.verify.clients;
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Instant;
 import io.mandate.election.Election;
 import io.mandate.election.Schedule;
 import io.mandate.election.store.LeaseStore;
@@ -19,6 +18,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -216,7 +216,7 @@ public final class JobAdmin {
         return existing(keys).thenCompose(entry -> {
             JobRecord job = parse(entry);
             JobRecord changed = change.apply(job);
-            if (changed == job) {
+            if (changed.equals(job)) {
                 return CompletableFuture.completedFuture(job);
             }
             return store.compareAndSet(keys.record(), entry.version(), JobRecordText.write(changed), 0)

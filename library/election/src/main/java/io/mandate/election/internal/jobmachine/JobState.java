@@ -85,7 +85,7 @@ sealed interface JobState {
 
     record Running(Instant due, JobRun run, boolean isStuck) implements Runs {}
 
-    /** @param jitter of the pause before a retry, which is drawn once for all tries of the write */
+    /** The jitter of the pause before a retry is drawn once, for all tries of the write. */
     record RecordingEnd(Instant due, JobRun run, boolean isExtra, boolean hasAdvanced, Obstacle obstacle, double jitter)
             implements Runs {}
 

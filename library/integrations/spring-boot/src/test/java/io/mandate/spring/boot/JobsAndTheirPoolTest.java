@@ -61,10 +61,12 @@ class JobsAndTheirPoolTest {
                 SimpleMeterRegistry.class,
                 Together.class);
         MeterRegistry meters = instance.getBean(MeterRegistry.class);
-        eventually("one job waits", () -> meters.find("mandate.client.job.waiting").gauges().stream()
-                        .mapToDouble(Gauge::value)
-                        .sum()
-                == 1);
+        eventually(
+                "one job waits",
+                () -> meters.find("mandate.client.job.waiting").gauges().stream()
+                                .mapToDouble(Gauge::value)
+                                .sum()
+                        == 1);
 
         instance.getBean(Together.class).mayEnd.complete(true);
 
@@ -75,8 +77,8 @@ class JobsAndTheirPoolTest {
 
     @Test
     void aLimitOfNoTransactionStopsTheStart() {
-        assertThatThrownBy(() ->
-                        instances.start("mandate.jobs.transactions-max=0", GuardedJobTest.Database.class, Together.class))
+        assertThatThrownBy(() -> instances.start(
+                        "mandate.jobs.transactions-max=0", GuardedJobTest.Database.class, Together.class))
                 .hasStackTraceContaining("mandate.jobs.transactions-max is 0");
     }
 
@@ -116,10 +118,15 @@ class JobsAndTheirPoolTest {
 
         instance.getBean(Down.class).isDown = false;
 
-        eventually("it commits", () -> lastRun(instance, "bill")
-                .filter(run -> run.result() == JobRun.Result.SUCCEEDED)
-                .isPresent());
-        assertThat(Jobs.of(instance.getBean(LeaseStore.class), "shop").unfinished("bill").join().givenUp())
+        eventually(
+                "it commits",
+                () -> lastRun(instance, "bill")
+                        .filter(run -> run.result() == JobRun.Result.SUCCEEDED)
+                        .isPresent());
+        assertThat(Jobs.of(instance.getBean(LeaseStore.class), "shop")
+                        .unfinished("bill")
+                        .join()
+                        .givenUp())
                 .isZero();
     }
 }
