@@ -138,6 +138,12 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>com.github.kagkarlsson</groupId>
+      <artifactId>db-scheduler</artifactId>
+      <version>${db-scheduler.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- The applications of the part "footprint", with the Spring of Spring Boot 4. -->
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
