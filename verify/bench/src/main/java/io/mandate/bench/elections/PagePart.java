@@ -10,6 +10,7 @@ import io.mandate.bench.guards.FirstGuardedWrite;
 import io.mandate.bench.guards.SessionGuardCost;
 import io.mandate.bench.guards.ShortTtlCost;
 import io.mandate.bench.guards.WriteCost;
+import io.mandate.bench.jobs.JobCost;
 import io.mandate.bench.page.Findings;
 import io.mandate.fixtures.ExternalTool;
 import io.mandate.fixtures.ServedStore;
@@ -36,8 +37,8 @@ import picocli.CommandLine;
 /** Measures one part of the page and writes its result. {@code verify/bench/page} starts a JVM for each. */
 final class PagePart {
     private static final Pattern LIBRARY = Pattern.compile(
-            "(curator-recipes|shedlock-core|kubernetes-client|jetcd-core|postgres-binaries)(?:-linux-\\w+)?"
-                    + "-([0-9.]+)\\.jar");
+            "(curator-recipes|db-scheduler|shedlock-core|kubernetes-client|jetcd-core|postgres-binaries)"
+                    + "(?:-linux-\\w+)?-([0-9.]+)\\.jar");
 
     private final Findings findings = new Findings();
     private final boolean smoke = Boolean.getBoolean("mandate.bench.short");
@@ -111,6 +112,7 @@ final class PagePart {
             case "enforcement" -> EnforcementCost.measure(findings, smoke ? 10 : 500, directory);
             case "session-guard" -> SessionGuardCost.measure(findings, smoke ? 10 : 1_000, directory);
             case "footprint" -> Footprint.measure(findings, Duration.ofSeconds(smoke ? 6 : 60), directory);
+            case "jobs" -> JobCost.measure(findings, smoke, directory);
             case "run" -> {
                 for (StoreKind store : List.of(StoreKind.MANDATE, StoreKind.POSTGRESQL, StoreKind.ETCD)) {
                     Supervisor.measure(findings, store, smoke ? 1 : 5, directory);

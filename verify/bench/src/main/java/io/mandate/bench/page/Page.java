@@ -48,6 +48,7 @@ final class Page {
         fill("enforcement", GuardSections::enforcement);
         fill("session-guard", GuardSections::sessionGuard);
         fill("footprint", ElectionSections::footprint);
+        fill("jobs", JobSections::besidePeers);
         fill("run", ElectionSections::supervisor);
         fill("resets", ElectionSections::resets);
         fill("endurance", ElectionSections::endurance);

@@ -1,0 +1,211 @@
+package io.mandate.bench.jobs;
+
+import io.mandate.bench.jobs.Instances.Command;
+import io.mandate.bench.page.Findings;
+import io.mandate.postgres.Postgres;
+import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
+
+/**
+ * Measures Mandate's guarded jobs beside db-scheduler and ShedLock: while no job is due, while empty jobs run, and when
+ * an instance is killed in a run. All share one server with fsync.
+ */
+public final class JobCost {
+    /** How much is measured, and for how long. */
+    private record Extent(List<Integer> jobs, List<Integer> instances, Duration idle, Duration busy, int kills) {}
+
+    private static final Extent FULL =
+            new Extent(List.of(10, 300), List.of(3, 30), Duration.ofSeconds(60), Duration.ofSeconds(20), 3);
+    private static final Extent SHORT =
+            new Extent(List.of(10), List.of(3), Duration.ofSeconds(10), Duration.ofSeconds(10), 1);
+
+    /** For ten seconds after a change of its queue, Mandate expects another. */
+    private static final Duration SETTLING = Duration.ofSeconds(12);
+
+    private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(20);
+
+    /** What a deployment has used so far, or in a time. */
+    private record Use(double seconds, List<Long> cpuMillis, long statements, long runs) {
+        Use minus(Use before) {
+            return new Use(
+                    seconds - before.seconds,
+                    IntStream.range(0, cpuMillis.size())
+                            .mapToObj(jvm -> cpuMillis.get(jvm) - before.cpuMillis.get(jvm))
+                            .toList(),
+                    statements - before.statements,
+                    runs - before.runs);
+        }
+
+        long cpuMillisOfAll() {
+            return cpuMillis.stream().mapToLong(Long::longValue).sum();
+        }
+    }
+
+    private final Findings findings;
+    private final Extent extent;
+    private final EmbeddedPostgres postgres;
+    private final StatementLog log;
+
+    private JobCost(Findings findings, Extent extent, EmbeddedPostgres postgres, StatementLog log) {
+        this.findings = findings;
+        this.extent = extent;
+        this.postgres = postgres;
+        this.log = log;
+    }
+
+    /** A short run measures only the smallest size, and briefly. */
+    public static void measure(Findings findings, boolean isShort, Path directory) throws Exception {
+        Path log = directory.resolve("postgres.log");
+        try (EmbeddedPostgres postgres = Postgres.start(builder -> builder.setServerConfig("fsync", "on")
+                .setServerConfig("synchronous_commit", "on")
+                .setServerConfig("track_commit_timestamp", "on")
+                .setServerConfig("max_connections", "1000")
+                .setServerConfig("log_statement", "all")
+                .setServerConfig("log_parameter_max_length", "0")
+                .setServerConfig("log_line_prefix", "%d:")
+                .setOutputRedirector(ProcessBuilder.Redirect.appendTo(log.toFile())))) {
+            JobCost cost = new JobCost(findings, isShort ? SHORT : FULL, postgres, new StatementLog(log));
+            for (int instances : cost.extent.instances) {
+                cost.measureLoad(instances);
+                cost.measureKills(instances);
+            }
+        }
+    }
+
+    private void measureLoad(int instances) throws Exception {
+        List<Deployment> all = new ArrayList<>();
+        try (Deployment bare = new Deployment(postgres, JobLibrary.NONE, 0, List.of(1))) {
+            for (int jobs : extent.jobs) {
+                for (JobLibrary library : JobLibrary.COMPARED) {
+                    all.add(new Deployment(postgres, library, jobs, List.of(1, 1, instances - 2)));
+                    all.get(all.size() - 1).runs();
+                }
+            }
+            start(all, Command.IDLE);
+            Thread.sleep(SETTLING.toMillis());
+            Use ofBare = use(bare);
+            List<Use> idle = observe(all, extent.idle);
+            ofBare = use(bare).minus(ofBare);
+            findings.add(JobLibrary.NONE.title, "idle", ofBare.cpuMillisOfAll() / ofBare.seconds);
+            for (int i = 0; i < all.size(); i++) {
+                noteIdle(all.get(i), idle.get(i));
+            }
+            int libraries = JobLibrary.COMPARED.size();
+            for (int from = 0; from < all.size(); from += libraries) {
+                measureRuns(all.subList(from, from + libraries), idle.subList(from, from + libraries));
+            }
+        } finally {
+            all.forEach(Deployment::close);
+        }
+    }
+
+    /** The first JVM leads, and the second is next in the queue. */
+    private static void start(List<Deployment> all, Command command) throws InterruptedException {
+        for (int jvm = 0; jvm < all.get(0).jvms.size(); jvm++) {
+            for (Deployment deployment : all) {
+                deployment.tell(jvm, command);
+            }
+            Thread.sleep(1_000);
+        }
+    }
+
+    private void noteIdle(Deployment deployment, Use idle) {
+        findings.add(deployment.subject(), "leader", idle.cpuMillis.get(0) / idle.seconds);
+        findings.add(deployment.subject(), "follower", idle.cpuMillis.get(1) / idle.seconds);
+        findings.add(deployment.subject(), "idle statements", idle.statements / idle.seconds);
+    }
+
+    private void measureRuns(List<Deployment> all, List<Use> idle) throws Exception {
+        for (Deployment deployment : all) {
+            for (int jvm = deployment.jvms.size() - 1; jvm >= 0; jvm--) {
+                deployment.tell(jvm, Command.STOP);
+            }
+        }
+        start(all, Command.BUSY);
+        // The observation begins and ends shortly before a slot, when the runs of the one before are over.
+        long periodMillis = Instances.periodOf(all.get(0).jobs).toMillis();
+        Thread.sleep(SETTLING.toMillis());
+        Thread.sleep(periodMillis - (System.currentTimeMillis() + periodMillis / 5) % periodMillis);
+        List<Use> busy = observe(all, extent.busy);
+        for (int i = 0; i < all.size(); i++) {
+            Use use = busy.get(i);
+            Use anyway = idle.get(i);
+            double share = use.seconds / anyway.seconds;
+            String subject = all.get(i).subject();
+            findings.add(subject, "runs", (double) use.runs);
+            findings.add(subject, "run statements", (use.statements - share * anyway.statements) / use.runs);
+            findings.add(subject, "run", (use.cpuMillisOfAll() - share * anyway.cpuMillisOfAll()) / use.runs);
+            all.get(i).close();
+        }
+    }
+
+    private List<Use> observe(List<Deployment> all, Duration time) throws IOException, InterruptedException {
+        // The log is read up to here first, so that reading it does not shift the observation.
+        log.of("");
+        List<Use> uses = new ArrayList<>();
+        for (Deployment deployment : all) {
+            uses.add(use(deployment));
+        }
+        Thread.sleep(time.toMillis());
+        for (int i = 0; i < all.size(); i++) {
+            uses.set(i, use(all.get(i)).minus(uses.get(i)));
+        }
+        return uses;
+    }
+
+    private Use use(Deployment deployment) throws IOException, InterruptedException {
+        long runs = deployment.runs();
+        return new Use(System.nanoTime() / 1e9, deployment.cpuMillis(), log.of(deployment.database), runs);
+    }
+
+    private void measureKills(int instances) throws Exception {
+        for (int round = 0; round < extent.kills; round++) {
+            for (int jobs : extent.jobs) {
+                for (JobLibrary library : JobLibrary.COMPARED) {
+                    try (Deployment deployment = new Deployment(postgres, library, jobs, List.of(1, instances - 1))) {
+                        kill(deployment);
+                    } catch (IllegalStateException unanswered) {
+                        findings.note(library.title + " has no sample of one kill, because a JVM has not answered.");
+                    }
+                }
+            }
+        }
+    }
+
+    private void kill(Deployment deployment) throws Exception {
+        deployment.runs();
+        deployment.tell(0, Command.HANG);
+        deployment.jvms.get(0).await(0, "inside"::equals);
+        deployment.tell(1, Command.WRITE);
+        // The kill comes at any phase of the renewals.
+        Thread.sleep(ThreadLocalRandom.current().nextLong(2_000, 2_500));
+        Instant killed = Instant.now();
+        deployment.jvms.get(0).close();
+        Instant end = killed.plus(COMMIT_TIMEOUT);
+        while (deployment.tell(1, Command.COUNT) == 0 && Instant.now().isBefore(end)) {
+            Thread.sleep(100);
+        }
+        Optional<Instant> commit = Optional.empty();
+        while (commit.isEmpty() && Instant.now().isBefore(end)) {
+            Thread.sleep(100);
+            commit = deployment.firstCommit();
+        }
+        if (commit.filter(killed::isBefore).isPresent()) {
+            findings.add(
+                    deployment.subject(),
+                    "kill",
+                    Duration.between(killed, commit.get()).toNanos() / 1e6);
+        } else {
+            findings.note(deployment.library.title + " has no sample of one kill, because "
+                    + (commit.isPresent() ? "the instance was replaced before it." : "no successor has committed."));
+        }
+    }
+}
