@@ -40,7 +40,7 @@ final class Deployment implements AutoCloseable {
                     List.of(
                             Path.of(System.getProperty("java.home"), "bin", "java")
                                     .toString(),
-                            "-Xmx512m",
+                            "-Xmx1g",
                             "-XX:+UseSerialGC",
                             "-XX:TieredStopAtLevel=1",
                             "-Dlogback.configurationFile=bench-logback.xml",

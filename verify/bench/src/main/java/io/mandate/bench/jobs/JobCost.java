@@ -23,12 +23,17 @@ public final class JobCost {
     private record Extent(List<Integer> jobs, List<Integer> instances, Duration idle, Duration busy, int kills) {}
 
     private static final Extent FULL =
-            new Extent(List.of(10, 300), List.of(3, 30), Duration.ofSeconds(60), Duration.ofSeconds(20), 3);
+            new Extent(List.of(10, 300), List.of(3, 30), Duration.ofSeconds(60), Duration.ofSeconds(10), 3);
     private static final Extent SHORT =
             new Extent(List.of(10), List.of(3), Duration.ofSeconds(10), Duration.ofSeconds(10), 1);
 
     /** For ten seconds after a change of its queue, Mandate expects another. */
     private static final Duration SETTLING = Duration.ofSeconds(12);
+
+    private static final Duration WARM_UP = Duration.ofSeconds(10);
+
+    /** With more jobs times instances, the libraries run in turn, because two cores cannot serve all three. */
+    private static final int SIDE_BY_SIDE_MAX = 1_000;
 
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(20);
 
@@ -98,9 +103,16 @@ public final class JobCost {
             for (int i = 0; i < all.size(); i++) {
                 noteIdle(all.get(i), idle.get(i));
             }
-            int libraries = JobLibrary.COMPARED.size();
-            for (int from = 0; from < all.size(); from += libraries) {
-                measureRuns(all.subList(from, from + libraries), idle.subList(from, from + libraries));
+            int from = 0;
+            while (from < all.size()) {
+                int to = from + (all.get(from).jobs * instances > SIDE_BY_SIDE_MAX ? 1 : JobLibrary.COMPARED.size());
+                try {
+                    measureRuns(all.subList(from, to), idle.subList(from, to));
+                } catch (IllegalStateException unanswered) {
+                    findings.note("Some runs were not measured, because a JVM has not answered.");
+                }
+                all.subList(from, to).forEach(Deployment::close);
+                from = to;
             }
         } finally {
             all.forEach(Deployment::close);
@@ -132,7 +144,7 @@ public final class JobCost {
         start(all, Command.BUSY);
         // The observation begins and ends shortly before a slot, when the runs of the one before are over.
         long periodMillis = Instances.periodOf(all.get(0).jobs).toMillis();
-        Thread.sleep(SETTLING.toMillis());
+        Thread.sleep(WARM_UP.toMillis());
         Thread.sleep(periodMillis - (System.currentTimeMillis() + periodMillis / 5) % periodMillis);
         List<Use> busy = observe(all, extent.busy);
         for (int i = 0; i < all.size(); i++) {
@@ -143,7 +155,6 @@ public final class JobCost {
             findings.add(subject, "runs", (double) use.runs);
             findings.add(subject, "run statements", (use.statements - share * anyway.statements) / use.runs);
             findings.add(subject, "run", (use.cpuMillisOfAll() - share * anyway.cpuMillisOfAll()) / use.runs);
-            all.get(i).close();
         }
     }
 
