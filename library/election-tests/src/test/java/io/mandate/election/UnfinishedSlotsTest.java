@@ -123,6 +123,7 @@ class UnfinishedSlotsTest {
 
         assertThat(attemptsOf(2)).isEqualTo(inOutage + 4);
         assertThat(attemptsOf(4)).isOne();
+        assertThat(failures()).isNotEmpty().allMatch(failure -> failure.startsWith("java.io.IOException"));
     }
 
     @Test

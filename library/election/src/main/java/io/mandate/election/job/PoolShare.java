@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
 
 /**
@@ -54,8 +55,11 @@ final class PoolShare {
     static Turn await(DataSource source, int limit, Term term, RunSignals signals, boolean beforeWork)
             throws InterruptedException {
         DataSource pool = Pools.behind(source);
-        int chosen = limit > 0 ? limit : of(source).chosenLimit;
-        Turn turn = of(pool).new Turn(term, chosen > 0 ? chosen : Math.max(1, (Pools.sizeOf(pool) - 1) / 2));
+        int chosen = IntStream.of(limit, of(source).chosenLimit, of(pool).chosenLimit)
+                .filter(set -> set > 0)
+                .findFirst()
+                .orElseGet(() -> Math.max(1, (Pools.sizeOf(pool) - 1) / 2));
+        Turn turn = of(pool).new Turn(term, chosen);
         try {
             if (!turn.ask()) {
                 signals.waits(beforeWork);

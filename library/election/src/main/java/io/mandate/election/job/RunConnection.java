@@ -80,7 +80,8 @@ final class RunConnection {
     /** Makes this the transaction of the slot or a piece, and runs work unless an operation with this id is done. */
     void once(String operationId, GuardedAction<Connection> work) throws Exception {
         hasHadUnit = true;
-        if (fence.inPieces && fence.run.attempt() > 1 && RunThread.unwatched(() -> isKnownAsDone(operationId))) {
+        // An attempt's first piece passes the fence in any case, which shows whether a database takes writes.
+        if (fence.unit != null && fence.run.attempt() > 1 && RunThread.unwatched(() -> isKnownAsDone(operationId))) {
             return;
         }
         Fenced fenced = state instanceof Fenced already ? already : RunThread.unwatched(this::enterFence);

@@ -62,9 +62,6 @@ final class RunFence {
     /** Why a transaction has got no connection or no fence, which the job's work cannot have caused. */
     volatile @Nullable Exception failureToBegin;
 
-    /** Whether the database has told of a finished piece. */
-    volatile boolean hasFinishedPiece;
-
     private final BitSet lanes = new BitSet();
     private volatile @Nullable UnguardedWriteException refusal;
 
@@ -111,16 +108,14 @@ final class RunFence {
 
     /**
      * Tells the schedule what a failure means. It is an outage if the run could not begin a transaction, and has begun
-     * none: a tenant's database that is down must not stop the other tenants. A read-only server still tells of
-     * finished pieces, so those prove nothing there. An outage that begins within a transaction is a setback, and the
-     * next attempt finds it.
+     * none: a tenant's database that is down must not stop the other tenants. An outage that begins within a
+     * transaction is a setback, and the next attempt finds it.
      */
     Exception explained(Exception failure) {
-        Exception toBegin = failureToBegin;
-        if (toBegin != null && unit == null && (!hasFinishedPiece || SqlFailures.takesNoWrites(toBegin))) {
+        if (failureToBegin != null && unit == null) {
             return new DatabaseOutageException(run.job(), failure);
         }
-        return toBegin != null || lost != null || SqlFailures.mayPass(failure)
+        return failureToBegin != null || lost != null || SqlFailures.mayPass(failure)
                 ? new SetbackException(run.job(), failure)
                 : failure;
     }

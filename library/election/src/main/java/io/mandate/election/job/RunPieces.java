@@ -54,7 +54,6 @@ final class RunPieces implements Pieces {
             commit("piece/" + run.slot() + (run.requested() ? "-requested/" : "/") + name, work);
             unfinished.remove(name);
             done.add(name);
-            fence.hasFinishedPiece = true;
         } catch (Exception failure) {
             lastFailure = failure;
             throw GuardException.unchecked("job/" + run.job(), run.term(), failure);

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.h2.api.Trigger;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jspecify.annotations.Nullable;
@@ -89,13 +90,34 @@ class FailuresOfARunTest {
     }
 
     @Test
-    void aTenantThatIsDownIsNoOutageOfTheOthersButAReadOnlyServerIs() {
+    void aTenantThatIsDownOrReadOnlyIsNoOutageOfTheOthers() {
         RunWork down = secondTenantMeets(new SQLException("refused", "08001"));
         RunWork readOnly = secondTenantMeets(new SQLException("read-only", "25006"));
 
         assertThatThrownBy(() -> down.run(first)).isInstanceOf(SetbackException.class);
         assertThatThrownBy(() -> down.run(second)).isInstanceOf(SetbackException.class);
-        assertThatThrownBy(() -> readOnly.run(second)).isInstanceOf(DatabaseOutageException.class);
+        assertThatThrownBy(() -> readOnly.run(second)).isInstanceOf(SetbackException.class);
+    }
+
+    @Test
+    void aDatabaseThatStillTellsOfFinishedPiecesButTakesNoWritesHasAnOutage() throws Exception {
+        RunWork job = JdbcJob.guardedInPieces("bill", database, (pieces, slot) -> pieces.once("a", connection -> {}));
+        job.run(first);
+        try (Connection own = database.getConnection();
+                Statement statement = own.createStatement()) {
+            statement.execute(
+                    "CREATE TRIGGER no_writes BEFORE UPDATE ON mandate_fence CALL '" + NoWrites.class.getName() + "'");
+        }
+
+        assertThatThrownBy(() -> job.run(second)).isInstanceOf(DatabaseOutageException.class);
+    }
+
+    /** H2 cannot become read-only while it is open. */
+    public static final class NoWrites implements Trigger {
+        @Override
+        public void fire(Connection connection, Object[] before, Object[] after) throws SQLException {
+            throw new SQLException("read-only", "25006");
+        }
     }
 
     @Test

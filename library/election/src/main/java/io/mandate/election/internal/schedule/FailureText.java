@@ -5,6 +5,7 @@ import io.mandate.election.NumberedRun;
 import io.mandate.election.internal.schedule.JobRecord.Totals;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,8 +18,10 @@ public final class FailureText {
 
     /** Returns the class and the first line of the message. Databases quote a row's values in the further lines. */
     public static String of(Throwable thrown, JobPolicy policy) {
-        String message = thrown.getLocalizedMessage();
-        return thrown.getClass().getName()
+        boolean isWrapped = Attempts.Obstacle.of(thrown) != Attempts.Obstacle.NONE;
+        Throwable own = isWrapped ? Objects.requireNonNull(thrown.getCause()) : thrown;
+        String message = own.getLocalizedMessage();
+        return own.getClass().getName()
                 + (message == null || policy.messagesKept().isZero()
                         ? ""
                         : ": " + message.strip().lines().findFirst().orElse(""));

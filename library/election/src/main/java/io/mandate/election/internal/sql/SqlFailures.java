@@ -77,7 +77,7 @@ public final class SqlFailures {
     }
 
     /** True if the server is read-only, as a former primary is, also if a framework has wrapped the failure. */
-    public static boolean takesNoWrites(Throwable failure) {
+    private static boolean takesNoWrites(Throwable failure) {
         return causes(failure)
                 .anyMatch(cause -> cause instanceof SQLException sql
                         && (isReadOnly(sql) || READ_ONLY_MYSQL.contains(sql.getErrorCode())));
