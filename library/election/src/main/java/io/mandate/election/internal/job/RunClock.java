@@ -5,7 +5,7 @@ import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.candidate.ElectionDriver;
 import io.mandate.election.internal.jobmachine.JobsEffect;
 import io.mandate.election.internal.schedule.Attempts;
-import io.mandate.election.internal.schedule.JobRules;
+import io.mandate.election.internal.schedule.JobRuns;
 import io.mandate.election.internal.schedule.JobStep;
 import io.mandate.election.internal.schedule.Unfinished.Wait;
 import io.mandate.election.internal.time.Moment;
@@ -123,7 +123,7 @@ final class RunClock extends RunSignals {
     private void endWait() {
         if (waits == Wait.BEFORE_WORK) {
             JobStep.Begin same = new JobStep.Begin(run.slot(), run.attempt(), run.requested());
-            run = JobRules.running(same, run.candidate(), loop.now().wallTime());
+            run = JobRuns.running(same, run.candidate(), loop.now().wallTime());
         }
         if (waits != Wait.NONE) {
             job.reports.waited(Duration.ofNanos(loop.now().nanosSince(since)));

@@ -7,7 +7,7 @@ import io.mandate.election.internal.candidate.HeldTerm;
 import io.mandate.election.internal.jobmachine.JobsEffect;
 import io.mandate.election.internal.jobmachine.JobsEvent;
 import io.mandate.election.internal.schedule.FailureText;
-import io.mandate.election.internal.schedule.JobRules;
+import io.mandate.election.internal.schedule.JobRuns;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.work.InterruptibleRun;
 import java.time.Duration;
@@ -138,16 +138,16 @@ final class ScheduledRun {
         boolean stopped = thrown != null || (!stuck && thread.hasHeededInterruption());
         JobRun ended;
         if (!hasBegun) {
-            ended = JobRules.ended(worked, Optional.empty(), JobRun.Result.CUT_OFF, "its work has not begun");
+            ended = JobRuns.ended(worked, Optional.empty(), JobRun.Result.CUT_OFF, "its work has not begun");
         } else if (timedOut && stopped) {
             String failure = "interrupted after " + job.settings.timeLimit().orElseThrow();
-            ended = JobRules.ended(worked, now, JobRun.Result.TIMED_OUT, failure);
+            ended = JobRuns.ended(worked, now, JobRun.Result.TIMED_OUT, failure);
         } else if (drained && stopped) {
-            ended = JobRules.ended(worked, Optional.empty(), JobRun.Result.CUT_OFF, DRAINED);
+            ended = JobRuns.ended(worked, Optional.empty(), JobRun.Result.CUT_OFF, DRAINED);
         } else if (thrown == null) {
-            ended = JobRules.ended(worked, now, JobRun.Result.SUCCEEDED, "");
+            ended = JobRuns.ended(worked, now, JobRun.Result.SUCCEEDED, "");
         } else {
-            ended = JobRules.ended(worked, now, JobRun.Result.FAILED, FailureText.of(thrown, job.settings.policy()));
+            ended = JobRuns.ended(worked, now, JobRun.Result.FAILED, FailureText.of(thrown, job.settings.policy()));
         }
         jobs.accept(new JobsEvent.Returned(
                 job.name(), ended, thrown, hasBegun, signals.hasAdvanced(), term.isOver(), term.refusal()));

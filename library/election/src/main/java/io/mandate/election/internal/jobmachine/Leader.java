@@ -25,6 +25,7 @@ import io.mandate.election.internal.schedule.Attempts.Obstacle;
 import io.mandate.election.internal.schedule.Control;
 import io.mandate.election.internal.schedule.JobRecord;
 import io.mandate.election.internal.schedule.JobRules;
+import io.mandate.election.internal.schedule.JobRuns;
 import io.mandate.election.internal.schedule.JobStep;
 import io.mandate.election.internal.schedule.SlotRecord;
 import io.mandate.election.store.StoreException;
@@ -210,7 +211,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
     private JobState begin(JobStep.Begin begin, Instant decidedAt) {
         Instant due = begin.slot().isBefore(decidedAt) ? begin.slot() : decidedAt;
         return mayBegin.test(due)
-                ? writeBegin(new Beginning(due, JobRules.running(begin, term.candidate(), now())))
+                ? writeBegin(new Beginning(due, JobRuns.running(begin, term.candidate(), now())))
                 : new Held(due);
     }
 
@@ -249,7 +250,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
     /** The time that the claim has taken is no part of the run. */
     private JobState run(Instant due, JobRun claimed) {
         JobStep.Begin begin = new JobStep.Begin(claimed.slot(), claimed.attempt(), claimed.requested());
-        JobRun run = JobRules.running(begin, term.candidate(), now());
+        JobRun run = JobRuns.running(begin, term.candidate(), now());
         step.add(new JobsEffect.StartWork(spec.name(), run, stored().isExtra(run), rules.overrunAfter(run)));
         return new Running(due, claimed, false);
     }
@@ -265,7 +266,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         }
         Throwable thrown = work.thrown();
         Optional<Refusal> refusal = work.refusal().filter(last -> thrown != null && last.isKindOf(thrown));
-        JobRun ended = refusal.map(by -> JobRules.ended(run, run.ended(), run.result(), by.text()))
+        JobRun ended = refusal.map(by -> JobRuns.ended(run, run.ended(), run.result(), by.text()))
                 .orElse(run);
         records.report(log -> log.returned(ended, thrown));
         boolean isExtra = stored().isExtra(run);

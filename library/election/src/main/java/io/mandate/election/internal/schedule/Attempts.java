@@ -140,7 +140,7 @@ public final class Attempts {
      * @param why for the job's status
      */
     public JobStep.Note refused(JobRecord job, JobRun run, String why, Instant now) {
-        JobRun cut = JobRules.ended(run, Optional.empty(), JobRun.Result.CUT_OFF, why);
+        JobRun cut = JobRuns.ended(run, Optional.empty(), JobRun.Result.CUT_OFF, why);
         return catchesUp ? then(job, cut, now, Optional.of(afterRefusal(job, run, now))) : cutOff(job, cut, now, false);
     }
 
@@ -148,7 +148,7 @@ public final class Attempts {
     JobStep.Note abandoned(JobRecord job, JobRun run, Instant now) {
         return job.unfinished().waits() == Wait.BEFORE_WORK
                 ? withdrawn(job, run, now)
-                : cutOff(job, JobRules.ended(run, Optional.empty(), JobRun.Result.CUT_OFF, ""), now, false);
+                : cutOff(job, JobRuns.ended(run, Optional.empty(), JobRun.Result.CUT_OFF, ""), now, false);
     }
 
     /** Records a run that was interrupted at the drain timeout. */

@@ -32,7 +32,7 @@ public final class FailureText {
         Instant oldest = now.minus(kept);
         UnaryOperator<JobRun> expire = run -> run.result() == JobRun.Result.FAILED
                         && run.ended().orElse(run.began()).isBefore(oldest)
-                ? JobRules.ended(run, run.ended(), run.result(), classOf(run.failure()))
+                ? JobRuns.ended(run, run.ended(), run.result(), classOf(run.failure()))
                 : run;
         Totals totals = job.totals();
         return job.with(totals.withRuns(

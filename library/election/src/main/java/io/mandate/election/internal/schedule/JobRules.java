@@ -79,7 +79,7 @@ public final class JobRules {
                 ? Optional.empty()
                 : known.running()
                         .filter(run -> run.slot().equals(slot))
-                        .or(() -> Optional.of(running(new JobStep.Begin(slot, 1, false), "", slot)));
+                        .or(() -> Optional.of(JobRuns.running(new JobStep.Begin(slot, 1, false), "", slot)));
         Instant idleSince = later(slot, earlier(claim.finished().orElse(slot), now));
         return known.from(slot, idleSince).withRunning(running).withRepeat(Optional.empty());
     }
@@ -229,32 +229,6 @@ public final class JobRules {
                 Optional.empty(),
                 found,
                 Optional.empty()));
-    }
-
-    /** A run that begins now. */
-    public static JobRun running(JobStep.Begin step, String candidate, Instant now) {
-        return new JobRun(
-                step.slot(),
-                step.requested(),
-                step.attempt(),
-                candidate,
-                now,
-                Optional.empty(),
-                JobRun.Result.RUNNING,
-                "");
-    }
-
-    /** The same run after its end. */
-    public static JobRun ended(JobRun run, Optional<Instant> at, JobRun.Result result, String failure) {
-        return new JobRun(
-                run.slot(),
-                run.requested(),
-                run.attempt(),
-                run.candidate(),
-                run.began(),
-                at,
-                result,
-                JobRecordText.shortened(failure));
     }
 
     /** The job with a run under way; unchanged if it is that already, or if an operator has paused it meanwhile. */

@@ -11,7 +11,7 @@ import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.schedule.JobPolicy;
 import io.mandate.election.internal.schedule.JobRecord;
 import io.mandate.election.internal.schedule.JobRecordText;
-import io.mandate.election.internal.schedule.JobRules;
+import io.mandate.election.internal.schedule.JobRuns;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.StoreException;
@@ -181,7 +181,7 @@ final class Script {
     }
 
     Script finish(String job, JobRun.Result result, Optional<Refusal> refusal) {
-        JobRun run = JobRules.ended(Objects.requireNonNull(runs.get(job)), Optional.of(now.wallTime()), result, "");
+        JobRun run = JobRuns.ended(Objects.requireNonNull(runs.get(job)), Optional.of(now.wallTime()), result, "");
         return on(new JobsEvent.Returned(
                 job,
                 run,

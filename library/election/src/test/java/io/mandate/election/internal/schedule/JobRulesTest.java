@@ -65,11 +65,11 @@ class JobRulesTest {
 
     private void run(JobStep.Begin begin, Instant from, Instant to) {
         ran.add(begin.slot());
-        JobRun run = JobRules.running(begin, "here", from);
+        JobRun run = JobRuns.running(begin, "here", from);
         job = rules.attempts()
                 .returned(
                         JobRules.begun(job, run),
-                        JobRules.ended(run, Optional.of(to), JobRun.Result.SUCCEEDED, ""),
+                        JobRuns.ended(run, Optional.of(to), JobRun.Result.SUCCEEDED, ""),
                         Attempts.Obstacle.NONE,
                         1)
                 .changed();
@@ -190,7 +190,7 @@ class JobRulesTest {
         job = ((JobStep.Note) rules.step(job, NOON)).changed();
         JobStep.Begin second = (JobStep.Begin) rules.step(job, NOON);
         assertThat(second).isEqualTo(new JobStep.Begin(NOON, 2, false));
-        job = JobRules.begun(job, JobRules.running(second, "dies", NOON));
+        job = JobRules.begun(job, JobRuns.running(second, "dies", NOON));
 
         assertThat(lead(NOON)).isEqualTo(hours(1));
         assertThat(ran).isEmpty();
@@ -201,7 +201,7 @@ class JobRulesTest {
     @Test
     void aSlotWhoseLeaderDiedBeforeItsClaimStillRuns() {
         found(HOURLY, MissedRuns.SKIP, hours(-1), true, NOON);
-        JobRecord begun = JobRules.begun(job, JobRules.running(new JobStep.Begin(NOON, 1, false), "dies", NOON));
+        JobRecord begun = JobRules.begun(job, JobRuns.running(new JobStep.Begin(NOON, 1, false), "dies", NOON));
         SlotRecord before = new SlotRecord(hours(-1), 1, Optional.of(hours(-1)));
         job = rules.current(Optional.of(begun), Optional.of(before), NOON, NOON);
         lead(NOON);
@@ -212,9 +212,8 @@ class JobRulesTest {
     @Test
     void aFailureOfAnyTextFitsIntoTheRecordAndLaterFieldsAreSkipped() {
         found(HOURLY, MissedRuns.SKIP, hours(-1), true, NOON);
-        JobRun run = JobRules.running(new JobStep.Begin(NOON, 1, false), "here", NOON);
-        JobRun failed =
-                JobRules.ended(run, Optional.of(NOON), JobRun.Result.FAILED, "a\tb\nc\ud800" + "😀".repeat(900));
+        JobRun run = JobRuns.running(new JobStep.Begin(NOON, 1, false), "here", NOON);
+        JobRun failed = JobRuns.ended(run, Optional.of(NOON), JobRun.Result.FAILED, "a\tb\nc\ud800" + "😀".repeat(900));
         job = rules.attempts()
                 .returned(JobRules.begun(job, run), failed, Attempts.Obstacle.NONE, 1)
                 .changed();

@@ -75,8 +75,8 @@ class RunHistoryTest {
         for (int i = 0; i < 2_000; i++) {
             Instant slot = SATURDAY.plusSeconds(random.nextInt(2_000_000)).plusNanos(random.nextInt());
             Instant began = slot.plusNanos(random.nextInt());
-            JobRun run = JobRules.ended(
-                    JobRules.running(new JobStep.Begin(slot, 1 + i % 3, i % 5 == 0), "a, ä".repeat(i % 25), began),
+            JobRun run = JobRuns.ended(
+                    JobRuns.running(new JobStep.Begin(slot, 1 + i % 3, i % 5 == 0), "a, ä".repeat(i % 25), began),
                     Optional.of(began.plusNanos(random.nextInt())).filter(end -> random.nextInt(9) > 0),
                     List.of(JobRun.Result.values()).get(1 + random.nextInt(4)),
                     i + "\t,\n " + "𝄞".repeat(random.nextInt(1 + i)));
