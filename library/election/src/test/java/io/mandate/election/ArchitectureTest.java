@@ -118,6 +118,8 @@ class ArchitectureTest {
             .definedBy("io.mandate.election.job")
             .whereLayer("guarded jobs")
             .mayOnlyAccessLayers(
+                    "store",
+                    "job",
                     "facades",
                     "guard",
                     "writes",
@@ -131,6 +133,7 @@ class ArchitectureTest {
                     "values")
             .whereLayer("spi")
             .mayOnlyAccessLayers(
+                    "schedule",
                     "facades",
                     "sql",
                     "guard types",
@@ -213,6 +216,7 @@ class ArchitectureTest {
             .mayOnlyAccessLayers("candidacy", "queue", "checked stores", "time", "store", "retry", "values")
             .whereLayer("job")
             .mayOnlyAccessLayers(
+                    "guard types",
                     "origin",
                     "candidate",
                     "loop",

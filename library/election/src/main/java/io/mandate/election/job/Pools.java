@@ -16,8 +16,7 @@ final class Pools {
     private static final List<String> GETTERS =
             List.of("getMaximumPoolSize", "getMaxTotal", "getMaxActive", "getMaxPoolSize", "getMaxConnections");
 
-    private static final List<Class<?>> UNWRAPPED = Stream.of(
-                    "com.zaxxer.hikari.HikariDataSource", "org.apache.commons.dbcp2.BasicDataSource")
+    private static final List<Class<?>> UNWRAPPED = Stream.of("com.zaxxer.hikari.HikariDataSource")
             .flatMap(Pools::loaded)
             .toList();
 

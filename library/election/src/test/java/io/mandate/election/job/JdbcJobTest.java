@@ -107,14 +107,14 @@ class JdbcJobTest {
             return Proxies.forward(((WatchedDataSource) database).unwatched(), method, arguments);
         });
         JdbcJob.guarded("mail", counting, (connection, slot) -> {});
-        assertThat(connections.getAndSet(0)).isPositive();
+        assertThat(connections.getAndSet(0)).isGreaterThan(1);
         try (Connection own = database.getConnection();
                 Statement statement = own.createStatement()) {
             statement.execute("DROP TABLE mandate_fence, mandate_operation");
         }
 
         RunWork second = JdbcJob.guarded("bill", counting, (connection, slot) -> insert(connection, 1));
-        assertThat(connections).hasValue(0);
+        assertThat(connections).as("only the election of its fence is read").hasValue(1);
         run(second);
         assertThat(ids()).containsExactly(1);
     }

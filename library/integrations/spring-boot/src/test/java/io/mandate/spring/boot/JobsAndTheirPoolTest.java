@@ -9,7 +9,6 @@ import io.mandate.election.Jobs;
 import io.mandate.election.store.LeaseStore;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -58,7 +57,7 @@ class JobsAndTheirPoolTest {
         ApplicationContext instance = instances.start(
                 "mandate.jobs.transactions-max=1 mandate.jobs.failure-messages-kept=0",
                 GuardedJobTest.Database.class,
-                SimpleMeterRegistry.class,
+                JobsTest.Meters.class,
                 Together.class);
         MeterRegistry meters = instance.getBean(MeterRegistry.class);
         eventually(
