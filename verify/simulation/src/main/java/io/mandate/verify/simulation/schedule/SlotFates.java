@@ -105,11 +105,14 @@ final class SlotFates {
         slot.attempts = HOPELESS.contains(slot.fate) ? 0 : slot.attempts;
     }
 
-    /** A request begins the attempts of an open requested slot anew. */
+    /** A request begins the attempts of an open requested slot anew, which then take the job's time as a new one's. */
     void requested() {
-        slots.values().stream()
-                .filter(slot -> slot.requested && HOPELESS.contains(slot.fate))
-                .forEach(slot -> slot.attempts = -1);
+        for (Slot slot : slots.values()) {
+            if (slot.requested && HOPELESS.contains(slot.fate)) {
+                slot.attempts = -1;
+                advanced = slot.isGivenUp ? advanced : clock.getAsLong();
+            }
+        }
     }
 
     /** Returns the number of this attempt among those that have reached the database. */

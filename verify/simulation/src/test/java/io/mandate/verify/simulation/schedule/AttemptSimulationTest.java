@@ -16,6 +16,11 @@ class AttemptSimulationTest {
     private static final long SEEDS = 60;
 
     @Test
+    void anOperatorWhoKeepsRequestingACrashingRunMayDelayTheSchedule() {
+        assertThat(new AttemptSimulation(3209).run().outcome().violation()).isNull();
+    }
+
+    @Test
     void invariantsHold() {
         long first = Long.getLong("simulation.seed", 1);
         Map<String, Long> counts = new ConcurrentHashMap<>();
