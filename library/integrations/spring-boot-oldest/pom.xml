@@ -139,7 +139,7 @@
           <includes>
             <include>**/OldestBootTest.java</include>
             <include>**/ApplicationConsoleTest.java</include>
-            <include>**/EntitiesBeforeFenceTest.java</include>
+            <include>**/Entities*Test.java</include>
             <include>**/TenantsTest.java</include>
           </includes>
           <dependenciesToScan>io.mandate:*:test-jar</dependenciesToScan>

@@ -12,6 +12,7 @@ import io.mandate.spring.boot.jdbc.TransactionalGuard;
 import io.mandate.testkit.internal.StoppedTerm;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,7 @@ import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Requests that count under a lock and a fence, and are overtaken by another request just before they get the lock. */
+/** Requests that count under a lock and a fence, and are overtaken by another holder just before they get the lock. */
 @Tag("servers")
 class GeneratedRequestsTest {
     enum EarlyRead {
@@ -101,35 +102,67 @@ class GeneratedRequestsTest {
         }
     }
 
+    /** Who adds 1 between a request's early read and its lock. */
+    enum Rival {
+        REQUEST,
+        FROZEN_BEFORE_COMMIT,
+        FROZEN_IN_SAVEPOINT,
+        /** Holds the lock in this process. No fence can tell that a snapshot lacks its write. */
+        WITHOUT_FENCE;
+
+        /** Returns what the rival does when the request is about to take its lock. */
+        Runnable prepare(Shop shop) throws SQLException {
+            if (this == FROZEN_BEFORE_COMMIT || this == FROZEN_IN_SAVEPOINT) {
+                return new OtherHolder(shop, 1, this == FROZEN_IN_SAVEPOINT)::commit;
+            }
+            OtherHolder.observe(shop);
+            return () ->
+                    CompletableFuture.runAsync(() -> count(shop), shop.pool).join();
+        }
+
+        private void count(Shop shop) {
+            if (this == REQUEST) {
+                new Request(false, false, false, false, EarlyRead.NONE).serve(shop, () -> {});
+                return;
+            }
+            LockHandle lock = OtherHolder.lock(shop, 1);
+            shop.jdbc.update("UPDATE invoice SET customer = customer + 1");
+            lock.close();
+        }
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"POSTGRESQL", "MYSQL", "MARIADB"})
-    void eachRequestCountsOnceOrFailsAsAConflict(Database database) {
+    void eachRequestCountsOnceOrFailsAsAConflict(Database database) throws SQLException {
         try (Shop shop = new Shop(database)) {
             shop.save(0);
-            Request plain = new Request(false, false, false, false, EarlyRead.NONE);
-            int conflicts = 0;
-            for (Request request : Request.all()) {
-                int expected = shop.billed().get(0) + 2;
-                try {
-                    request.serve(
-                            shop,
-                            () -> CompletableFuture.runAsync(() -> plain.serve(shop, () -> {}), shop.pool)
-                                    .join());
-                } catch (DataAccessException | UnexpectedRollbackException conflict) {
-                    // A request that has swallowed its conflict fails at the commit.
-                    assertThat(request.catches || conflict instanceof ConcurrencyFailureException)
-                            .isTrue();
-                    assertThat(request.hasSnapshot)
-                            .as("%s: %s", request, conflict)
-                            .isTrue();
-                    conflicts++;
-                    expected--;
+            for (Rival rival : Rival.values()) {
+                List<Request> requests = Request.all().stream()
+                        .filter(request -> rival != Rival.WITHOUT_FENCE || !request.hasSnapshot)
+                        .toList();
+                int conflicts = 0;
+                for (Request request : requests) {
+                    conflicts += isConflict(shop, request, rival) ? 1 : 0;
                 }
-                assertThat(shop.billed()).as("%s", request).containsExactly(expected);
+                System.out.printf("%s, %s: %d requests, %d conflicts%n", database, rival, requests.size(), conflicts);
             }
-            System.out.printf(
-                    "%s: %d requests, %d conflicts%n", database, Request.all().size(), conflicts);
         }
+    }
+
+    private static boolean isConflict(Shop shop, Request request, Rival rival) throws SQLException {
+        int before = shop.billed().get(0);
+        boolean isConflict = false;
+        try {
+            request.serve(shop, rival.prepare(shop));
+        } catch (DataAccessException | UnexpectedRollbackException conflict) {
+            // A request that has swallowed its conflict fails at the commit.
+            assertThat(request.catches || conflict instanceof ConcurrencyFailureException)
+                    .isTrue();
+            assertThat(request.hasSnapshot).as("%s: %s", request, conflict).isTrue();
+            isConflict = true;
+        }
+        assertThat(shop.billed()).as("%s after %s", request, rival).containsExactly(before + (isConflict ? 1 : 2));
+        return isConflict;
     }
 
     @ParameterizedTest

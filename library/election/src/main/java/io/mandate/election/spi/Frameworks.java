@@ -46,6 +46,17 @@ public final class Frameworks {
     }
 
     /**
+     * Has the whole process behave as if {@code mandate.behave-like} also named a release, until the returned action is
+     * run. A framework calls this method if its own configuration has the switch.
+     *
+     * @throws IllegalArgumentException if the release is unknown
+     * @since 0.1
+     */
+    public static Runnable behaveLike(String release) {
+        return Compatibility.add(release);
+    }
+
+    /**
      * Returns the executor that the elections of a runtime use by default. Wrap this executor to run their work in a
      * framework's context, such as a class loader. Each running task has its own thread, so no task is queued or
      * rejected. Closing the runtime ends the threads.

@@ -80,6 +80,26 @@ public final class FencedTransaction {
     }
 
     /**
+     * Does what {@link #enter} does, and returns whether data that was read since the given time can lack a write of
+     * the resource. False is certain, and true also stands for "unknown". The writes that count are those that have
+     * passed this fence, and those of this process under the term's lock.
+     *
+     * @since 0.1
+     */
+    public boolean enterAfter(ReadTime reads, Connection connection) throws SQLException {
+        return transaction.enterAfter(reads.point, connection);
+    }
+
+    /**
+     * Call this method after the commit, so that {@link #enterAfter} knows that later reads have this write.
+     *
+     * @since 0.1
+     */
+    public void committed() {
+        transaction.committed();
+    }
+
+    /**
      * Returns whether the transaction has a fence that is neither confirmed nor {@link #undone}.
      *
      * @since 0.1

@@ -107,6 +107,18 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
     }
 
     /**
+     * Returns a guard of the same resource that also accepts a transaction on MySQL or MariaDB whose snapshot is older
+     * than an earlier term's write. Use it if the transaction reads the resource's data only in statements that ignore
+     * the snapshot, such as {@code UPDATE stock SET amount = amount - 1} or {@code SELECT … FOR UPDATE}. Stale terms
+     * are refused as before. Where the database itself refuses an old snapshot, as PostgreSQL does, nothing changes.
+     *
+     * @since 0.1
+     */
+    public JdbcGuard acceptingOldSnapshots() {
+        return new JdbcGuard(resource.dataSource(), options.acceptingOldSnapshots());
+    }
+
+    /**
      * Creates the guard's two tables if they are missing. Several processes may call this method at the same time. If
      * both tables exist, the database user needs no privilege to create tables. For migration tools, the jar has the
      * statements in {@code META-INF/mandate/sql}.

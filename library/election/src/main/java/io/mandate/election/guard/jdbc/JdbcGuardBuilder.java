@@ -128,6 +128,7 @@ public final class JdbcGuardBuilder {
                         idleTransactionTimeout,
                         endsStaleTransactions,
                         retentionAge,
-                        retentionCount));
+                        retentionCount,
+                        false));
     }
 }

@@ -2,6 +2,7 @@ package io.mandate.election.internal.candidate;
 
 import io.mandate.election.ElectionMonitor;
 import io.mandate.election.TermEnd;
+import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.candidacy.CandidacyEvent;
 import io.mandate.election.internal.loop.StoreLoop;
@@ -94,7 +95,7 @@ final class Admission {
                     : new CandidacyEvent.HoldOff(pauseNanos);
         }
         Clearance.Elsewhere elsewhere = (Clearance.Elsewhere) verdict;
-        if (!ofLock) {
+        if (!ofLock || (elsewhere.pair().isEmpty() && Compatibility.names("0.0.4"))) {
             boolean expected = StorePair.of(store, options.name()).isPresent();
             return new CandidacyEvent.HoldOff(refusals.movedAway(elsewhere.why(), expected, loop.random()));
         }

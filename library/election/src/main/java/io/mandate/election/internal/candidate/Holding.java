@@ -2,6 +2,7 @@ package io.mandate.election.internal.candidate;
 
 import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
+import io.mandate.election.internal.LockReleases;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -31,10 +32,13 @@ public final class Holding {
         return new Holding(term, taken, other);
     }
 
-    /** Tells guards that this is the term of a lock. */
+    /** Tells guards that this is the term of a lock, and when it is released. */
     public Holding ofLock() {
         term.markAsLock();
-        return this;
+        return withRelease(() -> {
+            LockReleases.note(term.election());
+            return release.get();
+        });
     }
 
     /** The term, which belongs to the caller from now on. */

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * the term or returns a claim that fits the row.
  *
  * @param mayHaveSnapshot see {@link FenceLock#mayHaveSnapshot}
+ * @param readsRow whether the row is read in any case, and replaced only if it is still exactly as it was read
  * @param version the value to write into the row's version column
  * @param found the row that was read and admits the term; null if it is missing, or was not read
  * @param takes whether the term creates the row or takes it over from another term
@@ -20,6 +21,7 @@ record Claim(
         Term term,
         Marking marking,
         boolean mayHaveSnapshot,
+        boolean readsRow,
         Mark mark,
         FenceVersion version,
         @Nullable FenceRow found,
@@ -35,15 +37,15 @@ record Claim(
     }
 
     /** Returns the claim to a row that is the term's already. */
-    static Claim of(Term term, Marking marking, boolean mayHaveSnapshot) {
+    static Claim of(Term term, Marking marking, boolean mayHaveSnapshot, boolean readsRow) {
         Mark mark = new Mark(FenceVersion.next(Fence.of(term).writer(), false));
-        return new Claim(
-                term, marking, mayHaveSnapshot, mark, marking == Marking.NONE ? mark.outer : mark.own, null, false);
+        FenceVersion version = marking == Marking.NONE ? mark.outer : mark.own;
+        return new Claim(term, marking, mayHaveSnapshot, readsRow, mark, version, null, false);
     }
 
     /** Returns this claim for a transaction that has done nothing yet, so that a mark in the row is a leftover. */
     Claim asFirst() {
-        return new Claim(term, Marking.FIRST, mayHaveSnapshot, mark, version, found, takes);
+        return new Claim(term, Marking.FIRST, mayHaveSnapshot, readsRow, mark, version, found, takes);
     }
 
     /** An SQL condition: the row is the term's, and can be written without being read. */
@@ -64,15 +66,15 @@ record Claim(
      */
     Claim judge(String resource, @Nullable FenceRow row) {
         if (row == null || !row.fence().admit(resource, term).equals(row.fence())) {
-            return new Claim(term, marking, mayHaveSnapshot, mark, version, row, true);
+            return new Claim(term, marking, mayHaveSnapshot, readsRow, mark, version, row, true);
         }
         FenceVersion present = FenceVersion.of(row.version());
         if (!present.isMarked() || marking == Marking.FIRST) {
-            return new Claim(term, marking, mayHaveSnapshot, mark, version, row, false);
+            return new Claim(term, marking, mayHaveSnapshot, readsRow, mark, version, row, false);
         }
         Mark inner = new Mark(present.deeper());
-        return new Claim(
-                term, marking, mayHaveSnapshot, inner, marking == Marking.NONE ? inner.outer : inner.own, row, false);
+        FenceVersion nested = marking == Marking.NONE ? inner.outer : inner.own;
+        return new Claim(term, marking, mayHaveSnapshot, readsRow, inner, nested, row, false);
     }
 
     /** Whether no term has had the row. */

@@ -100,6 +100,17 @@ final class FenceExpiry {
         }
     }
 
+    /**
+     * Whether a fence that is missing may have been written after a point, and deleted since. The horizon is not read
+     * at levels where that takes a write.
+     */
+    boolean mayHaveDeletedSince(ReadPoint point, Connection connection) throws SQLException {
+        return !point.isYoungerThan(LIFE_MIN.dividedBy(2))
+                && (connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED
+                        || new ExpiryTable(connection, schema, options.lockTimeout()).horizonMillis(false)
+                                >= point.wallMillis);
+    }
+
     private void requireAfter(long horizonMillis, long sinceMillis, Term term) {
         if (horizonMillis > 0 && sinceMillis <= horizonMillis) {
             throw TermEndedException.superseded(

@@ -64,9 +64,11 @@ record FenceTable(Connection connection, Dialect dialect, String name, String re
      * An SQL condition: the row admits a term as the one that was read did. Further writes of a smaller token do not
      * change the verdict, and must not starve its successor.
      */
-    static Sql admitsAs(FenceRow found, Term term) {
-        return Sql.of("election = ? AND token = ?", found.election(), found.token())
-                .plus(" AND (token < ? OR version = ?)", term.token(), found.version());
+    static Sql admitsAs(FenceRow found, Claim claim) {
+        Sql sameTerm = Sql.of("election = ? AND token = ?", found.election(), found.token());
+        return claim.readsRow()
+                ? sameTerm.plus(" AND version = ?", found.version())
+                : sameTerm.plus(" AND (token < ? OR version = ?)", claim.term().token(), found.version());
     }
 
     /** @param locking the end of the query, such as {@code " FOR UPDATE"} */
@@ -82,7 +84,7 @@ record FenceTable(Connection connection, Dialect dialect, String name, String re
     /** Writes a claim that was judged. Returns false if the row is no longer the one that has admitted the term. */
     boolean take(Claim claim) throws SQLException {
         FenceRow found = claim.found();
-        return found == null ? insert(claim) : write(taking(claim).plus(" AND ").plus(admitsAs(found, claim.term())));
+        return found == null ? insert(claim) : write(taking(claim).plus(" AND ").plus(admitsAs(found, claim)));
     }
 
     /**

@@ -50,6 +50,15 @@ record FenceVersion(long writer, boolean isMarked, long stamp, long depth) {
         return new FenceVersion(writer, isMarked, 1 + STAMPS.getAndIncrement() % (MARKED / DEPTHS - 1), 0);
     }
 
+    static long stampsIssued() {
+        return STAMPS.get();
+    }
+
+    /** Whether a stamp can have been issued twice since {@link #stampsIssued} had this value. */
+    static boolean mayHaveRepeatedSince(long issued) {
+        return STAMPS.get() - issued >= MARKED / DEPTHS - 1;
+    }
+
     /** Reads the column. The writer is {@link Fence#WRITER_UNKNOWN} if an early release has visibly written since. */
     static FenceVersion of(long bits) {
         long writer = ((bits - HAS_WRITER) >> COUNTER_SHIFT) * TERMS + bits / LOW % TERMS;

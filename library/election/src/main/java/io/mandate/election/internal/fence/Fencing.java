@@ -82,12 +82,18 @@ final class Fencing {
         if (!mayHaveSnapshot) {
             way(table).beforeTransaction(table, term);
         }
-        return pass(table, term, Marking.FIRST, mayHaveSnapshot);
+        return pass(table, term, Marking.FIRST, mayHaveSnapshot, null);
     }
 
     /** As {@link #advance}, and marks a transaction that may have a mark already. */
     Passage enter(Connection connection, Term term) throws SQLException {
         return passInCallers(connection, term, Marking.NESTED);
+    }
+
+    /** As {@link #enter}, and finds out whether a guarded write has committed since the application's reads. */
+    Passage enter(Connection connection, Term term, LaterWrites later) throws SQLException {
+        FenceTable table = FenceTable.of(connection, schema, options);
+        return pass(table, term, Marking.NESTED, way(table).mayHaveSnapshot(connection), later);
     }
 
     /**
@@ -116,19 +122,26 @@ final class Fencing {
 
     private Passage passInCallers(Connection connection, Term term, Marking marking) throws SQLException {
         FenceTable table = FenceTable.of(connection, schema, options);
-        return pass(table, term, marking, way(table).mayHaveSnapshot(connection));
+        return pass(table, term, marking, way(table).mayHaveSnapshot(connection), null);
     }
 
-    private Passage pass(FenceTable table, Term term, Marking marking, boolean mayHaveSnapshot) throws SQLException {
+    private Passage pass(
+            FenceTable table, Term term, Marking marking, boolean mayHaveSnapshot, @Nullable LaterWrites later)
+            throws SQLException {
         long startNanos = System.nanoTime();
         try {
-            Claim written = lock(table, term, marking, mayHaveSnapshot);
+            if (later != null) {
+                later.beforeLock();
+            }
+            Claim written = lock(table, term, marking, mayHaveSnapshot, later != null && later.needsRow());
             if (written.takes()) {
                 expiry.taken(table.connection(), written);
             }
             check.requireSafe(table.connection(), term);
             TermAccess.stateOf(term).admitted(table.resource());
-            return new Passage(term, written.mark(), marking == Marking.FIRST, mayHaveSnapshot, written.takes());
+            boolean outdates = later == null || later.mayExist(written, expiry);
+            return new Passage(
+                    term, written.mark(), marking == Marking.FIRST, mayHaveSnapshot, written.takes(), outdates);
         } catch (SQLException failure) {
             if (table.dialect() == Dialect.MYSQL && failure.getErrorCode() == CHANGED_SINCE_SNAPSHOT) {
                 throw new SQLTransactionRollbackException(
@@ -140,9 +153,11 @@ final class Fencing {
         }
     }
 
-    private Claim lock(FenceTable table, Term term, Marking marking, boolean mayHaveSnapshot) throws SQLException {
+    /** Only the first round insists on the exact row, because a busy predecessor must not starve its successor. */
+    private Claim lock(FenceTable table, Term term, Marking marking, boolean mayHaveSnapshot, boolean readsRow)
+            throws SQLException {
         for (int round = 0; round < ROUNDS_MAX; round++) {
-            Claim written = way(table).lock(table, Claim.of(term, marking, mayHaveSnapshot));
+            Claim written = way(table).lock(table, Claim.of(term, marking, mayHaveSnapshot, readsRow && round == 0));
             if (written != null) {
                 return written;
             }
@@ -162,7 +177,7 @@ final class Fencing {
     private FenceLock choose(FenceTable table) throws SQLException {
         boolean evicts = options.endsStaleTransactions();
         if (table.dialect() == Dialect.MYSQL) {
-            return new MySqlLock(table.resource(), evicts ? MySqlEviction.ifSafe(table, dataSource) : null);
+            return new MySqlLock(options, evicts ? MySqlEviction.ifSafe(table, dataSource) : null);
         }
         if (table.dialect() == Dialect.POSTGRESQL) {
             PostgresServer server = PostgresServer.of(table.connection(), table.timeout());

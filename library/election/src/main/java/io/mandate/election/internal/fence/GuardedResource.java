@@ -69,6 +69,13 @@ public final class GuardedResource {
         }
     }
 
+    /** See {@link LaterWrites#observe}. */
+    public boolean observe() throws SQLException {
+        try (Transaction neverCommitted = Transaction.begin(dataSource, null)) {
+            return LaterWrites.observe(FenceTable.of(neverCommitted.connection(), schema, options));
+        }
+    }
+
     /** Deletes the expired fences of all resources. */
     public void purge() throws SQLException {
         new FencePurge(dataSource, options, schema).run();

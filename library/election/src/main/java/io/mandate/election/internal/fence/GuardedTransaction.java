@@ -45,6 +45,7 @@ public final class GuardedTransaction {
     private final Fencing fence;
     private final Term term;
     private State state = new Open();
+    private @Nullable LaterWrites later;
 
     /** @param fence of the resource, or of one of its {@link Lanes} */
     GuardedTransaction(GuardedResource resource, Fencing fence, Term term) {
@@ -66,6 +67,27 @@ public final class GuardedTransaction {
             fence.advance(connection, term);
         } else {
             state = new Fenced(connection, fence.enter(connection, term), null);
+        }
+    }
+
+    /** As {@link #enter}. Returns false if no guarded write of the resource can have committed since the reads. */
+    public boolean enterAfter(ReadPoint reads, Connection connection) throws SQLException {
+        if (state instanceof Fenced) {
+            enter(connection);
+            return true;
+        }
+        resource.prepare(term, connection);
+        LaterWrites since = new LaterWrites(reads, FenceTable.of(connection, resource.schema, resource.options));
+        Passage passage = fence.enter(connection, term, since);
+        state = new Fenced(connection, passage, null);
+        later = since;
+        return passage.mayOutdateReads();
+    }
+
+    /** Notes that the caller has committed, so that later reads are known to have this write. */
+    public void committed() {
+        if (later != null && state instanceof Confirmed) {
+            later.committed();
         }
     }
 

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param schema null for the connection's own
  * @param isolation a level of {@link java.sql.Connection}; null for the connection's own
  * @param idleTransactionTimeout null to leave it to the database's settings
+ * @param acceptsOldSnapshots whether the {@link SnapshotCheck} is left out
  */
 public record JdbcGuardOptions(
         String resource,
@@ -21,7 +22,8 @@ public record JdbcGuardOptions(
         @Nullable Duration idleTransactionTimeout,
         boolean endsStaleTransactions,
         Duration retentionAge,
-        int retentionCount) {
+        int retentionCount,
+        boolean acceptsOldSnapshots) {
     /** Longer than a write should take, shorter than what a caller takes for a hang. */
     public static final Duration LOCK_TIMEOUT_DEFAULT = Duration.ofSeconds(10);
 
@@ -57,7 +59,15 @@ public record JdbcGuardOptions(
         }
     }
 
+    public JdbcGuardOptions acceptingOldSnapshots() {
+        return with(resource, true);
+    }
+
     JdbcGuardOptions withResource(String other) {
+        return with(other, acceptsOldSnapshots);
+    }
+
+    private JdbcGuardOptions with(String other, boolean accepts) {
         return new JdbcGuardOptions(
                 other,
                 schema,
@@ -66,7 +76,8 @@ public record JdbcGuardOptions(
                 idleTransactionTimeout,
                 endsStaleTransactions,
                 retentionAge,
-                retentionCount);
+                retentionCount,
+                accepts);
     }
 
     static void requireLockTimeout(Duration lockTimeout) {

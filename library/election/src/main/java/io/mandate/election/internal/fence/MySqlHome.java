@@ -1,5 +1,6 @@
 package io.mandate.election.internal.fence;
 
+import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.sql.Sql;
 import io.mandate.election.internal.sql.SqlName;
 import java.sql.Connection;
@@ -125,7 +126,7 @@ public final class MySqlHome {
                 Sql.of(OTHERS).rows(connection, Sql.UNTIMED, row -> new Other(row.getString(1), row.getBoolean(2)));
         for (Other other : others) {
             if (isNoted(other.name())) {
-                if (installs && !hasFence()) {
+                if (installs && !hasFence() && !Compatibility.names("0.0.4")) {
                     throw new SQLException(SecondFence.REFUSAL.formatted(own, other.name()), "MN005");
                 }
                 return Optional.of(SecondFence.WARNING.formatted(own, other.name()));

@@ -1,6 +1,7 @@
 package io.mandate.election.internal.fence;
 
 import io.mandate.election.Term;
+import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.sql.Dialect;
 import io.mandate.election.internal.sql.MySqlSession;
 import io.mandate.election.internal.sql.Sql;
@@ -22,10 +23,12 @@ final class MySqlLock implements FenceLock {
     private final @Nullable MySqlEviction eviction;
 
     private final String holderRow;
+    private final boolean acceptsOldSnapshots;
 
-    MySqlLock(String resource, @Nullable MySqlEviction eviction) {
+    MySqlLock(JdbcGuardOptions options, @Nullable MySqlEviction eviction) {
         this.eviction = eviction;
-        this.holderRow = HolderRow.name(resource);
+        this.holderRow = HolderRow.name(options.resource());
+        this.acceptsOldSnapshots = options.acceptsOldSnapshots();
     }
 
     @Override
@@ -43,7 +46,7 @@ final class MySqlLock implements FenceLock {
             }
             Claim judged = claim.judge(table.resource(), row);
             place.locked(judged);
-            if (claim.mayHaveSnapshot()) {
+            if (claim.mayHaveSnapshot() && !acceptsOldSnapshots && !Compatibility.names("0.0.4")) {
                 SnapshotCheck.requireEarlierTerms(table, claim.term(), row);
             }
             if (judged.takes()) {
@@ -92,7 +95,7 @@ final class MySqlLock implements FenceLock {
         Term term = claim.term();
         Sql insert = Sql.of("INSERT INTO " + table.name() + " (resource, election, token, version) VALUES ");
         Sql fence = Sql.of("(?, ?, 0, 0) ON DUPLICATE KEY UPDATE", table.resource(), term.election());
-        Sql version = claim.mayHaveSnapshot()
+        Sql version = claim.mayHaveSnapshot() || claim.readsRow()
                 ? Sql.of("version")
                 : Sql.of("IF(")
                         .plus(claim.isRenewable(Dialect.MYSQL))

@@ -10,5 +10,12 @@ import io.mandate.election.Term;
  * @param mayHaveSnapshot whether the transaction may read from a snapshot that is older than its lock, and so miss what
  *     other transactions of its term have written
  * @param takesOver whether the transaction has created the row, or has taken it from another term
+ * @param mayOutdateReads false if {@link LaterWrites} has proved that the earlier reads lack no guarded write
  */
-record Passage(Term term, Mark mark, boolean isGuardsOwn, boolean mayHaveSnapshot, boolean takesOver) {}
+record Passage(
+        Term term,
+        Mark mark,
+        boolean isGuardsOwn,
+        boolean mayHaveSnapshot,
+        boolean takesOver,
+        boolean mayOutdateReads) {}

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 final class PlainLock implements FenceLock {
     @Override
     public @Nullable Claim lock(FenceTable table, Claim claim) throws SQLException {
-        if (table.write(table.renewing(claim).plus(" AND ").plus(claim.isRenewable(table.dialect())))) {
+        if (!claim.readsRow()
+                && table.write(table.renewing(claim).plus(" AND ").plus(claim.isRenewable(table.dialect())))) {
             return claim;
         }
         Claim judged = claim.judge(table.resource(), table.read(""));

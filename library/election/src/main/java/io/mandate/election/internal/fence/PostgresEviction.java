@@ -2,6 +2,7 @@ package io.mandate.election.internal.fence;
 
 import io.mandate.election.Term;
 import io.mandate.election.guard.Fence;
+import io.mandate.election.internal.fence.PostgresServer.Route;
 import io.mandate.election.internal.sql.Sql;
 import io.mandate.election.internal.sql.SqlFailures;
 import java.sql.Connection;
@@ -46,12 +47,13 @@ final class PostgresEviction {
     }
 
     static PostgresEviction of(FenceTable table, PostgresServer server, boolean isWanted) throws SQLException {
-        boolean isOffered = server.showsLocks() && server.route() == PostgresServer.Route.UNAFFECTED;
+        Route route = server.route();
+        boolean isOffered = server.showsLocks() && (route == Route.DIRECT || route == Route.UNAFFECTED);
         if (isWanted && !isOffered) {
-            String cause = switch (server.route()) {
+            String cause = switch (route) {
                 case FAILS_OVER -> "Pgpool-II would take an ended session for a shutdown, and detach the primary";
                 case UNKNOWN -> PostgresServer.ROUTE_UNKNOWN;
-                case UNAFFECTED -> "this role may not take advisory locks, or not read pg_locks";
+                case DIRECT, UNAFFECTED -> "this role may not take advisory locks, or not read pg_locks";
             };
             Eviction.warnOnce(table, cause, Eviction.WAITING_REMEDY + "the guard's idleTransactionTimeout");
         }

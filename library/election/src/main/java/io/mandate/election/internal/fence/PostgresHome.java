@@ -1,5 +1,6 @@
 package io.mandate.election.internal.fence;
 
+import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.sql.Dialect;
 import io.mandate.election.internal.sql.PlPgSql;
 import io.mandate.election.internal.sql.SqlName;
@@ -76,10 +77,13 @@ public final class PostgresHome {
               END IF;
             """;
 
-    private static final String CREATE = """
+    private static final String REFUSE = """
               IF rival IS NOT NULL AND is_new AND schema_names = '{}' THEN
                 RAISE USING ERRCODE = 'MN005', MESSAGE = format(refusal, home, rival);
               END IF;
+            """;
+
+    private static final String CREATE = """
               FOR other IN SELECT * FROM unnest(ARRAY['mandate_fence', 'mandate_operation'], definitions) t(name, ddl)
                   WHERE (is_new OR needs_operations) AND to_regclass(home::text || '.' || name) IS NULL
                     AND (schema_names <> '{}' OR to_regclass(name) IS NULL) LOOP
@@ -121,7 +125,7 @@ public final class PostgresHome {
                 + "  needs_operations boolean := " + needsOperations + ";\n"
                 + "  definitions text[] := ARRAY[\n    '" + tables.fence("%s." + TableDefinitions.FENCE) + "',\n    '"
                 + tables.operations("%s." + TableDefinitions.OPERATIONS) + "'];\n"
-                + FIND + FIND_RIVAL + CREATE + NOTE_AND_WARN;
+                + FIND + FIND_RIVAL + (Compatibility.names("0.0.4") ? "" : REFUSE) + CREATE + NOTE_AND_WARN;
     }
 
     /** Returns a statement that leaves the note and warns, for tables that exist. */

@@ -23,7 +23,8 @@ final class PostgresLock implements FenceLock {
 
     @Override
     public @Nullable Claim lock(FenceTable table, Claim claim) throws SQLException {
-        if (writeIfFree(table, claim, table.renewing(claim), claim.isRenewable(Dialect.POSTGRESQL))) {
+        if (!claim.readsRow()
+                && writeIfFree(table, claim, table.renewing(claim), claim.isRenewable(Dialect.POSTGRESQL))) {
             return claim;
         }
         // A term that the committed row refuses neither waits nor ends a session.
@@ -32,7 +33,7 @@ final class PostgresLock implements FenceLock {
         if (found == null) {
             return create(table, judged) ? judged : null;
         }
-        if (writeIfFree(table, claim, table.taking(judged), FenceTable.admitsAs(found, claim.term()))) {
+        if (writeIfFree(table, claim, table.taking(judged), FenceTable.admitsAs(found, claim))) {
             return judged;
         }
         eviction.end(table, claim.term(), eviction.awaitPredecessors(table, judged));

@@ -31,8 +31,11 @@ public record PostgresServer(boolean isPostgres, boolean showsLocks, Route route
     static final String ROUTE_UNKNOWN =
             "the connection does not unwrap to PostgreSQL's driver, which can check for Pgpool-II";
 
-    /** How a proxy between the application and the server reacts when a session is terminated. */
+    /** Whether Pgpool-II is between the application and the server, and how it reacts when a session is terminated. */
     enum Route {
+        /** No Pgpool-II, but perhaps another pooler. */
+        DIRECT,
+        /** Pgpool-II ignores an ended session. */
         UNAFFECTED,
         /** Pgpool-II takes an ended session for a shutdown of the server, and detaches the primary. */
         FAILS_OVER,
@@ -95,7 +98,7 @@ public record PostgresServer(boolean isPostgres, boolean showsLocks, Route route
 
     private static PostgresServer ask(Connection connection, Duration timeout) throws SQLException {
         if (!isPostgres(connection, timeout)) {
-            return new PostgresServer(false, false, Route.UNAFFECTED, new TagBudget());
+            return new PostgresServer(false, false, Route.DIRECT, new TagBudget());
         }
         boolean showsLocks = Sql.of("SELECT has_table_privilege('pg_catalog.pg_locks', 'SELECT') AND count(*) = 3"
                         + " FROM pg_catalog.pg_proc WHERE has_function_privilege(oid, 'EXECUTE') AND pronargs < 2"
@@ -112,9 +115,11 @@ public record PostgresServer(boolean isPostgres, boolean showsLocks, Route route
         if (pgpool == null) {
             return Route.UNKNOWN;
         }
-        boolean isHarmless = pgpool.isEmpty()
-                || ("off".equals(show(connection, "PGPOOL SHOW failover_on_backend_shutdown"))
-                        && "off".equals(show(connection, "PGPOOL SHOW failover_on_backend_error")));
+        if (pgpool.isEmpty()) {
+            return Route.DIRECT;
+        }
+        boolean isHarmless = "off".equals(show(connection, "PGPOOL SHOW failover_on_backend_shutdown"))
+                && "off".equals(show(connection, "PGPOOL SHOW failover_on_backend_error"));
         return isHarmless ? Route.UNAFFECTED : Route.FAILS_OVER;
     }
 

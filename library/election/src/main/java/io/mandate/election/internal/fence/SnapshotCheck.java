@@ -43,6 +43,9 @@ final class SnapshotCheck {
     /** What a snapshot without the row has, and what the row is before its first term. */
     private static final FenceRow NONE = new FenceRow("", 0, 0);
 
+    private static final String WAY_OUT = ". If the transaction relies on no plain SELECT of the resource's data,"
+            + " call acceptingOldSnapshots() on the guard";
+
     private static final String CHECKED = "mandate_checked";
     private static final int NO_SUCH_SAVEPOINT = 1305;
 
@@ -69,14 +72,15 @@ final class SnapshotCheck {
             throw new SQLTransactionRollbackException(
                     "this transaction reads from a snapshot that lacks what an earlier term wrote to "
                             + table.resource() + ": run the transaction again; to avoid this, take all locks and"
-                            + " fences before the first read, or use READ COMMITTED",
+                            + " fences before the first read, or use READ COMMITTED" + WAY_OUT,
                     SqlFailures.SERIALIZATION_FAILURE);
         }
         if (mayHaveBegunSnapshot(table)) {
             throw new SQLTransactionRollbackException(
                     "another transaction has written to " + table.resource() + " since an earlier fence of this one,"
                             + " whose snapshot does not show that: run the transaction again; to avoid this, pass"
-                            + " the fences in one order, with the shared resource first, or use READ COMMITTED",
+                            + " the fences in one order, with the shared resource first, or use READ COMMITTED"
+                            + WAY_OUT,
                     SqlFailures.SERIALIZATION_FAILURE);
         }
         if (WARNED.compareAndSet(false, true)) {

@@ -1,5 +1,6 @@
 package io.mandate.election.internal.move;
 
+import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.origin.MoveRecord;
 import io.mandate.election.internal.origin.OriginReader;
@@ -133,7 +134,7 @@ final class MoveAttempt {
                 .filter(sides -> !sides.source.equals(sides.target))
                 .map(Sides::source)
                 .toList();
-        if (move.isFollowed() || sources.isEmpty()) {
+        if (move.isFollowed() || sources.isEmpty() || Compatibility.names("0.0.4")) {
             return Steps.none();
         }
         List<String> names = sources.stream().map(Side::name).toList();

@@ -1,31 +1,59 @@
 package io.mandate.spring.boot;
 
 import io.mandate.election.spi.Frameworks;
+import java.util.List;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.env.Environment;
 
 /**
- * Reads the compatibility switch {@value #PROPERTY}, which restores the behaviour of an earlier release. It is normally
- * a system property. The value 0.0.3 affects only the starter, so it is also accepted in the application's Spring
- * properties.
+ * Reads the compatibility switch {@value #PROPERTY}, which restores the behaviour of earlier releases. It is normally a
+ * system property, but 0.0.3 and 0.0.4 are also accepted in the application's Spring properties. The value 0.0.3
+ * affects only this context. The value 0.0.4 also affects the library, so it holds for the process while the context is
+ * open.
  */
-final class BehaveLike {
+final class BehaveLike implements BeanFactoryPostProcessor, DisposableBean {
     private static final String PROPERTY = "mandate.behave-like";
-    private static final String RELEASE = "0.0.3";
+    private static final List<String> RELEASES = List.of("0.0.3", "0.0.4");
 
-    private BehaveLike() {}
+    private final Runnable takeBack;
+
+    /** Being a post-processor, this bean is created before those that depend on the switch. */
+    BehaveLike(Environment environment) {
+        takeBack = ofApplication(environment).contains("0.0.4") ? Frameworks.behaveLike("0.0.4") : () -> {};
+    }
 
     /** Whether a lock or a leader-only call ends with its method, even within the caller's transaction. */
     static boolean releasesAtReturn(Environment environment) {
-        String value = environment.getProperty(PROPERTY, "");
         try {
-            if (!value.isEmpty() && !value.equals(RELEASE) && !value.equals(System.getProperty(PROPERTY))) {
-                throw new IllegalArgumentException("the property " + PROPERTY + " is '" + value + "', but only "
-                        + RELEASE + " has an effect outside the system properties");
-            }
-            return Frameworks.behavesLike(RELEASE) || value.equals(RELEASE);
+            return ofApplication(environment).contains("0.0.3") || Frameworks.behavesLike("0.0.3");
         } catch (IllegalArgumentException refused) {
-            throw new MandateConfigurationException(
-                    refused, "Set " + PROPERTY + " to " + RELEASE + ", or pass it to the JVM with -D.");
+            throw new MandateConfigurationException(refused, "Correct the system property " + PROPERTY + ".");
         }
+    }
+
+    /** Returns the releases that the application's properties name, apart from the system property. */
+    private static List<String> ofApplication(Environment environment) {
+        String value = environment.getProperty(PROPERTY, "");
+        List<String> named = value.isEmpty() || value.equals(System.getProperty(PROPERTY))
+                ? List.of()
+                : Stream.of(value.split(",", -1)).map(String::strip).toList();
+        if (!RELEASES.containsAll(named)) {
+            throw new MandateConfigurationException(
+                    "The property " + PROPERTY + " is '" + value + "', but only " + String.join(" and ", RELEASES)
+                            + " have an effect outside the system properties.",
+                    "Name one of them, or both with a comma, or pass the property to the JVM with -D.");
+        }
+        return named;
+    }
+
+    @Override
+    public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {}
+
+    @Override
+    public void destroy() {
+        takeBack.run();
     }
 }

@@ -26,6 +26,10 @@ final class DeclaredTransactions {
         return attribute(call).isPresent();
     }
 
+    static boolean isReadOnly(MethodInvocation call) {
+        return attribute(call).filter(TransactionAttribute::isReadOnly).isPresent();
+    }
+
     /**
      * Whether none of the method's work is in the caller's transaction. With several managers, the method may suspend
      * the transaction of one and write in that of another.

@@ -29,6 +29,12 @@ import org.springframework.core.type.AnnotationMetadata;
 public class LeaderAnnotationsConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static BehaveLike mandateBehaveLike(Environment environment) {
+        return new BehaveLike(environment);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     LeaderOnlyAdvisor leaderOnlyAdvisor(
             ObjectProvider<ApplicationCandidates> candidates,
             ObjectProvider<MethodProperties> properties,

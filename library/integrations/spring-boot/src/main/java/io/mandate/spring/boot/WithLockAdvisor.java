@@ -8,6 +8,7 @@ import io.mandate.election.Term;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.spring.boot.internal.EarlierReads;
 import io.mandate.spring.boot.internal.JobObserver;
+import io.mandate.spring.boot.internal.UnfencedLocks;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Map;
@@ -146,9 +147,14 @@ final class WithLockAdvisor extends AdmissionAdvisor {
         Lock lock = lock(call.getMethod(), AopUtils.getTargetClass(bean));
         String name = lock.name
                 + lock.key.map(key -> "/" + key(lock, key, bean, call)).orElse("");
-        EarlierReads reads = followsReads(call, name) ? new EarlierReads() : null;
+        EarlierReads reads = Calls.JDBC && !isHeld(name) ? new EarlierReads() : null;
+        boolean followsReads = reads != null && followsReads(call);
         Object result = calls.proceed(call, (caller, transactions) -> admit(lock, name, caller, transactions));
-        String stale = reads == null || reads.areFenced() ? null : ClassUtils.getQualifiedMethodName(lock.method);
+        boolean isUnfenced = reads != null && !reads.areFenced();
+        if (isUnfenced && !DeclaredTransactions.isReadOnly(call)) {
+            UnfencedLocks.add(lock.name);
+        }
+        String stale = isUnfenced && followsReads ? ClassUtils.getQualifiedMethodName(lock.method) : null;
         if (stale != null) {
             EarlierReads.warnOf(stale);
         }
@@ -156,16 +162,16 @@ final class WithLockAdvisor extends AdmissionAdvisor {
         return result;
     }
 
-    /** Whether the call takes its lock now, and will see what its thread has read before. */
-    private boolean followsReads(MethodInvocation call, String name) {
-        if (!Calls.JDBC
-                || Calls.isDeferred(call.getMethod())
-                || CurrentTerm.of(name, CurrentTerm.INNERMOST.get()).isPresent()) {
-            return false;
-        }
-        CallerTransactions transactions = Calls.transactionsOfThread();
-        return transactions.open().stream().noneMatch(each -> each.has(new Key(this, name)))
-                && (transactions.active().isEmpty() || !DeclaredTransactions.leavesCaller(call))
+    /** Whether this thread or one of its transactions has the lock already. */
+    private boolean isHeld(String name) {
+        return CurrentTerm.of(name, CurrentTerm.INNERMOST.get()).isPresent()
+                || Calls.transactionsOfThread().open().stream().anyMatch(each -> each.has(new Key(this, name)));
+    }
+
+    /** Whether the call will see what its thread has read before. */
+    private static boolean followsReads(MethodInvocation call) {
+        return !Calls.isDeferred(call.getMethod())
+                && (Calls.transactionsOfThread().active().isEmpty() || !DeclaredTransactions.leavesCaller(call))
                 && EarlierReads.exist();
     }
 

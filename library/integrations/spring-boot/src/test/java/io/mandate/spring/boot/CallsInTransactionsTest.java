@@ -12,6 +12,7 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
+import io.mandate.election.spi.Frameworks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -202,6 +203,15 @@ class CallsInTransactionsTest {
         assertThatThrownBy(() -> instances.start("mandate.behave-like=0.0.2", Accounts.class))
                 .rootCause()
                 .hasMessageContainingAll("mandate.behave-like", "'0.0.2'", "system properties");
+    }
+
+    @Test
+    void release004HoldsWhileItsContextIsOpen() {
+        try (Instances earlier = new Instances()) {
+            earlier.start("mandate.behave-like=0.0.3,0.0.4", Accounts.class);
+            assertThat(Frameworks.behavesLike("0.0.4")).isTrue();
+        }
+        assertThat(Frameworks.behavesLike("0.0.4")).isFalse();
     }
 
     @Test

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.hibernate.Session;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
@@ -67,13 +69,15 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * E14 for entities. Each test is a request with open-in-view, in which plain SQL stands for the lock's last holder.
- * This class also runs with the Hibernate of the oldest and of the newest Spring Boot.
+ * E14 for entities. Each test is a request with open-in-view, in which plain SQL stands for the lock's last holder, so
+ * every fence refreshes. This class also runs with the Hibernate of the oldest and of the newest Spring Boot.
  */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(OutputCaptureExtension.class)
 class EntitiesBeforeFenceTest {
+    private static final String ALWAYS = "mandate.guard.always-refresh-entities=true";
+
     @Entity(name = "Account")
     @FilterDef(name = "from", parameters = @ParamDef(name = "first", type = Integer.class))
     public static class Account {
@@ -206,7 +210,7 @@ class EntitiesBeforeFenceTest {
     }
 
     private final Instances instances = new Instances();
-    private final ApplicationContext context = instances.start("mandate.ttl=1m", Database.class, Locks.class);
+    private final ApplicationContext context = instances.start("mandate.ttl=1m " + ALWAYS, Database.class, Locks.class);
     private final Locks locks = context.getBean(Locks.class);
     private final TransactionalGuards guards = context.getBean(TransactionalGuards.class);
     private final EntityManagerFactory factory = context.getBean(EntityManagerFactory.class);
@@ -459,19 +463,27 @@ class EntitiesBeforeFenceTest {
         assertThat(stored("note")).isEqualTo("second");
     }
 
-    @Test
-    void aPropertyLeavesAllEntitiesAsTheyAre() {
-        ApplicationContext keeping =
-                instances.start("mandate.guard.refresh-entities=false", Database.class, Locks.class);
+    @ParameterizedTest
+    @ValueSource(strings = {"mandate.guard.refresh-entities=false", "mandate.behave-like=0.0.4"})
+    void aPropertyLeavesAllEntitiesAsTheyAre(String property) {
+        try (Instances others = new Instances()) {
+            assertThat(centsAfterOwnUpdate(others.start(ALWAYS + " " + property, Database.class, Locks.class)))
+                    .isEqualTo(100);
+        }
+    }
+
+    private static int centsAfterOwnUpdate(ApplicationContext application) {
         EntityManager its =
-                SharedEntityManagerCreator.createSharedEntityManager(keeping.getBean(EntityManagerFactory.class));
-        keeping.getBean(Locks.class).run(1, () -> {
+                SharedEntityManagerCreator.createSharedEntityManager(application.getBean(EntityManagerFactory.class));
+        AtomicInteger cents = new AtomicInteger();
+        application.getBean(Locks.class).run(1, () -> {
             its.createNativeQuery("INSERT INTO Voucher (id, cents) VALUES (1, 100)")
                     .executeUpdate();
             Voucher voucher = its.find(Voucher.class, 1);
             its.createNativeQuery("UPDATE Voucher SET cents = 0").executeUpdate();
-            keeping.getBean(TransactionalGuards.class).of("account-1").fence(CurrentTerm.get());
-            assertThat(voucher.cents).isEqualTo(100);
+            application.getBean(TransactionalGuards.class).of("account-1").fence(CurrentTerm.get());
+            cents.set(voucher.cents);
         });
+        return cents.get();
     }
 }

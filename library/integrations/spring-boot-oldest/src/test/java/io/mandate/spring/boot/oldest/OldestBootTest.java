@@ -137,6 +137,13 @@ class OldestBootTest {
     }
 
     @Test
+    void likeRelease004TheEndpointAllowsActions() {
+        try (ConfigurableApplicationContext context = start("mandate.behave-like=0.0.4")) {
+            assertThat(call(context, PAUSE)).contains("paused=true");
+        }
+    }
+
+    @Test
     void thePropertyOfLaterVersionsAllowsActions() {
         try (ConfigurableApplicationContext context = start("management.endpoint.mandate.access=unrestricted")) {
             assertThat(call(context, PAUSE)).contains("paused=true");

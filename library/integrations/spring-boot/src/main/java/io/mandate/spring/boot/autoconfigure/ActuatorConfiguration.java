@@ -1,5 +1,6 @@
 package io.mandate.spring.boot.autoconfigure;
 
+import io.mandate.election.spi.Frameworks;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.spring.boot.ApplicationCandidates;
 import io.mandate.spring.boot.internal.EndpointAccess;
@@ -29,8 +30,9 @@ class ActuatorConfiguration {
             // Spring Boot before 3.4 offers every operation of an exposed endpoint.
             boolean bootLimitsAccess = ClassUtils.isPresent(
                     "org.springframework.boot.actuate.endpoint.Access", Endpoints.class.getClassLoader());
-            return new MandateEndpoint(
-                    store, candidates, !bootLimitsAccess && !EndpointAccess.allowsActions("mandate", environment));
+            boolean allowsActions =
+                    Frameworks.behavesLike("0.0.4") || EndpointAccess.allowsActions("mandate", environment);
+            return new MandateEndpoint(store, candidates, !bootLimitsAccess && !allowsActions);
         }
     }
 

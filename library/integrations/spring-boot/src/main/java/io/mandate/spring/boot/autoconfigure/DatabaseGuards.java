@@ -2,7 +2,9 @@ package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.jdbc.JdbcGuard;
+import io.mandate.election.spi.Frameworks;
 import io.mandate.spring.boot.MandateConfigurationException;
+import io.mandate.spring.boot.internal.jpa.EarlierEntities;
 import io.mandate.spring.boot.jdbc.TransactionalGuard;
 import io.mandate.spring.boot.jdbc.TransactionalGuards;
 import javax.sql.DataSource;
@@ -17,6 +19,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * pool. Thread-safe.
  */
 final class DatabaseGuards implements TransactionalGuards {
+    private static final String ANY_RESOURCE = "the application";
+
     private final DataSource dataSource;
     private final PlatformTransactionManager transactions;
     private final GuardProperties properties;
@@ -27,7 +31,7 @@ final class DatabaseGuards implements TransactionalGuards {
         this.transactions = transactions;
         this.properties = properties;
         try {
-            of("the application");
+            of(ANY_RESOURCE);
         } catch (RuntimeException notYet) {
             // An application may start without its database. Its first guard tries again, and reports the failure.
         }
@@ -41,10 +45,24 @@ final class DatabaseGuards implements TransactionalGuards {
                 guard.createTables();
                 hasTables = true;
             }
-            TransactionalGuard refreshing = new TransactionalGuard(guard, dataSource, transactions);
-            return properties.refreshEntities() ? refreshing : refreshing.keepingEntities();
+            return properties.applyTo(new TransactionalGuard(guard, dataSource, transactions));
         } catch (IllegalArgumentException | GuardException refused) {
             throw new MandateConfigurationException(refused, "Check the properties mandate.guard.*.");
+        }
+    }
+
+    /** Starts the observer if a fence would use its answers. A routing data source needs a caller to choose for it. */
+    void observeWith(CommitObserver observer) {
+        if (EarlierEntities.arePossible()
+                && properties.refreshEntities()
+                && !properties.alwaysRefreshEntities()
+                && !Frameworks.behavesLike("0.0.4")
+                && !(dataSource instanceof AbstractRoutingDataSource)) {
+            try {
+                observer.follow(properties.guard(dataSource, ANY_RESOURCE), hasTables || !properties.createTables());
+            } catch (IllegalArgumentException refused) {
+                // The application's first guard reports the wrong property.
+            }
         }
     }
 

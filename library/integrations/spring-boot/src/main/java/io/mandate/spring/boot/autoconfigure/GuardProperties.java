@@ -3,6 +3,7 @@ package io.mandate.spring.boot.autoconfigure;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.guard.jdbc.JdbcGuardBuilder;
 import io.mandate.election.job.SessionGuard;
+import io.mandate.spring.boot.jdbc.TransactionalGuard;
 import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -26,6 +27,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     PostgreSQL, MySQL and MariaDB. If false, a paused leader can block its successor.
  * @param refreshEntities Whether a fence reads the JPA entities again that were loaded before it. If false, they can
  *     lack the writes of earlier leaders.
+ * @param alwaysRefreshEntities Whether a fence also reads them again if no other holder has passed it since they were
+ *     loaded. Set it if their rows are written without a fence too, or are read from a replica.
  */
 @ConfigurationProperties(prefix = "mandate.guard", ignoreUnknownFields = false)
 public record GuardProperties(
@@ -36,9 +39,17 @@ public record GuardProperties(
         @DefaultValue("7d") Duration retentionAge,
         @DefaultValue("100000") int retentionCount,
         @DefaultValue("true") boolean endStaleTransactions,
-        @DefaultValue("true") boolean refreshEntities) {
+        @DefaultValue("true") boolean refreshEntities,
+        @DefaultValue("false") boolean alwaysRefreshEntities) {
     JdbcGuard guard(DataSource dataSource, String resource) {
         return builder(dataSource).resource(resource).build();
+    }
+
+    TransactionalGuard applyTo(TransactionalGuard guard) {
+        if (!refreshEntities) {
+            return guard.keepingEntities();
+        }
+        return alwaysRefreshEntities ? guard.refreshingEntities() : guard;
     }
 
     SessionGuard applyTo(SessionGuard guard) {

@@ -16,6 +16,7 @@ import io.mandate.spring.boot.internal.JobGuards;
 import io.mandate.spring.boot.internal.SessionGuarding;
 import io.mandate.spring.boot.internal.SessionGuards;
 import io.mandate.spring.boot.internal.WatchedDataSources;
+import io.mandate.spring.boot.internal.jpa.SessionAges;
 import io.mandate.spring.boot.jdbc.TransactionalGuards;
 import io.mandate.spring.integration.MandateLockRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -175,8 +176,18 @@ public class MandateAutoConfiguration {
         @ConditionalOnMissingBean
         @DependsOnDatabaseInitialization
         TransactionalGuards mandateGuards(
-                DataSource dataSource, PlatformTransactionManager transactions, GuardProperties properties) {
-            return new DatabaseGuards(dataSource, transactions, properties);
+                DataSource dataSource,
+                PlatformTransactionManager transactions,
+                GuardProperties properties,
+                CommitObserver observer) {
+            DatabaseGuards guards = new DatabaseGuards(dataSource, transactions, properties);
+            guards.observeWith(observer);
+            return guards;
+        }
+
+        @Bean
+        CommitObserver mandateCommitObserver() {
+            return new CommitObserver();
         }
 
         @Bean
@@ -203,6 +214,13 @@ public class MandateAutoConfiguration {
         @ConditionalOnClass(name = PoolsBehindProxies.PROVIDER)
         static BeanPostProcessor mandatePoolsBehindProxies() {
             return new PoolsBehindProxies();
+        }
+
+        @Bean
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        @ConditionalOnClass(name = {"org.springframework.orm.jpa.EntityManagerHolder", SessionAges.LISTENER})
+        static BeanPostProcessor mandateSessionAges() {
+            return new SessionAges();
         }
 
         private static boolean asksForGuard(Method method) {

@@ -1,5 +1,6 @@
 package io.mandate.spring.boot.autoconfigure;
 
+import io.mandate.election.spi.Frameworks;
 import io.mandate.election.spi.StoredElections;
 import io.mandate.spring.boot.ApplicationCandidates;
 import io.mandate.spring.boot.MandateConfigurationException;
@@ -60,7 +61,7 @@ final class MovedNames {
     /** Returns the names of the locks that the application takes through ShedLock and Spring Integration. */
     NavigableSet<String> ofIntegrations() {
         NavigableSet<String> names = new TreeSet<>();
-        if (isOnlyRename()) {
+        if (isOnlyRename() || Frameworks.behavesLike("0.0.4")) {
             return names;
         }
         if (beans.containsBeanDefinition("mandateLockRegistry")) {

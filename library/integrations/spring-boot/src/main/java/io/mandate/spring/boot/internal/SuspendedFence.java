@@ -3,6 +3,7 @@ package io.mandate.spring.boot.internal;
 import io.mandate.election.Term;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.job.Unguarded;
+import io.mandate.election.spi.Frameworks;
 import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.election.spi.jdbc.Callers;
 import io.mandate.election.spi.jdbc.SqlStates;
@@ -102,7 +103,7 @@ public final class SuspendedFence implements TransactionSynchronization {
 
     private void requireHeld() {
         Connection fenced = connection;
-        if (fenced == null || Unguarded.isDeclared()) {
+        if (fenced == null || Unguarded.isDeclared() || Frameworks.behavesLike("0.0.4")) {
             return;
         }
         terms.forEach(term -> term.requireValid(Duration.ZERO));

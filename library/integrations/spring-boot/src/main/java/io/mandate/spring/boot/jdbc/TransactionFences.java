@@ -3,9 +3,12 @@ package io.mandate.spring.boot.jdbc;
 import io.mandate.election.Term;
 import io.mandate.election.guard.jdbc.FencedTransaction;
 import io.mandate.election.guard.jdbc.JdbcGuard;
+import io.mandate.election.guard.jdbc.ReadTime;
+import io.mandate.election.spi.Frameworks;
 import io.mandate.spring.boot.internal.EarlierReads;
 import io.mandate.spring.boot.internal.LostSessions;
 import io.mandate.spring.boot.internal.SuspendedFence;
+import io.mandate.spring.boot.internal.UnfencedLocks;
 import io.mandate.spring.boot.internal.jpa.EarlierEntities;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,6 +16,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
+import javax.sql.DataSource;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -54,8 +58,7 @@ final class TransactionFences implements TransactionSynchronization {
     }
 
     /** Fences the transaction, and has that checked before the commit. */
-    FencedTransaction enter(
-            JdbcGuard guard, JdbcTemplate jdbc, Term term, Connection connection, boolean refreshesEntities)
+    FencedTransaction enter(JdbcGuard guard, JdbcTemplate jdbc, Term term, Connection connection, EntityRefresh refresh)
             throws SQLException {
         EarlierReads.fenced();
         for (Fence fence : fences) {
@@ -71,10 +74,19 @@ final class TransactionFences implements TransactionSynchronization {
                         && each.guard.resource().equals(guard.resource()));
         FencedTransaction held = guard.transaction(term);
         fences.add(new Fence(guard, jdbc, term, ++entered, held));
-        held.enter(connection);
+        DataSource dataSource = Objects.requireNonNull(jdbc.getDataSource());
+        boolean refreshes = !isPassed && refresh != EntityRefresh.NEVER && !Frameworks.behavesLike("0.0.4");
+        boolean trustsFence = refreshes && refresh == EntityRefresh.IF_IN_DOUBT && !UnfencedLocks.include(term);
+        boolean mayBeOutdated = true;
+        if (EarlierEntities.arePossible()) {
+            ReadTime loaded = trustsFence ? EarlierEntities.readTime(dataSource) : ReadTime.unknown();
+            mayBeOutdated = held.enterAfter(loaded, connection);
+        } else {
+            held.enter(connection);
+        }
         suspension.add(term, connection);
-        if (refreshesEntities && !isPassed) {
-            entities.refresh(Objects.requireNonNull(jdbc.getDataSource()), connection);
+        if (refreshes && mayBeOutdated) {
+            entities.refresh(dataSource, connection);
         }
         return held;
     }
@@ -102,6 +114,14 @@ final class TransactionFences implements TransactionSynchronization {
                 fence.transaction.beforeCommit(connection);
                 return true;
             });
+        }
+    }
+
+    /** The first fence of a resource is the last to be confirmed, and so has left its row. */
+    @Override
+    public void afterCommit() {
+        for (int i = fences.size() - 1; i >= 0; i--) {
+            fences.get(i).transaction.committed();
         }
     }
 

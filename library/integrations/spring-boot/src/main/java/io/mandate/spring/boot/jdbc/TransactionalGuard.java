@@ -33,7 +33,7 @@ public final class TransactionalGuard {
     private final DataSource dataSource;
     private final JdbcTemplate jdbc;
     private final TransactionTemplate callers;
-    private final boolean refreshesEntities;
+    private final EntityRefresh refresh;
 
     /**
      * Creates a transactional guard from a JDBC guard, its data source, and the transaction manager of that data
@@ -47,15 +47,15 @@ public final class TransactionalGuard {
         this.jdbc = new JdbcTemplate(this.dataSource);
         this.callers = new TransactionTemplate(
                 transactions, new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_MANDATORY));
-        this.refreshesEntities = true;
+        this.refresh = EntityRefresh.IF_IN_DOUBT;
     }
 
-    private TransactionalGuard(TransactionalGuard refreshing) {
-        this.guard = refreshing.guard;
-        this.dataSource = refreshing.dataSource;
-        this.jdbc = refreshing.jdbc;
-        this.callers = refreshing.callers;
-        this.refreshesEntities = false;
+    private TransactionalGuard(TransactionalGuard other, JdbcGuard guard, EntityRefresh refresh) {
+        this.guard = guard;
+        this.dataSource = other.dataSource;
+        this.jdbc = other.jdbc;
+        this.callers = other.callers;
+        this.refresh = refresh;
     }
 
     /**
@@ -65,21 +65,41 @@ public final class TransactionalGuard {
      * @since 0.1
      */
     public TransactionalGuard keepingEntities() {
-        return new TransactionalGuard(this);
+        return new TransactionalGuard(this, guard, EntityRefresh.NEVER);
+    }
+
+    /**
+     * Returns a guard of the same resource whose fences always read JPA's entities again. Use it if their rows are also
+     * written without this fence, or are read from a replica.
+     *
+     * @since 0.1
+     */
+    public TransactionalGuard refreshingEntities() {
+        return new TransactionalGuard(this, guard, EntityRefresh.ALWAYS);
+    }
+
+    /**
+     * Returns a guard of the same resource that {@linkplain JdbcGuard#acceptingOldSnapshots accepts an old snapshot} on
+     * MySQL and MariaDB. Use it if the transaction relies on no plain SELECT of the resource's data, and on no entity.
+     *
+     * @since 0.1
+     */
+    public TransactionalGuard acceptingOldSnapshots() {
+        return new TransactionalGuard(this, guard.acceptingOldSnapshots(), refresh);
     }
 
     /**
      * Records the term's fencing token in the current transaction, so that earlier terms can no longer write, and locks
      * the resource until the transaction ends. Call this method before you read the data on which your writes depend.
-     * Entities that Hibernate has loaded before are brought up to date.
+     * Entities that Hibernate has loaded before are brought up to date, unless it is certain that no other holder has
+     * written since.
      *
      * @throws org.springframework.dao.ConcurrencyFailureException if earlier reads are outdated, and cannot be renewed
      * @throws io.mandate.election.guard.StaleTokenException if a later leader has written
      * @throws IllegalTransactionStateException if no transaction is active on the guard's data source
      */
     public void fence(Term term) {
-        inTransaction(
-                connection -> TransactionFences.current().enter(guard, jdbc, term, connection, refreshesEntities));
+        inTransaction(connection -> TransactionFences.current().enter(guard, jdbc, term, connection, refresh));
     }
 
     /**
@@ -92,7 +112,7 @@ public final class TransactionalGuard {
      */
     public String once(Term term, String operationId, Supplier<String> operation) {
         return inTransaction(connection -> TransactionFences.current()
-                .enter(guard, jdbc, term, connection, refreshesEntities)
+                .enter(guard, jdbc, term, connection, refresh)
                 .once(operationId, same -> operation.get()));
     }
 

@@ -1,5 +1,6 @@
 package io.mandate.spring.boot.internal.jpa;
 
+import io.mandate.election.guard.jdbc.ReadTime;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.IdentityHashMap;
@@ -20,11 +21,27 @@ import org.springframework.util.ClassUtils;
 public final class EarlierEntities {
     private static final boolean JPA = isPresent("org.springframework.orm.jpa.EntityManagerHolder");
     private static final boolean HIBERNATE = isPresent("org.hibernate.Session");
+    private static final boolean LISTENS = isPresent(SessionAges.LISTENER);
 
     private final IdentityHashMap<Object, SessionRefresh> sessions = new IdentityHashMap<>();
 
     private static boolean isPresent(String type) {
         return ClassUtils.isPresent(type, EarlierEntities.class.getClassLoader());
+    }
+
+    /** Whether the application has Hibernate, and so may have entities. */
+    public static boolean arePossible() {
+        return JPA && HIBERNATE;
+    }
+
+    /** Returns a time before which none of a data source's entities was read; unknown if there are none. */
+    public static ReadTime readTime(DataSource dataSource) {
+        return (JPA && LISTENS ? sessionsOn(dataSource) : List.of())
+                .stream()
+                        .filter(session -> !SessionRefresh.knows(session) || SessionRefresh.hasEntities(session))
+                        .map(session -> SessionAge.of(session))
+                        .reduce(ReadTime::earliest)
+                        .orElse(ReadTime.unknown());
     }
 
     /** Whether Hibernate has entities in a persistence context of this thread. */
@@ -38,8 +55,7 @@ public final class EarlierEntities {
     }
 
     private static boolean anySession(Predicate<Object> test) {
-        return JPA
-                && HIBERNATE
+        return arePossible()
                 && TransactionSynchronizationManager.getResourceMap().values().stream()
                         .anyMatch(resource -> resource instanceof EntityManagerHolder holder
                                 && test.test(holder.getEntityManager().getDelegate()));

@@ -1,5 +1,6 @@
 package io.mandate.spring.boot.internal.jpa;
 
+import io.mandate.election.spi.jdbc.CallerWarning;
 import jakarta.persistence.EntityListeners;
 import jakarta.persistence.PostLoad;
 import jakarta.persistence.SecondaryTable;
@@ -36,6 +37,12 @@ import org.springframework.util.ReflectionUtils;
  * application and the database have changed it, the merge fails with a concurrency exception.
  */
 record LoadedEntity(SessionImplementor session, Object entity, EntityEntry entry) {
+    private static final CallerWarning REPLACED = new CallerWarning(
+            LoadedEntity.class,
+            "fence-replaced-attribute",
+            "an earlier holder may have written since the entity was loaded, so it has the stored value now",
+            "load the entity after the fence, or use keepingEntities() of the guard if it should differ from its row");
+
     String type() {
         return entry.getEntityName();
     }
@@ -138,6 +145,7 @@ record LoadedEntity(SessionImplementor session, Object entity, EntityEntry entry
                 ? session.internalLoad(reference.getAssociatedEntityName(), values.idOf(stored), true, false)
                 : stored == null ? null : type.replace(stored, own, session, entity, new IdentityHashMap<>());
         persister.setValue(entity, attribute, current);
+        REPLACED.log("attribute=" + nameOf(attribute));
         loaded[attribute] = type.deepCopy(current, session.getFactory());
     }
 
