@@ -4,7 +4,6 @@ import io.mandate.election.LockHandle;
 import io.mandate.election.Term;
 import io.mandate.election.guard.jdbc.FencedTransaction;
 import io.mandate.election.guard.jdbc.JdbcGuard;
-import io.mandate.election.guard.jdbc.ReadTime;
 import io.mandate.spring.boot.Elections;
 import io.mandate.testkit.internal.StoppedTerm;
 import java.sql.Connection;
@@ -53,7 +52,7 @@ final class OtherHolder {
         if (shop.database == Database.POSTGRESQL) {
             shop.jdbc.execute("SELECT txid_current()");
         }
-        ReadTime.observe(guard(shop, 0));
+        guard(shop, 0).observeCommits();
     }
 
     void commit() {

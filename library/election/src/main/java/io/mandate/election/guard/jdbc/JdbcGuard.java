@@ -206,6 +206,18 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
     }
 
     /**
+     * Asks the database which transactions have committed, and keeps the answer for each {@link ReadTime} that follows.
+     * Without it, a write of another process counts as later than a read until a fence of this process has seen it.
+     * This method is for integrations.
+     *
+     * @return false if the database cannot tell, so that further calls are useless. Only PostgreSQL can
+     * @since 0.1
+     */
+    public boolean observeCommits() throws SQLException {
+        return resource.observe();
+    }
+
+    /**
      * Fences a transaction that the caller or a framework manages: shuts out earlier terms, and locks the resource
      * until the transaction ends. Call this method before you read anything that the writes depend on.
      *

@@ -1,12 +1,10 @@
 package io.mandate.election.guard.jdbc;
 
-import io.mandate.election.internal.fence.GuardAccess;
 import io.mandate.election.internal.fence.ReadPoint;
-import java.sql.SQLException;
 
 /**
  * A moment before an application has read data that it keeps, as JPA keeps entities. With it,
- * {@link FencedTransaction#enterAfter} can tell whether that data can lack a guarded write. This class is for
+ * {@code FencedTransaction.enterAfter} can tell whether that data can lack a guarded write. This class is for
  * integrations, and is immutable.
  *
  * @since 0.1
@@ -26,16 +24,6 @@ public final class ReadTime {
     /** Returns the time for data of any age, such as that from a cache or a replica. */
     public static ReadTime unknown() {
         return new ReadTime(ReadPoint.UNKNOWN);
-    }
-
-    /**
-     * Asks a guard's database which transactions have committed, and keeps the answer for the times that follow.
-     * Without it, a write of another process counts as later than a read until a fence of this process has seen it.
-     *
-     * @return false if the database cannot tell, so that further calls are useless. Only PostgreSQL can
-     */
-    public static boolean observe(JdbcGuard guard) throws SQLException {
-        return GuardAccess.resourceOf(guard).observe();
     }
 
     /** Returns this time for data that was all read in the transaction that will pass the fence. */

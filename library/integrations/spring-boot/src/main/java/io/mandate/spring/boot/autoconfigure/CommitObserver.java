@@ -1,7 +1,6 @@
 package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.guard.jdbc.JdbcGuard;
-import io.mandate.election.guard.jdbc.ReadTime;
 import java.sql.SQLException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -90,7 +89,7 @@ final class CommitObserver implements SmartLifecycle, DisposableBean {
 
     private static Answer observe(JdbcGuard followed) {
         try {
-            return ReadTime.observe(followed) ? Answer.OBSERVED : Answer.UNSUPPORTED;
+            return followed.observeCommits() ? Answer.OBSERVED : Answer.UNSUPPORTED;
         } catch (SQLException | RuntimeException failure) {
             // Fences then read entities again more often. The application's own statements report an outage.
             return Answer.FAILED;

@@ -16,6 +16,7 @@ import io.mandate.spring.boot.internal.JobGuards;
 import io.mandate.spring.boot.internal.SessionGuarding;
 import io.mandate.spring.boot.internal.SessionGuards;
 import io.mandate.spring.boot.internal.WatchedDataSources;
+import io.mandate.spring.boot.internal.jpa.EarlierEntities;
 import io.mandate.spring.boot.internal.jpa.SessionAges;
 import io.mandate.spring.boot.jdbc.TransactionalGuards;
 import io.mandate.spring.integration.MandateLockRegistry;
@@ -218,7 +219,7 @@ public class MandateAutoConfiguration {
 
         @Bean
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-        @ConditionalOnClass(name = {"org.springframework.orm.jpa.EntityManagerHolder", SessionAges.LISTENER})
+        @ConditionalOnClass(name = {EarlierEntities.HOLDER, SessionAges.LISTENER})
         static BeanPostProcessor mandateSessionAges() {
             return new SessionAges();
         }

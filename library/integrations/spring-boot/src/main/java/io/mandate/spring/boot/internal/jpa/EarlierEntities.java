@@ -19,7 +19,10 @@ import org.springframework.util.ClassUtils;
  * thread.
  */
 public final class EarlierEntities {
-    private static final boolean JPA = isPresent("org.springframework.orm.jpa.EntityManagerHolder");
+    /** The class that shows Spring's support for JPA. */
+    public static final String HOLDER = "org.springframework.orm.jpa.EntityManagerHolder";
+
+    private static final boolean JPA = isPresent(HOLDER);
     private static final boolean HIBERNATE = isPresent("org.hibernate.Session");
     private static final boolean LISTENS = isPresent(SessionAges.LISTENER);
 
