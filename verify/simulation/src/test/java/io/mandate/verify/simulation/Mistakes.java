@@ -1,5 +1,6 @@
 package io.mandate.verify.simulation;
 
+import java.time.Instant;
 import net.bytebuddy.asm.Advice;
 
 /** Mistakes that fit several methods. */
@@ -30,6 +31,17 @@ public final class Mistakes {
         @SuppressWarnings("UnusedVariable")
         static void returned(@Advice.Return(readOnly = false) boolean agrees) {
             agrees = false;
+        }
+    }
+
+    /** The time that the method returns is a day too late. */
+    public static final class DayLater {
+        private DayLater() {}
+
+        @Advice.OnMethodExit
+        @SuppressWarnings("UnusedVariable")
+        static void returned(@Advice.Return(readOnly = false) Instant time) {
+            time = time.plusSeconds(86_400);
         }
     }
 

@@ -65,9 +65,9 @@ public enum PlantedLibraryMistake {
             "hasHeededInterruption",
             Mistakes.AlwaysTrue.class,
             "Twice"),
-    /** A slot has no deadline, as a slot with a long fixed delay has none in 0.0.5. */
+    /** A failing slot keeps its attempts long after the next slot was due. */
     SLOT_IS_NEVER_GIVEN_UP(
-            AttemptSimulation.class, "internal.schedule.Repeat", "hasLapsed", Mistakes.AlwaysFalse.class, "J8"),
+            AttemptSimulation.class, "internal.schedule.Attempts", "following", Mistakes.DayLater.class, "J8"),
     SLOT_IS_GIVEN_UP_IN_SILENCE(
             AttemptSimulation.class, "internal.job.JobReports", "givenUp", Mistakes.Nothing.class, "Silent"),
     /** A long job is given up after some crashes, though each attempt commits a piece. */
