@@ -70,12 +70,14 @@ final class CommitObserver implements SmartLifecycle, DisposableBean {
     private void repeat(JdbcGuard followed) {
         try {
             long pauseMillis = INTERVAL.toMillis();
-            Answer answer = Answer.OBSERVED;
-            while (answer != Answer.UNSUPPORTED && isOwnThread()) {
-                Thread.sleep(pauseMillis);
-                answer = observe(followed);
+            while (isOwnThread()) {
+                Answer answer = observe(followed);
+                if (answer == Answer.UNSUPPORTED) {
+                    return;
+                }
                 pauseMillis =
                         answer == Answer.FAILED ? Math.min(2 * pauseMillis, PAUSE_MAX.toMillis()) : INTERVAL.toMillis();
+                Thread.sleep(pauseMillis);
             }
         } catch (InterruptedException stopped) {
             // The thread ends.

@@ -59,7 +59,7 @@ final class DatabaseGuards implements TransactionalGuards {
                 && !Frameworks.behavesLike("0.0.4")
                 && !(dataSource instanceof AbstractRoutingDataSource)) {
             try {
-                observer.follow(properties.guard(dataSource, ANY_RESOURCE), hasTables || !properties.createTables());
+                observer.follow(properties.guard(dataSource, ANY_RESOURCE), hasTables);
             } catch (IllegalArgumentException refused) {
                 // The application's first guard reports the wrong property.
             }
