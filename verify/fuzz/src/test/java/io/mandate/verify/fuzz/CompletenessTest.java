@@ -16,8 +16,8 @@ class CompletenessTest {
     private static final Path ROOT = Path.of("../..");
 
     /** These only write texts, or hold values. */
-    private static final List<String> NO_PARSERS =
-            List.of("AnswerText", "BodyLimitText", "JobRecord", "LogText", "ShownText", "SqlText", "TermRecord");
+    private static final List<String> NO_PARSERS = List.of(
+            "AnswerText", "BodyLimitText", "FailureText", "JobRecord", "LogText", "ShownText", "SqlText", "TermRecord");
 
     /** The page on verification names these under "What is not covered". */
     private static final List<String> NOT_FUZZED = List.of("FenceRecord", "OutcomesCodec");
