@@ -11,8 +11,8 @@ import java.util.Map;
 public final class LockReleases {
     private static final int LOCKS_MAX = 4_096;
 
-    /** The tick of each lock's last release, with the oldest first. */
-    private static final Map<String, Long> TICKS = new LinkedHashMap<>();
+    /** The tick of the last release by the hash of the name, with the oldest first. A collision only adds a release. */
+    private static final Map<Integer, Long> TICKS = new LinkedHashMap<>();
 
     /** The tick of the newest release that is forgotten. */
     private static long forgotten = Ticks.NEVER;
@@ -21,8 +21,8 @@ public final class LockReleases {
 
     /** Called before the store learns of the release, so that the next holder finds it. */
     public static synchronized void note(String lock) {
-        TICKS.remove(lock);
-        TICKS.put(lock, Ticks.next());
+        TICKS.remove(lock.hashCode());
+        TICKS.put(lock.hashCode(), Ticks.next());
         if (TICKS.size() > LOCKS_MAX) {
             Iterator<Long> oldest = TICKS.values().iterator();
             forgotten = oldest.next();
@@ -32,6 +32,6 @@ public final class LockReleases {
 
     /** Returns whether this process may have released the lock after one of the {@link Ticks}. */
     public static synchronized boolean mayHaveReleasedAfter(long tick, String lock) {
-        return TICKS.getOrDefault(lock, forgotten) > tick;
+        return TICKS.getOrDefault(lock.hashCode(), forgotten) > tick;
     }
 }
