@@ -80,10 +80,12 @@ class WrittenTodayTest {
     void jobsHaveTheFieldsOfTheReleases() throws Exception {
         JobsFixture.write(today, scratch);
 
-        assertThat(withoutMarks(shapesOfKeys(today, key -> true)))
+        // The releases skip this line.
+        Set<String> known = without(shapesOfKeys(today, key -> true), "tally-#\t#\t#\t<time>");
+        assertThat(withoutMarks(known))
                 .isEqualTo(withoutMarks(shapesOfKeys(Release.FIFTH.fixture("jobs"), key -> true)))
                 .isEqualTo(withoutMarks(shapesOfKeys(Release.FOURTH.fixture("jobs"), key -> true)));
-        assertThat(withoutMarks(without(without(shapesOfKeys(today, key -> true), COUNTER), "pauses\t<time>\t-")))
+        assertThat(withoutMarks(without(without(known, COUNTER), "pauses\t<time>\t-")))
                 .isEqualTo(withoutMarks(shapesOfKeys(Release.THIRD.fixture("jobs"), key -> true)));
     }
 
