@@ -107,4 +107,29 @@
       </plugin>
     </plugins>
   </build>
+
+  <!-- Ranges for Gradle alone, as the starter's POM explains. -->
+  <profiles>
+    <profile>
+      <id>maven</id>
+      <activation>
+        <jdk>[1,)</jdk>
+      </activation>
+    </profile>
+    <profile>
+      <id>gradle</id>
+      <activation>
+        <activeByDefault>true</activeByDefault>
+      </activation>
+      <dependencyManagement>
+        <dependencies>
+          <dependency>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-starter-actuator</artifactId>
+            <version>[3.0.0,${spring-boot-3.version}]</version>
+          </dependency>
+        </dependencies>
+      </dependencyManagement>
+    </profile>
+  </profiles>
 </project>

@@ -11,7 +11,7 @@
   </parent>
   <artifactId>mandate-spring-boot-starter</artifactId>
   <name>Mandate :: Spring Boot</name>
-  <description>Elections, leader-only beans and jobs, locks and guards for Spring Boot 3.5 and 4.</description>
+  <description>Elections, leader-only beans and jobs, locks and guards for Spring Boot 3 and 4.</description>
 
   <properties>
     <logback.version>${spring-boot-3.logback.version}</logback.version>
@@ -330,4 +330,38 @@
       </plugin>
     </plugins>
   </build>
+
+  <!--
+    Gradle takes the highest version that any module names, so a fixed one would raise the application's Spring. From a
+    range it takes the application's version, or else the highest. Only Gradle reads these ranges: it ignores an
+    activation by the JDK, which in Maven turns the default profile off. verify/compat/gradle/run checks the result.
+  -->
+  <profiles>
+    <profile>
+      <id>maven</id>
+      <activation>
+        <jdk>[1,)</jdk>
+      </activation>
+    </profile>
+    <profile>
+      <id>gradle</id>
+      <activation>
+        <activeByDefault>true</activeByDefault>
+      </activation>
+      <dependencyManagement>
+        <dependencies>
+          <dependency>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-starter</artifactId>
+            <version>[3.0.0,${spring-boot-3.version}]</version>
+          </dependency>
+          <dependency>
+            <groupId>io.micrometer</groupId>
+            <artifactId>micrometer-observation</artifactId>
+            <version>[1.10.0,1.16)</version>
+          </dependency>
+        </dependencies>
+      </dependencyManagement>
+    </profile>
+  </profiles>
 </project>
