@@ -3,6 +3,8 @@ package io.mandate.election;
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.election.internal.LockReleases;
+import io.mandate.election.internal.Ticks;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.UUID;
@@ -28,6 +30,21 @@ class LockLifetimeTest {
         assertThat(candidates.soon(next).term().token())
                 .isGreaterThan(first.term().token());
         assertThat(candidates.soon(first.term().ended())).isEqualTo(TermEnd.OVERDUE);
+    }
+
+    /** The first holder's handle is never closed, as that of another process is not closed here. */
+    @Test
+    void onlyAHolderThatHasWaitedLearnsOfItsPredecessorsRelease() {
+        String name = "order/" + UUID.randomUUID();
+        long before = Ticks.next();
+        ElectionBuilder first = candidates.describe("one").name(name);
+        ElectionBuilder next = candidates.describe("two").name(name);
+
+        candidates.soon(first.holdLimit(Duration.ofSeconds(3)).lock().acquireAsync());
+        assertThat(LockReleases.mayHaveReleasedAfter(before, name)).isFalse();
+
+        candidates.soon(next.lock().acquireAsync());
+        assertThat(LockReleases.mayHaveReleasedAfter(before, name)).isTrue();
     }
 
     /** Virtual time stands still at the end, so a timer that was not cancelled would keep the lock for ever. */

@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Remembers when this process last released each distributed lock. A fence shows only the holders that have passed it,
- * and this shows the other holders in this process. Thread-safe.
+ * Remembers the last release of each distributed lock that this process has made or waited for. A fence shows only the
+ * holders that have passed it, and this shows others. Thread-safe.
  */
 public final class LockReleases {
     private static final int LOCKS_MAX = 4_096;
@@ -19,7 +19,7 @@ public final class LockReleases {
 
     private LockReleases() {}
 
-    /** Called before the store learns of the release, so that the next holder finds it. */
+    /** Called before the next holder gets the lock. */
     public static synchronized void note(String lock) {
         TICKS.remove(lock.hashCode());
         TICKS.put(lock.hashCode(), Ticks.next());
@@ -30,7 +30,7 @@ public final class LockReleases {
         }
     }
 
-    /** Returns whether this process may have released the lock after one of the {@link Ticks}. */
+    /** Returns whether such a release may have come after one of the {@link Ticks}. */
     public static synchronized boolean mayHaveReleasedAfter(long tick, String lock) {
         return TICKS.getOrDefault(lock.hashCode(), forgotten) > tick;
     }

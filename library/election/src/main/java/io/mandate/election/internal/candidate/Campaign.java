@@ -33,6 +33,9 @@ public abstract class Campaign {
         return false;
     }
 
+    /** The candidate has found another one ahead of it. */
+    protected void waits() {}
+
     /** The candidate is about to leave, because its lock does not live in its store. */
     protected void lockIs(Clearance.Elsewhere elsewhere) {}
 

@@ -208,8 +208,11 @@ public final class Candidate implements LeaseListener {
     }
 
     private final class Effects implements CandidacyEffect.Handler {
+        private String ownKey = "";
+
         @Override
         public void enter(CandidacyEffect.Enter effect) {
+            ownKey = effect.key();
             requests.enter(effect);
         }
 
@@ -233,6 +236,10 @@ public final class Candidate implements LeaseListener {
         @Override
         public void watch(CandidacyEffect.Watch effect) {
             requests.watch(effect.key());
+            // A leader watches its own key, or the prefix of the election.
+            if (!ownKey.startsWith(effect.key())) {
+                Optional.ofNullable(campaign.get()).ifPresent(Campaign::waits);
+            }
         }
 
         @Override

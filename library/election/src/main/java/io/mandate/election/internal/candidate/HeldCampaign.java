@@ -45,6 +45,7 @@ public final class HeldCampaign<H> extends Campaign {
     private final AtomicReference<Custody> custody = new AtomicReference<>(Custody.FUTURE);
     private final Result result = new Result();
     private @Nullable HeldTerm term;
+    private volatile boolean hasWaited;
     private volatile @Nullable H handle;
     private volatile @Nullable Holding holding;
     private volatile boolean completed;
@@ -85,9 +86,14 @@ public final class HeldCampaign<H> extends Campaign {
     }
 
     @Override
+    protected void waits() {
+        hasWaited = true;
+    }
+
+    @Override
     protected void began(HeldTerm held) {
         term = held;
-        Holding begun = new Holding(held, this::take, () -> {
+        Holding begun = new Holding(held, hasWaited, this::take, () -> {
             candidate.workReturned(held, true);
             return left().copy();
         });

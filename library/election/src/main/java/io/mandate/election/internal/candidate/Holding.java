@@ -12,29 +12,35 @@ import java.util.function.Supplier;
  */
 public final class Holding {
     private final HeldTerm term;
+    private final boolean hasWaited;
     private final Runnable taken;
     private final Supplier<CompletableFuture<Void>> release;
 
     /**
      * Behind the handle of a term.
      *
+     * @param hasWaited whether another candidate was ahead in the queue
      * @param taken called when the caller has taken the term: from then on only the caller releases it
      * @param release called when the caller does nothing under the term any more; may be called again
      */
-    Holding(HeldTerm term, Runnable taken, Supplier<CompletableFuture<Void>> release) {
+    Holding(HeldTerm term, boolean hasWaited, Runnable taken, Supplier<CompletableFuture<Void>> release) {
         this.term = term;
+        this.hasWaited = hasWaited;
         this.taken = taken;
         this.release = release;
     }
 
     /** The same term behind another handle. */
     public Holding withRelease(Supplier<CompletableFuture<Void>> other) {
-        return new Holding(term, taken, other);
+        return new Holding(term, hasWaited, taken, other);
     }
 
-    /** Tells guards that this is the term of a lock, and when it is released. */
+    /** Tells guards that this is the term of a lock, and when it and its predecessor release the lock. */
     public Holding ofLock() {
         term.markAsLock();
+        if (hasWaited) {
+            LockReleases.note(term.election());
+        }
         return withRelease(() -> {
             LockReleases.note(term.election());
             return release.get();
