@@ -1,5 +1,6 @@
 package io.mandate.verify.programs;
 
+import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
@@ -29,11 +30,11 @@ record Program(String name, List<String> lines) {
 
     static final String TODAY = "today";
 
-    /** Today's build with the setting that gives the behaviour of 1230f2af. */
+    /** Today's build with the setting that gives the behaviour of the releases in the file. */
     static final String TODAY_AS_EARLIER = "as_earlier";
 
     private static final Pattern DIFFERENCE =
-            Pattern.compile("difference \".+\": today as (\\w+)(, or by the setting as 1230f2af)?");
+            Pattern.compile("difference \".+\": today as (\\w+)(?:, or by the setting as (\\w+))?");
     private static final Pattern OF_RELEASE = Pattern.compile(" +(\\w+): (.+)");
     private static final String SETTING = "with ";
 
@@ -52,16 +53,32 @@ record Program(String name, List<String> lines) {
         return programs;
     }
 
-    /** Those on which the setting has an effect. */
-    static List<Program> withSetting() throws IOException {
-        return all().stream()
-                .filter(program -> !program.expectedOf(TODAY).equals(program.expectedOf(TODAY_AS_EARLIER)))
+    static List<Program> onPostgres() throws IOException {
+        return all().stream().filter(program -> !program.needsMySql()).toList();
+    }
+
+    static List<Program> onMySql() throws IOException {
+        return all().stream().filter(Program::needsMySql).toList();
+    }
+
+    /** Returns {@link #TODAY}, and {@link #TODAY_AS_EARLIER} if the setting has an effect. */
+    List<String> buildsOfToday() {
+        return expectedOf(TODAY).equals(expectedOf(TODAY_AS_EARLIER))
+                ? List.of(TODAY)
+                : List.of(TODAY, TODAY_AS_EARLIER);
+    }
+
+    /** Today's jars, and those of the libraries that the program uses. */
+    List<String> jars() throws IOException {
+        return Stream.of(Files.readString(Path.of("target/class-path")).strip().split(File.pathSeparator, -1))
+                .filter(jar ->
+                        setting("JPA").isPresent() || !jar.matches(".*(hibernate-|spring-orm-|persistence-api-).*"))
                 .toList();
     }
 
-    /** Today's jars, and those of the libraries that the programs use. */
-    static List<String> jars() throws IOException {
-        return List.of(Files.readString(Path.of("target/class-path")).strip().split(File.pathSeparator, -1));
+    /** Whether the program runs on MySQL instead of PostgreSQL. */
+    boolean needsMySql() {
+        return setting("MySQL").isPresent();
     }
 
     String className() {
@@ -96,7 +113,7 @@ record Program(String name, List<String> lines) {
             if (difference.matches()) {
                 assertThat(difference.group(1)).as(line).isIn(RELEASES);
                 boolean bySetting = build.equals(TODAY_AS_EARLIER) && difference.group(2) != null;
-                followed = RELEASES.contains(build) ? build : bySetting ? RELEASES.get(0) : difference.group(1);
+                followed = RELEASES.contains(build) ? build : difference.group(bySetting ? 2 : 1);
             } else if (ofRelease.matches()) {
                 if (ofRelease.group(1).equals(followed)) {
                     expected.add(ofRelease.group(2));
@@ -108,6 +125,14 @@ record Program(String name, List<String> lines) {
         return expected;
     }
 
+    private String earlierReleases() {
+        return lines.stream()
+                .map(DIFFERENCE::matcher)
+                .filter(difference -> difference.matches() && difference.group(2) != null)
+                .map(difference -> difference.group(2))
+                .collect(Collectors.joining(","));
+    }
+
     /** Runs the program as a process, and returns its output, followed by a line with its exit status. */
     List<String> run(String build, List<String> classPath, String url, Path log)
             throws IOException, InterruptedException {
@@ -116,7 +141,7 @@ record Program(String name, List<String> lines) {
                         java,
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",
-                        "-Dmandate.behave-like=" + (build.equals(TODAY_AS_EARLIER) ? "0.0.2" : ""),
+                        "-Dmandate.behave-like=" + (build.equals(TODAY_AS_EARLIER) ? earlierReleases() : ""),
                         "-cp",
                         String.join(File.pathSeparator, classPath),
                         className(),

@@ -2,6 +2,7 @@ package io.mandate.verify.programs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.fixtures.MySqlProcess;
 import io.mandate.postgres.Postgres;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.File;
@@ -9,12 +10,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class ProgramsTest {
     private static EmbeddedPostgres postgres;
+    private static @Nullable String mySql;
 
     @BeforeAll
     static void startDatabase() throws IOException {
@@ -40,15 +45,18 @@ class ProgramsTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("io.mandate.verify.programs.Program#all")
+    @MethodSource("io.mandate.verify.programs.Program#onPostgres")
     void behavesAsOnTheReleases(Program program) throws Exception {
-        check(program, Program.TODAY, Path.of("target/classes"), Program.jars());
+        for (String build : program.buildsOfToday()) {
+            check(program, build, Path.of("target/classes"), program.jars());
+        }
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("io.mandate.verify.programs.Program#withSetting")
-    void oneSettingGivesTheEarlierBehaviour(Program program) throws Exception {
-        check(program, Program.TODAY_AS_EARLIER, Path.of("target/classes"), Program.jars());
+    @MethodSource("io.mandate.verify.programs.Program#onMySql")
+    @Tag("servers")
+    void behavesAsOnTheReleasesOnMySql(Program program) throws Exception {
+        behavesAsOnTheReleases(program);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -58,23 +66,18 @@ class ProgramsTest {
         compile(program, classes);
         List<String> releases = Program.RELEASES;
         for (String release : releases.subList(releases.indexOf(program.since()), releases.size())) {
-            check(program, release, classes, jarsOf(release));
+            check(program, release, classes, jarsOf(program, release));
         }
     }
 
     private static void check(Program program, String build, Path classes, List<String> jars) throws Exception {
-        // PostgreSQL puts a user's tables into the schema of the same name, so each run has a store of its own.
         String user = (program + "_" + build).replace('-', '_').toLowerCase(Locale.ROOT);
-        try (Connection admin = postgres.getPostgresDatabase().getConnection();
-                Statement statement = admin.createStatement()) {
-            statement.execute("CREATE USER " + user + " CONNECTION LIMIT " + program.connectionLimit());
-            statement.execute("CREATE SCHEMA AUTHORIZATION " + user);
-        }
+        String url = program.needsMySql() ? newMySqlDatabase(user) : newPostgresUser(user, program.connectionLimit());
         List<String> classPath = new ArrayList<>(List.of(classes.toString()));
         classPath.addAll(jars);
         Path log = Files.createDirectories(Path.of("target/logs")).resolve(user + ".log");
 
-        List<String> printed = program.run(build, classPath, postgres.getJdbcUrl(user, "postgres"), log);
+        List<String> printed = program.run(build, classPath, url, log);
 
         System.out.println("The log of " + program + " on " + build + ":\n" + Files.readString(log));
         assertThat(String.join("\n", printed))
@@ -82,9 +85,30 @@ class ProgramsTest {
                 .isEqualTo(String.join("\n", program.expectedOf(build)));
     }
 
+    /** PostgreSQL puts a user's tables into the schema of the same name, so each run has a store of its own. */
+    private static String newPostgresUser(String user, int connectionLimit) throws SQLException {
+        try (Connection admin = postgres.getPostgresDatabase().getConnection();
+                Statement statement = admin.createStatement()) {
+            statement.execute("CREATE USER " + user + " CONNECTION LIMIT " + connectionLimit);
+            statement.execute("CREATE SCHEMA AUTHORIZATION " + user);
+        }
+        return postgres.getJdbcUrl(user, "postgres");
+    }
+
+    private static String newMySqlDatabase(String name) throws Exception {
+        if (mySql == null) {
+            mySql = MySqlProcess.startMySql();
+        }
+        try (Connection admin = DriverManager.getConnection(mySql);
+                Statement statement = admin.createStatement()) {
+            statement.execute("CREATE DATABASE " + name);
+        }
+        return mySql.replace("/mandate?", "/" + name + "?");
+    }
+
     private static void compile(Program program, Path classes) throws IOException {
         String source = "src/main/java/" + program.className().replace('.', '/') + ".java";
-        String jars = String.join(File.pathSeparator, jarsOf(program.since()));
+        String jars = String.join(File.pathSeparator, jarsOf(program, program.since()));
         String[] arguments = {
             "-proc:none", "-sourcepath", "src/main/java", "-cp", jars, "-d", classes.toString(), source
         };
@@ -94,12 +118,12 @@ class ProgramsTest {
     }
 
     /** The jars of a release in the place of today's. The other libraries stay, so that only Mandate differs. */
-    private static List<String> jarsOf(String release) throws IOException {
+    private static List<String> jarsOf(Program program, String release) throws IOException {
         String builds = System.getenv("RELEASED_BUILDS");
         assertThat(builds)
                 .as("RELEASED_BUILDS, which verify/servers/install provides")
                 .isNotNull();
-        List<String> jars = new ArrayList<>(Program.jars());
+        List<String> jars = new ArrayList<>(program.jars());
         assertThat(jars).as("today's class path").allMatch(jar -> jar.endsWith(".jar"));
         jars.removeIf(jar -> new File(jar).getName().startsWith("mandate-"));
         try (Stream<Path> released = Files.list(Path.of(builds, release, "library"))) {
