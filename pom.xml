@@ -81,6 +81,7 @@
     <module>examples/crdt</module>
     <module>examples/spring-boot</module>
     <module>examples/spring-boot-3</module>
+    <module>examples/tenants</module>
     <module>examples</module>
   </modules>
 

@@ -14,7 +14,9 @@ groups:
   - name: mandate-applications
     rules:
       - alert: MandateJobHasNotRun
-        expr: min by (job, election, name) (mandate_client_job_overdue_seconds) > 300
+        expr: >-
+          min by (job, election, name) (mandate_client_job_overdue_seconds) > 300
+          or max by (job, election, name) (mandate_client_job_partition_overdue_seconds) > 300
         for: 1m
         annotations:
           summary: Job {{ $labels.name }} has been due for more than five minutes, and has not begun.

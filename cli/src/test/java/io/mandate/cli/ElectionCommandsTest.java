@@ -253,6 +253,32 @@ class ElectionCommandsTest {
     }
 
     @Test
+    void aJobWithPartitionsIsOneJob() {
+        try (LeaseStore connection = Stores.open("etcd://" + url.replace("http://", ""));
+                Election mall =
+                        Election.on(connection).name("mall").candidate("ada").join()) {
+            mall.schedule(Schedule.fixedDelay(Duration.ofDays(1)))
+                    .name("bill")
+                    .partitions(2)
+                    .start((term, slot) -> {});
+            eventually(
+                    "it is listed",
+                    () -> mandate("jobs", "mall").out(),
+                    lines -> lines.contains("bill: 2 partitions, which --partitions prints") && lines.size() == 3);
+
+            assertThat(mandate("jobs", "mall", "--run", "bill", "--json").out().get(0))
+                    .contains("\"partitions\":2");
+
+            eventually(
+                    "both have run",
+                    () -> mandate("jobs", "mall", "--partitions", "bill").out().stream()
+                                    .filter(line -> line.matches("bill~[01]of2 +waiting +ada +\\S+Z +succeeded +\\S+"))
+                                    .count()
+                            == 2);
+        }
+    }
+
+    @Test
     void jobsAreShownAndSteered() {
         assertThat(mandate("jobs", "shop").exitCode()).isEqualTo(ExitCode.NO);
         try (LeaseStore connection = Stores.open("etcd://" + url.replace("http://", ""));

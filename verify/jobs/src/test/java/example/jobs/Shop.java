@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import com.zaxxer.hikari.HikariDataSource;
 import io.mandate.election.MissedRuns;
 import io.mandate.election.Run;
+import io.mandate.election.job.JobPartition;
 import io.mandate.election.job.Pieces;
 import io.mandate.spring.boot.CurrentTerm;
 import io.mandate.spring.boot.GuardedJob;
@@ -106,6 +107,14 @@ final class Shop implements AutoCloseable {
 
         @Autowired
         Services services;
+
+        /** Only the last partition has work, so the check must run them all. */
+        @GuardedJob(name = "partitioned", cron = "@yearly", partitions = 2)
+        void partitioned(JobPartition partition, Pieces pieces) {
+            if (partition.index() == 1) {
+                body.accept(pieces);
+            }
+        }
 
         @GuardedJob(name = "jpa", cron = "@daily")
         void jpa() {

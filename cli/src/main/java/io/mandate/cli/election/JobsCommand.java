@@ -2,27 +2,23 @@ package io.mandate.cli.election;
 
 import io.mandate.cli.exit.ExitCode;
 import io.mandate.cli.exit.SettingException;
-import io.mandate.cli.output.Fields;
 import io.mandate.cli.output.Output;
-import io.mandate.cli.output.Table;
 import io.mandate.console.store.Holders;
 import io.mandate.console.view.RunState;
-import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.Jobs;
 import io.mandate.election.NumberedRun;
 import io.mandate.election.UnfinishedSlots;
 import io.mandate.election.spi.KeyLayout;
 import io.mandate.election.store.LeaseStore;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -48,10 +44,6 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true)
 public final class JobsCommand implements Callable<Integer> {
-    private static final String NONE = "-";
-
-    private record Shown(JobStatus job, String state, UnfinishedSlots unfinished) {}
-
     @Spec
     private CommandSpec spec;
 
@@ -66,6 +58,12 @@ public final class JobsCommand implements Callable<Integer> {
 
     @Option(names = "--history", paramLabel = "JOB", description = "Print the last runs and failures of the job.")
     private @Nullable String history;
+
+    @Option(
+            names = "--partitions",
+            paramLabel = "JOB",
+            description = "Print the job's partitions, each with its instance, slot and result.")
+    private @Nullable String partitions;
 
     @Option(names = "--run", paramLabel = "JOB", description = "Have the leader run the job once, now.")
     private @Nullable String run;
@@ -90,12 +88,12 @@ public final class JobsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (Stream.of(history, run, retry, pause, resume, forget)
+        if (Stream.of(history, partitions, run, retry, pause, resume, forget)
                         .filter(Objects::nonNull)
                         .count()
                 > 1) {
             throw new SettingException(
-                    "--history, --run, --retry, --pause, --resume and --forget exclude each other: give one");
+                    "--history, --partitions, --run, --retry, --pause, --resume and --forget exclude each other: give one");
         } else if (slot != null && retry == null) {
             throw new SettingException("--slot says which slot to retry: add --retry JOB");
         }
@@ -113,19 +111,28 @@ public final class JobsCommand implements Callable<Integer> {
                 return ExitCode.OK;
             }
             Jobs all = Jobs.of(open.store(), name);
-            List<JobStatus> jobs = ask(all).get();
-            if (jobs.isEmpty()) {
+            Map<JobStatus, List<JobStatus>> jobs = ask(all).get();
+            if (jobs.isEmpty() && partitions != null) {
+                return no(open, "job '" + partitions + "' has no partitions");
+            } else if (jobs.isEmpty()) {
                 return forget == null ? no(open, "election " + name + " has no job in this store") : ExitCode.OK;
             }
-            List<Shown> shown = new ArrayList<>();
-            for (JobStatus job : jobs) {
+            List<JobRows.Shown> shown = new ArrayList<>();
+            for (Map.Entry<JobStatus, List<JobStatus>> each : jobs.entrySet()) {
+                JobStatus job = each.getKey();
                 UnfinishedSlots unfinished =
                         job.failures() == 0 && job.running().isEmpty()
                                 ? new UnfinishedSlots(List.of(), 0, false)
                                 : all.unfinished(job.name()).get();
-                shown.add(new Shown(job, state(open.store(), job), unfinished));
+                shown.add(new JobRows.Shown(
+                        job,
+                        state(open.store(), job, each.getValue()),
+                        unfinished,
+                        each.getValue().size()));
             }
-            output.print(shown.stream().map(JobsCommand::fields).toList(), () -> lines(shown));
+            output.print(
+                    shown.stream().map(JobRows::fields).toList(),
+                    () -> partitions == null ? JobRows.lines(shown) : JobRows.partitionLines(shown));
             return ExitCode.OK;
         } catch (IllegalArgumentException refused) {
             throw new SettingException(String.valueOf(refused.getMessage()));
@@ -142,17 +149,29 @@ public final class JobsCommand implements Callable<Integer> {
         return ExitCode.NO;
     }
 
-    private CompletableFuture<List<JobStatus>> ask(Jobs jobs) {
-        if (run != null) {
-            return jobs.runNow(run).thenApply(List::of);
+    /** Returns the jobs to print, each with its partitions. */
+    private CompletableFuture<Map<JobStatus, List<JobStatus>>> ask(Jobs jobs) {
+        if (partitions != null) {
+            return jobs.partitions(partitions).thenApply(all -> {
+                Map<JobStatus, List<JobStatus>> rows = new LinkedHashMap<>();
+                all.forEach(partition -> rows.put(partition, List.of()));
+                return rows;
+            });
+        } else if (run != null) {
+            return withPartitions(jobs, jobs.runNow(run));
         } else if (retry != null) {
-            return retry(jobs, retry).thenApply(List::of);
+            return withPartitions(jobs, retry(jobs, retry));
         } else if (pause != null) {
-            return jobs.pause(pause).thenApply(List::of);
+            return withPartitions(jobs, jobs.pause(pause));
         } else if (resume != null) {
-            return jobs.resume(resume).thenApply(List::of);
+            return withPartitions(jobs, jobs.resume(resume));
         }
-        return forget == null ? jobs.list() : jobs.forget(forget).thenApply(gone -> List.of());
+        return forget == null ? jobs.listWithPartitions() : jobs.forget(forget).thenApply(gone -> Map.of());
+    }
+
+    private static CompletableFuture<Map<JobStatus, List<JobStatus>>> withPartitions(
+            Jobs jobs, CompletableFuture<JobStatus> steered) {
+        return steered.thenCompose(job -> jobs.partitions(job.name()).thenApply(all -> Map.of(job, all)));
     }
 
     private CompletableFuture<JobStatus> retry(Jobs jobs, String job) {
@@ -169,97 +188,17 @@ public final class JobsCommand implements Callable<Integer> {
                                 .slot()));
     }
 
-    private String state(LeaseStore opened, JobStatus job) {
+    private String state(LeaseStore opened, JobStatus job, List<JobStatus> itsPartitions) {
         if (job.running().isPresent()) {
-            RunState run = Holders.stateOfRun(opened, new KeyLayout.Job(name, job.name()));
+            JobStatus running = itsPartitions.stream()
+                    .filter(each -> each.running().isPresent())
+                    .findFirst()
+                    .orElse(job);
+            RunState run = Holders.stateOfRun(opened, new KeyLayout.Job(name, running.name()));
             return run.name().toLowerCase(Locale.ROOT);
         } else if (job.runRequested()) {
             return "requested";
         }
         return job.paused() ? "paused" : "waiting";
-    }
-
-    /** A table, and below it why the last runs have failed, and the unfinished slots. */
-    private static List<String> lines(List<Shown> jobs) {
-        List<String> lines = new ArrayList<>(Table.lines(
-                List.of("JOB", "STATE", "NEXT SLOT", "LAST RUN", "RESULT", "TOOK", "LAST SUCCESS", "SKIPS"),
-                jobs.stream().map(JobsCommand::row).toList()));
-        for (Shown shown : jobs) {
-            shown.job
-                    .lastRun()
-                    .map(JobRun::failure)
-                    .filter(failure -> !failure.isEmpty())
-                    .ifPresent(failure -> lines.add(row(shown).get(0) + ": " + Fields.printable(failure)));
-            if (shown.unfinished.waitsForConnection()) {
-                lines.add(row(shown).get(0) + ": its run waits for the jobs' share of the connection pool");
-            }
-            shown.unfinished.slots().forEach(each -> lines.add(row(shown).get(0) + ": " + text(each)));
-        }
-        return lines;
-    }
-
-    private static String text(UnfinishedSlots.Slot slot) {
-        return "slot " + slot.slot()
-                + (slot.nextAttempt().isPresent()
-                        ? " has attempt " + (slot.attempts() + 1) + " from " + time(slot.nextAttempt())
-                        : " was given up after attempt " + slot.attempts());
-    }
-
-    private static List<String> row(Shown shown) {
-        JobStatus job = shown.job;
-        Optional<JobRun> last = job.lastRun();
-        return List.of(
-                job.name().isEmpty() ? "\"\"" : Fields.printable(job.name()),
-                shown.state,
-                time(job.nextSlot().filter(slot -> !job.paused())),
-                time(last.map(JobRun::began)),
-                last.map(RunRows::result).orElse(NONE),
-                last.map(RunRows::took).orElse(NONE),
-                time(job.lastSuccess()),
-                Long.toString(job.skips()));
-    }
-
-    private static String time(Optional<Instant> time) {
-        return time.map(at -> at.truncatedTo(ChronoUnit.SECONDS).toString()).orElse(NONE);
-    }
-
-    private static Fields fields(Shown shown) {
-        JobStatus job = shown.job;
-        Optional<JobRun> last = job.lastRun();
-        return new Fields()
-                .with("job", job.name())
-                .with("state", shown.state)
-                .with("paused", job.paused())
-                .with("schedule", job.schedule())
-                .with("nextSlot", job.nextSlot().map(Instant::toString).orElse(null))
-                .with(
-                        "runningOn",
-                        job.running()
-                                .filter(run -> !shown.state.equals("cut_off"))
-                                .map(JobRun::candidate)
-                                .orElse(null))
-                .with("lastSlot", last.map(run -> run.slot().toString()).orElse(null))
-                .with("lastBegan", last.map(run -> run.began().toString()).orElse(null))
-                .with(
-                        "lastMillis",
-                        last.flatMap(JobRun::duration).map(Duration::toMillis).orElse(null))
-                .with("lastResult", last.map(RunRows::result).orElse(null))
-                .with("lastCandidate", last.map(JobRun::candidate).orElse(null))
-                .with(
-                        "lastFailure",
-                        last.map(JobRun::failure)
-                                .filter(text -> !text.isEmpty())
-                                .orElse(null))
-                .with("lastSuccess", job.lastSuccess().map(Instant::toString).orElse(null))
-                .with("runs", job.runs())
-                .with("failures", job.failures())
-                .with("skips", job.skips())
-                .with("givenUp", shown.unfinished.givenUp())
-                .with(
-                        "unfinishedSlot",
-                        shown.unfinished.slots().stream()
-                                .findFirst()
-                                .map(latest -> latest.slot().toString())
-                                .orElse(null));
     }
 }

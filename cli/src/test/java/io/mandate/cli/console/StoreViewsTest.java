@@ -198,6 +198,43 @@ class StoreViewsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aJobWithPartitionsHasOneRow(boolean named) {
+        try (StoreConsole console = named ? console(true, "shop") : console(true);
+                ElectionRuntime runtime = ElectionRuntime.create()) {
+            Election.on(application)
+                    .runtime(runtime)
+                    .ttl(TTL)
+                    .name("shop")
+                    .candidate("ada")
+                    .join()
+                    .schedule(Schedule.fixedDelay(Duration.ofDays(1)))
+                    .initialDelay(Duration.ZERO)
+                    .name("bill")
+                    .partitions(11)
+                    .start((term, slot) -> {});
+
+            View jobs = eventually(
+                    "all have run",
+                    () -> poll(console, ViewRequest.Section.JOBS),
+                    view -> view.getJob().getRuns() == 11);
+
+            assertThat(jobs.getJobsList())
+                    .extracting(row -> row.getName() + " " + row.getPartitionCount())
+                    .containsExactly("bill 11");
+            assertThat(jobs.getJob().getPartitionsList())
+                    .allMatch(row -> row.getLastRun().getCandidate().equals("ada")
+                            && row.getLastRun().getSlotMillis() > 0)
+                    .extracting(JobRow::getName)
+                    .endsWith("bill~9of11", "bill~10of11");
+            assertThat(view(console, ViewRequest.Section.JOBS, "shop/bill~3of11")
+                            .getJob()
+                            .getHistoryList())
+                    .hasSize(1);
+        }
+    }
+
     @Test
     void aDeadLeaderIsLeftOutWhenItsLeaseHasBeenUnchangedForItsTtl() {
         campaign("shop", "ada");

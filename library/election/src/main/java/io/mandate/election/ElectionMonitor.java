@@ -17,7 +17,7 @@ public interface ElectionMonitor {
         ELECTION,
         /** A {@link DistributedLock}. */
         LOCK,
-        /** A partition of a workload. */
+        /** A partition of a workload or of a job. */
         PARTITION
     }
 
@@ -25,7 +25,8 @@ public interface ElectionMonitor {
      * The election, lock or workload that an event is about.
      *
      * @param kind whether the subject is an election, a lock or a partition
-     * @param name the name of the election or lock; for a partition, the name of its workload
+     * @param name the name of the election or lock; for a partition, the name of its workload, or
+     *     {@code ELECTION/jobs/NAME} for its job
      */
     record Subject(Kind kind, String name) {}
 
@@ -34,7 +35,8 @@ public interface ElectionMonitor {
      *
      * @param election the election of the candidate that started the job, even if the job is spread and has an election
      *     of its own
-     * @param name the name of the job's schedule
+     * @param name the name of the job's schedule, or {@linkplain io.mandate.election.job.JobPartition#named of one of
+     *     its partitions}
      */
     record Job(String election, String name) {}
 

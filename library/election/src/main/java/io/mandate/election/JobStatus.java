@@ -7,6 +7,10 @@ import java.util.Optional;
  * The status of a job in the store, which is the same for all candidates. The status is for display and monitoring; do
  * not use it to decide whether to run work.
  *
+ * <p>The status of a {@linkplain ScheduleBuilder#partitions partitioned} job has the sums of its partitions, and their
+ * earliest next slot, run in progress and last success. Its last run is a failed one if the last run of any partition
+ * has failed.
+ *
  * @param name the name of the job's schedule
  * @param schedule a description of the job's times, such as {@code cron 0 3 * * * Europe/Berlin}
  * @param paused whether the job is {@linkplain Jobs#pause paused}

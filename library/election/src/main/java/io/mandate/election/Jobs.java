@@ -1,10 +1,12 @@
 package io.mandate.election;
 
 import io.mandate.election.internal.job.JobAdmin;
+import io.mandate.election.internal.job.WholeJobs;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -13,14 +15,17 @@ import java.util.concurrent.CompletableFuture;
  * Reads and controls the jobs of an election through the store, on whichever candidate they run. A job consists of the
  * schedules that have the same name on the candidates of the election. The caller need not be a candidate.
  *
+ * <p>The name of a {@linkplain ScheduleBuilder#partitions partitioned} job stands for all its partitions. The name of a
+ * partition, such as {@code bill~3of16}, stands for that partition alone.
+ *
  * <p>No method blocks. A returned future fails with a {@link StoreException} if the store fails, in which case a change
  * may or may not have taken effect. It fails with a {@link NoSuchElementException} if the store has no job of the given
  * name. A future may complete on a thread of the store, so dependent stages must not block. This class is thread-safe.
  */
 public final class Jobs {
-    private final JobAdmin admin;
+    private final WholeJobs admin;
 
-    Jobs(JobAdmin admin) {
+    Jobs(WholeJobs admin) {
         this.admin = admin;
     }
 
@@ -31,7 +36,7 @@ public final class Jobs {
      * @throws IllegalArgumentException if no election can have this name
      */
     public static Jobs of(LeaseStore store, String election) {
-        return new Jobs(new JobAdmin(Objects.requireNonNull(store, "store"), election, Instant::now));
+        return new Jobs(new WholeJobs(new JobAdmin(Objects.requireNonNull(store, "store"), election, Instant::now)));
     }
 
     /**
@@ -39,6 +44,15 @@ public final class Jobs {
      * the job was {@linkplain #forget forgotten}.
      */
     public CompletableFuture<List<JobStatus>> list() {
+        return admin.list().thenApply(jobs -> List.copyOf(jobs.keySet()));
+    }
+
+    /**
+     * Reads the jobs as {@link #list} does, each with its {@link #partitions}.
+     *
+     * @since 0.1
+     */
+    public CompletableFuture<Map<JobStatus, List<JobStatus>>> listWithPartitions() {
         return admin.list();
     }
 
@@ -49,6 +63,29 @@ public final class Jobs {
      */
     public CompletableFuture<JobStatus> status(String job) {
         return admin.status(job);
+    }
+
+    /**
+     * Reads the status of each partition of a job, in the order of their indexes. The list is empty for a job without
+     * partitions.
+     *
+     * @throws IllegalArgumentException if no schedule can have this name
+     * @since 0.1
+     */
+    public CompletableFuture<List<JobStatus>> partitions(String job) {
+        return admin.partitions(job);
+    }
+
+    /**
+     * Checks that a candidate may start a job with a count of partitions, which is 1 for a job without partitions.
+     *
+     * @return a future that fails with an {@link IllegalStateException} if the job runs with another count, or has not
+     *     finished its slots with another count. The message names the steps
+     * @throws IllegalArgumentException if no schedule can have this name or this count
+     * @since 0.1
+     */
+    public CompletableFuture<Void> checkPartitions(String job, int count) {
+        return admin.checkPartitions(job, count);
     }
 
     /**
@@ -111,7 +148,10 @@ public final class Jobs {
         return admin.pause(job);
     }
 
-    /** Resumes a paused job with its next slot. Has no effect if the job is not paused. */
+    /**
+     * Resumes a paused job with its next slot. Has no effect if the job is not paused. A job with partitions goes on
+     * with the count of the running instances; the future fails if those have different counts, or if none runs.
+     */
     public CompletableFuture<JobStatus> resume(String job) {
         return admin.resume(job);
     }

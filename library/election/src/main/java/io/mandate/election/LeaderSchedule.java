@@ -1,6 +1,6 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.job.OpenSchedule;
+import io.mandate.election.internal.job.StartedSchedule;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -23,9 +23,9 @@ import java.util.concurrent.CompletableFuture;
  * hook}. A schedule needs no thread of its own between runs. This class is thread-safe.
  */
 public final class LeaderSchedule implements AutoCloseable {
-    private final OpenSchedule schedule;
+    private final StartedSchedule schedule;
 
-    LeaderSchedule(OpenSchedule schedule) {
+    LeaderSchedule(StartedSchedule schedule) {
         this.schedule = schedule;
     }
 

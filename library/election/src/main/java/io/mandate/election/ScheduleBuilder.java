@@ -45,6 +45,7 @@ public final class ScheduleBuilder {
     private Optional<Duration> initialDelay = Optional.empty();
     private CompletionStage<?> ready = CompletableFuture.completedFuture(true);
     private boolean spread;
+    private int partitions = 1;
     private boolean enabled = true;
 
     ScheduleBuilder(Schedules schedules, Schedule schedule) {
@@ -165,6 +166,23 @@ public final class ScheduleBuilder {
     }
 
     /**
+     * Splits the job into partitions, from 1 to 256; the default is 1, which is a job without partitions. Each
+     * partition runs every slot, as a {@linkplain #spread spread} job of its own with a name like {@code bill~3of16},
+     * and the candidates that have the job share the partitions evenly. The work gets its partition from
+     * {@link io.mandate.election.job.JobPartition#of}. The job needs a {@link #name}, and all other settings apply to
+     * each partition.
+     *
+     * <p>To change the count, {@linkplain Jobs#pause pause} the job between two slots, deploy, and resume it. Until
+     * then, a candidate with another count runs nothing; {@link Jobs#checkPartitions} tells so before the start.
+     *
+     * @since 0.1
+     */
+    public ScheduleBuilder partitions(int count) {
+        this.partitions = count;
+        return this;
+    }
+
+    /**
      * Sets whether the job is enabled on this candidate; the default is true. A disabled schedule starts but never runs
      * its work, which is useful in local development and in tests.
      */
@@ -212,6 +230,7 @@ public final class ScheduleBuilder {
                         ready,
                         enabled,
                         spread,
+                        partitions,
                         Compatibility.isEarlier()),
                 work));
     }

@@ -118,6 +118,7 @@ class ArchitectureTest {
             .definedBy("io.mandate.election.job")
             .whereLayer("guarded jobs")
             .mayOnlyAccessLayers(
+                    "plan",
                     "store",
                     "job",
                     "facades",
@@ -216,6 +217,7 @@ class ArchitectureTest {
             .mayOnlyAccessLayers("candidacy", "queue", "checked stores", "time", "store", "retry", "values")
             .whereLayer("job")
             .mayOnlyAccessLayers(
+                    "plan",
                     "guard types",
                     "origin",
                     "candidate",

@@ -21,7 +21,7 @@ final class Meters {
 
     private Meters() {}
 
-    /** As Micrometer has them after one term, and with one job. */
+    /** As Micrometer has them after one term, and with one job in partitions. */
     static Set<String> ofTheLibrary() throws Exception {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         try (ElectionRuntime runtime = ElectionRuntime.create();
@@ -32,10 +32,15 @@ final class Meters {
             try (Election election =
                     Election.on(store).runtime(runtime).name("metered").join()) {
                 election.runWhileLeading(term -> {});
-                election.schedule(Schedule.fixedRate(Duration.ofDays(1))).start((term, slot) -> {});
+                election.schedule(Schedule.fixedRate(Duration.ofDays(1)))
+                        .name("job")
+                        .partitions(2)
+                        .start((term, slot) -> {});
                 Eventually.eventually(
                         "the job has its gauges",
-                        () -> registry.find("mandate.client.job.paused").gauge() != null);
+                        () -> registry.find("mandate.client.job.partition.failed")
+                                        .gauge()
+                                != null);
                 gauges = names(registry);
             }
             // Meters are registered on a worker thread, and the end of a term is the last thing that they count.

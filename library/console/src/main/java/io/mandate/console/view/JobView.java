@@ -5,15 +5,21 @@ import io.mandate.election.JobStatus;
 import io.mandate.election.Jobs;
 import io.mandate.election.NumberedRun;
 import io.mandate.election.UnfinishedSlots;
+import io.mandate.election.job.JobPartition;
 import io.mandate.election.spi.KeyLayout;
+import io.mandate.election.spi.StoredJob;
 import io.mandate.election.store.LeaseStore;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Builds the console's view of scheduled jobs, and executes the user's requests to steer a job. */
 public final class JobView {
@@ -22,66 +28,103 @@ public final class JobView {
 
     private JobView() {}
 
-    /** The jobs whose name, or whose election's name, begins as the request says, and one with its history. */
+    /**
+     * The jobs whose name, or whose election's name, begins as the request says, and one with its history. That one may
+     * also be a partition.
+     */
     public static Fields of(ElectionIndex index, Query request, Viewer viewer) {
-        List<Map.Entry<KeyLayout.Job, StoredKey>> jobs = index.jobs().entrySet().stream()
-                .filter(job -> job.getKey().election().startsWith(request.prefix())
-                        || job.getKey().name().startsWith(request.prefix()))
-                .filter(job -> viewer.mayRead(job.getValue()))
-                .toList();
+        Map<KeyLayout.Job, Map<String, StoredKey>> jobs = new LinkedHashMap<>();
+        index.jobs().forEach((job, record) -> {
+            boolean isAsked =
+                    job.election().startsWith(request.prefix()) || job.name().startsWith(request.prefix());
+            KeyLayout.Job whole = new KeyLayout.Job(
+                    job.election(), JobPartition.named(job.name()).job());
+            if (isAsked && viewer.mayRead(record)) {
+                // A job's own name comes before those of its partitions.
+                jobs.computeIfAbsent(jobs.containsKey(whole) ? whole : job, first -> new HashMap<>())
+                        .put(job.name(), record);
+            }
+        });
         Fields view = new Fields().with("total", jobs.size()).with("notice", index.notice());
-        jobs.stream()
+        jobs.entrySet().stream()
                 .limit(Views.ROWS_MAX)
-                .forEach(job -> view.add("jobs", row(index, job.getKey(), job.getValue(), viewer, 0)));
-        jobs.stream()
-                .filter(job -> request.name().isEmpty()
-                        || request.name()
-                                .equals(job.getKey().election() + "/"
-                                        + job.getKey().name()))
+                .forEach(job -> view.add("jobs", row(index, job.getKey(), job.getValue(), viewer, false)));
+        jobs.entrySet().stream()
+                .flatMap(job -> selected(job.getKey(), job.getValue(), request.name()))
                 .findFirst()
-                .ifPresent(job -> view.with("job", row(index, job.getKey(), job.getValue(), viewer, Views.ROWS_MAX)));
+                .ifPresent(job -> view.with("job", row(index, job.getKey(), job.getValue(), viewer, true)));
         return view;
     }
 
-    private static Fields row(ElectionIndex index, KeyLayout.Job job, StoredKey record, Viewer viewer, int runsMax) {
+    /** Returns the job or the one of its partitions that has the requested name. */
+    private static Stream<Map.Entry<KeyLayout.Job, Map<String, StoredKey>>> selected(
+            KeyLayout.Job job, Map<String, StoredKey> records, String requested) {
+        String prefix = job.election() + "/";
+        if (requested.isEmpty() || requested.equals(prefix + job.name())) {
+            return Stream.of(Map.entry(job, records));
+        }
+        return records.entrySet().stream()
+                .filter(partition -> requested.equals(prefix + partition.getKey()))
+                .map(partition ->
+                        Map.entry(new KeyLayout.Job(job.election(), partition.getKey()), Map.ofEntries(partition)));
+    }
+
+    /** @param records of the job and its partitions, by name */
+    private static Fields row(
+            ElectionIndex index, KeyLayout.Job job, Map<String, StoredKey> records, Viewer viewer, boolean inDetail) {
         Fields row = new Fields().with("election", job.election()).with("name", job.name());
-        if (record.valueBytes() > LeaseStore.VALUE_BYTES_MAX) {
+        if (records.values().stream().anyMatch(record -> record.valueBytes() > LeaseStore.VALUE_BYTES_MAX)) {
             return row.with("unreadable", "The value of its key is longer than any record of a job.");
         }
         try {
-            String text = ElectionIndex.text(record.value());
-            JobStatus status = job.status(text);
-            status.running()
-                    .ifPresent(run -> row.with(
-                            "running",
-                            row(run).with(
-                                            "result",
-                                            index.stateOf(job.holder(text)).name())));
-            status.lastRun().ifPresent(run -> row.with("last_run", row(run)));
-            List<NumberedRun> history = job.history(text);
-            history.stream().limit(runsMax).forEach(run -> row.add("history", row(run)));
-            history.stream()
-                    .map(NumberedRun::run)
-                    .filter(run -> run.result() != JobRun.Result.SUCCEEDED)
-                    .findFirst()
-                    .ifPresent(
-                            run -> row.with("last_failure_millis", run.began().toEpochMilli()));
-            UnfinishedSlots unfinished = job.unfinished(text);
-            unfinished.slots().stream().limit(Views.ROWS_MAX).forEach(slot -> row.add("unfinished", row(slot)));
-            return row.with("schedule", shown(status.schedule()))
-                    .with("paused", status.paused())
-                    .with("run_requested", status.runRequested())
-                    .with("next_slot_millis", millis(status.nextSlot()))
-                    .with("last_success_millis", millis(status.lastSuccess()))
-                    .with("runs", status.runs())
-                    .with("failures", status.failures())
-                    .with("skips", status.skips())
-                    .with("given_up", unfinished.givenUp())
-                    .with("waits_for_connection", unfinished.waitsForConnection())
-                    .with("may_steer", viewer.maySteer(record));
+            Map<String, String> texts = new HashMap<>();
+            records.forEach((name, record) -> texts.put(name, ElectionIndex.text(record.value())));
+            StoredJob stored = StoredJob.of(job.name(), texts);
+            List<JobStatus> partitions = stored.partitions();
+            for (JobStatus each : partitions.isEmpty() ? List.of(stored.status()) : partitions) {
+                KeyLayout.Job part = new KeyLayout.Job(job.election(), each.name());
+                if (each.running().isPresent()
+                        && each.running().equals(stored.status().running())) {
+                    RunState state = index.stateOf(part.holder(Objects.requireNonNull(texts.get(each.name()))));
+                    row.with("running", row(each.running().get()).with("result", state.name()));
+                }
+                if (inDetail && !partitions.isEmpty()) {
+                    StoredKey record = Objects.requireNonNull(records.get(each.name()));
+                    row.add("partitions", row(index, part, Map.of(each.name(), record), viewer, false));
+                }
+            }
+            addRuns(row, stored, inDetail && partitions.isEmpty());
+            return withStatus(row, stored.status())
+                    .with("partition_count", partitions.size())
+                    .with("may_steer", records.values().stream().allMatch(viewer::maySteer));
         } catch (IllegalArgumentException foreign) {
             return row.with("unreadable", shown(String.valueOf(foreign.getMessage())));
         }
+    }
+
+    private static void addRuns(Fields row, StoredJob job, boolean withHistory) {
+        job.status().lastRun().ifPresent(run -> row.with("last_run", row(run)));
+        List<NumberedRun> history = job.history();
+        history.stream().limit(withHistory ? Views.ROWS_MAX : 0).forEach(run -> row.add("history", row(run)));
+        history.stream()
+                .map(NumberedRun::run)
+                .filter(run -> run.result() != JobRun.Result.SUCCEEDED)
+                .findFirst()
+                .ifPresent(run -> row.with("last_failure_millis", run.began().toEpochMilli()));
+        UnfinishedSlots unfinished = job.unfinished();
+        unfinished.slots().stream().limit(Views.ROWS_MAX).forEach(slot -> row.add("unfinished", row(slot)));
+        row.with("given_up", unfinished.givenUp()).with("waits_for_connection", unfinished.waitsForConnection());
+    }
+
+    private static Fields withStatus(Fields row, JobStatus status) {
+        return row.with("schedule", shown(status.schedule()))
+                .with("paused", status.paused())
+                .with("run_requested", status.runRequested())
+                .with("next_slot_millis", millis(status.nextSlot()))
+                .with("last_success_millis", millis(status.lastSuccess()))
+                .with("runs", status.runs())
+                .with("failures", status.failures())
+                .with("skips", status.skips());
     }
 
     private static Fields row(UnfinishedSlots.Slot slot) {
@@ -95,7 +138,6 @@ public final class JobView {
     private static Fields row(NumberedRun numbered) {
         JobRun run = numbered.run();
         return row(run).with("number", numbered.number())
-                .with("slot_millis", run.slot().toEpochMilli())
                 .with("attempt", run.attempt())
                 .with("requested", run.requested());
     }
@@ -103,6 +145,7 @@ public final class JobView {
     private static Fields row(JobRun run) {
         Fields row = new Fields()
                 .with("candidate", shown(run.candidate()))
+                .with("slot_millis", run.slot().toEpochMilli())
                 .with("began_millis", run.began().toEpochMilli())
                 .with("result", run.result().name())
                 .with("failure", shown(run.failure()));

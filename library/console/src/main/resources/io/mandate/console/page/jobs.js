@@ -74,7 +74,8 @@ function row(job) {
   const owner = element('a', { href: address({ section: 'elections', key: '', name: election }) }, literal(election));
   const id = JSON.stringify([election, name]);
   const title = withNote(link(`${election}/${name}`, name ? literal(name) : '(no name)'),
-    element('span', {}, 'of ', owner), schedule && literal(readable(schedule)));
+    element('span', {}, 'of ', owner), schedule && literal(readable(schedule)),
+    job.partition_count && `${count(job.partition_count)} partitions`);
   if (unreadable) return [id, title, bad('unreadable'), '', withNote('', literal(unreadable)), '', '', ''];
   const length = last?.duration_millis && `took ${took(Number(last.duration_millis))}`;
   return [
@@ -93,10 +94,27 @@ function unfinishedRow({ election, name = '', may_steer: maySteer }, each) {
     maySteer ? button({ election, name: `${name}/${slot}` }, 'RETRY', 'Retry') : 'read-only'];
 }
 
+/** Shows the run in progress, or else the last one. */
+function partitionRow(partition, index) {
+  const { election, name, running, last_run: last } = partition;
+  const { candidate, slot_millis: slot, duration_millis: millis } = running ?? last ?? {};
+  const isRunning = running?.result === 'RUNNING' && !partition.waits_for_connection;
+  return [
+    name, link(`${election}/${name}`, String(index)), isRunning ? good('running') : state(partition),
+    candidate ? literal(candidate) : '', slot ? time(slot) : '', millis ? took(Number(millis)) : '',
+    last && !running ? outcome(last) : '',
+  ];
+}
+
 export function showJobs({ jobs = [], job }) {
   fill('#job-rows', jobs.map(row));
   const unfinished = job?.unfinished ?? [];
   find('#unfinished-rows').hidden = !unfinished.length;
   fill('#unfinished-rows', unfinished.map((slot) => unfinishedRow(job, slot)));
+  const partitions = job?.partitions ?? [];
+  find('#job-partition-rows').hidden = !partitions.length;
+  fill('#job-partition-rows', partitions.map(partitionRow));
+  find('#run-plot').hidden = partitions.length > 0;
+  find('#run-rows').hidden = partitions.length > 0;
   showRuns(job);
 }

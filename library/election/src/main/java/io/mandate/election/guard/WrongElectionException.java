@@ -1,6 +1,7 @@
 package io.mandate.election.guard;
 
 import io.mandate.election.Term;
+import io.mandate.election.internal.PartitionName;
 import io.mandate.election.internal.Refusal;
 import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.TermOrigin;
@@ -38,7 +39,10 @@ public final class WrongElectionException extends GuardException {
 
     /** A move to another name closes the former election, and so stops whatever else has remained in it. */
     private static String remedy(String owner, Term term) {
-        if (TermOrigin.isWithin(owner, term.election()) || TermOrigin.isWithin(term.election(), owner)) {
+        if (PartitionName.of(term.election()).count() > 1) {
+            return "each partition of a job has its own election, so add JobPartition.name() to the resource, or write"
+                    + " it under a lock, whose term the guard then gets";
+        } else if (TermOrigin.isWithin(owner, term.election()) || TermOrigin.isWithin(term.election(), owner)) {
             return "give each election its own resource, or after a change of spreading, " + Refusal.REMEDY;
         }
         return "do this work in that election, or give it its own resource; a guarded job gets one by another name."

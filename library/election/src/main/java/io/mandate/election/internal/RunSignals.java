@@ -43,6 +43,11 @@ public abstract class RunSignals {
     /** The run has committed a piece that no earlier attempt has. */
     public abstract void advanced();
 
+    /** Asked before a piece. If the answer is yes, the run throws, and another instance goes on with the slot. */
+    public boolean yields() {
+        return false;
+    }
+
     /** Whether this is a further attempt on an operator's behalf, so that other slots may have run since the first. */
     public abstract boolean isResumed();
 }

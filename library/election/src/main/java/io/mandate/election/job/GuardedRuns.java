@@ -7,7 +7,6 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.guard.jdbc.JdbcGuardBuilder;
-import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.fence.GuardAccess;
 import io.mandate.election.internal.fence.GuardedTransaction;
 import io.mandate.election.internal.fence.Lanes;
@@ -18,11 +17,11 @@ import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class GuardedRuns {
     /** A slot is repeated however long the outage was, so in effect only their number limits the records. */
     private static final Duration RETENTION_AGE = Duration.ofDays(3_650);
+
+    private static final String RESOURCE = "job/";
 
     /** A framework's transactions on the job's data source. */
     @FunctionalInterface
@@ -71,6 +72,7 @@ public final class GuardedRuns {
     private final JdbcGuard guard;
     private final JobDatabase database;
     private final Transactions transactions;
+    private final Map<String, JobDatabase> partitions = new ConcurrentHashMap<>();
     private volatile boolean owesTables;
 
     /**
@@ -90,7 +92,7 @@ public final class GuardedRuns {
 
     /** Builds the guard of a job. Its resource is {@code job/NAME}, which stays the same if the election is moved. */
     public static JdbcGuard guardOf(String job, JdbcGuardBuilder settings) {
-        return settings.resource("job/" + job)
+        return settings.resource(RESOURCE + job)
                 .retention(RETENTION_AGE, Pieces.PIECES_MAX)
                 .build();
     }
@@ -183,7 +185,9 @@ public final class GuardedRuns {
     }
 
     void wholeOnConnection(Run run, GuardedAction<Connection> work) throws Exception {
-        watch(new RunFence(run, database, false), fence -> once(fence, run.operationId(), work));
+        watch(
+                new RunFence(run, databaseOf(run), false),
+                fence -> new RunUnits(fence, transactions).once(run.operationId(), work));
     }
 
     /** Runs work outside any transaction, and fences each transaction that the work begins. */
@@ -192,11 +196,19 @@ public final class GuardedRuns {
     }
 
     void inPiecesOnConnections(Run run, GuardedAction<RunPieces> work) throws Exception {
-        watch(new RunFence(run, database, true), fence -> {
-            RunPieces pieces = new RunPieces(fence, (id, piece) -> once(fence, id, piece));
+        watch(new RunFence(run, databaseOf(run), true), fence -> {
+            RunPieces pieces = new RunPieces(new RunUnits(fence, transactions));
             work.run(pieces);
             pieces.requireComplete();
         });
+    }
+
+    /** Each partition has an election, and so a fence, of its own. */
+    private JobDatabase databaseOf(Run run) {
+        String resource = RESOURCE + run.job();
+        return JobPartition.of(run).count() == 1 || resource.equals(guard.resource())
+                ? database
+                : partitions.computeIfAbsent(resource, database::withResource);
     }
 
     private void watch(RunFence fence, GuardedAction<RunFence> work) throws Exception {
@@ -241,50 +253,6 @@ public final class GuardedRuns {
                 over.addSuppressed(failure);
                 throw over;
             }
-        }
-    }
-
-    /** Runs the slot or a piece in a new transaction, unless it has committed before. */
-    private void once(RunFence fence, String operationId, GuardedAction<Connection> work) throws Exception {
-        Runnable endOfUse = fence.turn.use(!fence.inPieces);
-        AtomicBoolean hasConnection = new AtomicBoolean();
-        AtomicBoolean isNew = new AtomicBoolean();
-        try {
-            transactions.inNew(connection -> {
-                hasConnection.set(true);
-                onceOn(connection, operationId, same -> {
-                    isNew.set(true);
-                    work.run(connection);
-                });
-            });
-            if (isNew.get() && fence.inPieces) {
-                RunSignals.of(fence.run).ifPresent(RunSignals::advanced);
-            }
-        } catch (Exception failure) {
-            if (!hasConnection.get() && SqlFailures.isOfDatabase(failure)) {
-                fence.failureToBegin = failure;
-            }
-            throw failure;
-        } finally {
-            endOfUse.run();
-            // After a failed rollback, a framework may keep the connection.
-            Optional.ofNullable(fence.unit).ifPresent(unit -> unit.end(false));
-        }
-    }
-
-    private void onceOn(Connection connection, String operationId, GuardedAction<Connection> work) throws Exception {
-        if (connection.isWrapperFor(RunConnection.class)) {
-            connection.unwrap(RunConnection.class).once(operationId, work);
-            return;
-        }
-        // Hibernate may have it from a tenant's pool that is not watched, so its commit cannot be intercepted.
-        RunConnection unseen = new RunConnection(
-                Objects.requireNonNull(RunThread.current()), database.dataSource.unwatched(), connection);
-        try {
-            unseen.once(operationId, work);
-            unseen.commit(leftToFramework -> {});
-        } finally {
-            unseen.ended(false);
         }
     }
 }

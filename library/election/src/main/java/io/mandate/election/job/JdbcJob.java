@@ -7,6 +7,7 @@ import io.mandate.election.MissedRuns;
 import io.mandate.election.Run;
 import io.mandate.election.RunWork;
 import io.mandate.election.Schedule;
+import io.mandate.election.ScheduleBuilder;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.internal.Proxies;
@@ -50,6 +51,35 @@ public final class JdbcJob {
     public interface JdbcPieces {
         /** As {@link Pieces#once}. A checked exception becomes the cause of a guard's exception. */
         void once(String name, GuardedAction<Connection> work);
+
+        /**
+         * As {@link Pieces#atLeastOnce}.
+         *
+         * @since 0.1
+         */
+        default void atLeastOnce(String name, GuardedAction<String> work) {
+            once(name, connection -> work.run(name));
+        }
+
+        /**
+         * As {@link Pieces#atMostOnce}. The work gets a key as in {@link #atLeastOnce}, for a message's id.
+         *
+         * @since 0.1
+         */
+        default void atMostOnce(String name, GuardedAction<String> work) {
+            once(name, connection -> work.run(name));
+        }
+    }
+
+    /**
+     * The work of one partition for one slot.
+     *
+     * @since 0.1
+     */
+    @FunctionalInterface
+    public interface PartitionWork {
+        /** Does the work outside any transaction, and writes within pieces. */
+        void run(JobPartition partition, JdbcPieces pieces, Instant slot) throws Exception;
     }
 
     private record Guarded(ElectionCheck check, RunWork work)
@@ -107,25 +137,43 @@ public final class JdbcJob {
      * @param name the {@linkplain io.mandate.election.ScheduleBuilder#name name} of the job, which no other guarded job
      *     on this database may have
      * @throws io.mandate.election.guard.GuardException if the tables cannot be created
-     * @throws IllegalStateException if the job has committed in another election, which was not renamed to this one
+     * @throws IllegalStateException if the job has committed in another election, which was not renamed to this one, or
+     *     if it runs with another count of partitions
      */
     public static LeaderSchedule start(
             Election election, String name, Schedule schedule, DataSource dataSource, Work work) {
-        return start(election, name, schedule, guarded(name, dataSource, work));
+        return describe(election, name, schedule).startRuns(guarded(name, dataSource, work));
     }
 
-    private static LeaderSchedule start(Election election, String name, Schedule schedule, RunWork work) {
+    private static ScheduleBuilder describe(Election election, String name, Schedule schedule) {
         return election.schedule(schedule)
                 .name(name)
                 .missedRuns(MissedRuns.CATCH_UP)
-                .failedRuns(FailedRuns.RETRY)
-                .startRuns(work);
+                .failedRuns(FailedRuns.RETRY);
     }
 
     /** As {@link #start}, for a long job that commits in {@link Pieces}. */
     public static LeaderSchedule startInPieces(
             Election election, String name, Schedule schedule, DataSource dataSource, WorkInPieces work) {
-        return start(election, name, schedule, guardedInPieces(name, dataSource, work));
+        return describe(election, name, schedule).startRuns(guardedInPieces(name, dataSource, work));
+    }
+
+    /**
+     * As {@link #startInPieces}, for a job whose {@linkplain ScheduleBuilder#partitions partitions} run on all
+     * instances.
+     *
+     * @since 0.1
+     */
+    public static LeaderSchedule startPartitioned(
+            Election election,
+            String name,
+            Schedule schedule,
+            int partitions,
+            DataSource dataSource,
+            PartitionWork work) {
+        return describe(election, name, schedule)
+                .partitions(partitions)
+                .startRuns(guardedPartitioned(name, dataSource, work));
     }
 
     /**
@@ -143,10 +191,21 @@ public final class JdbcJob {
     /** As {@link #guarded}, for {@link #startInPieces}. */
     public static RunWork guardedInPieces(String name, DataSource dataSource, WorkInPieces work) {
         Objects.requireNonNull(work, "work");
+        return guardedPartitioned(name, dataSource, (partition, pieces, slot) -> work.run(pieces, slot));
+    }
+
+    /**
+     * As {@link #guarded}, for {@link #startPartitioned}.
+     *
+     * @since 0.1
+     */
+    public static RunWork guardedPartitioned(String name, DataSource dataSource, PartitionWork work) {
+        Objects.requireNonNull(work, "work");
         return workOf(
                 name,
                 watch(dataSource),
-                runs -> run -> runs.inPiecesOnConnections(run, pieces -> work.run(pieces::onConnection, run.slot())));
+                runs -> run -> runs.inPiecesOnConnections(
+                        run, pieces -> work.run(JobPartition.of(run), pieces.onConnections(), run.slot())));
     }
 
     private static RunWork workOf(String name, WatchedDataSource dataSource, Function<GuardedRuns, RunWork> inRuns) {

@@ -32,6 +32,10 @@ final class JobDatabase {
         this.otherTenant = otherTenant;
     }
 
+    JobDatabase withResource(String resource) {
+        return new JobDatabase(dataSource, lanes.of(resource), otherTenant, transactionsMax);
+    }
+
     /** The target of a data source changes when its scope is refreshed. */
     boolean isOwn(DataSource source) {
         return source == dataSource.unwatched();

@@ -1,5 +1,7 @@
 package io.mandate.election.job;
 
+import java.util.function.Consumer;
+
 /**
  * Commits a long run in pieces. A repetition of the slot skips the pieces that have committed, so a successor goes on
  * where the last leader has stopped. Only the thread of the run may use this object.
@@ -23,4 +25,38 @@ public interface Pieces {
      * @throws IllegalStateException within a piece, and after {@value #PIECES_MAX} pieces
      */
     void once(String name, Runnable work);
+
+    /**
+     * Runs work outside any transaction and then records the piece, unless it is recorded for this slot. Use this for a
+     * call that the receiver deduplicates by a key, as with an {@code Idempotency-Key} header.
+     *
+     * <p>A crash repeats at most the piece that was under way. A leader that is paused may make that one call at any
+     * later time, also beside its successor's call, and then begins no other piece. If the work throws, the piece has
+     * failed as in {@link #once}, and a retry repeats it.
+     *
+     * @param name as in {@link #once}, and unlike the names of all other pieces of the run
+     * @param work gets the key: a UUID that depends only on the job's name, the partition, the slot and the piece's
+     *     name
+     * @since 0.1
+     */
+    default void atLeastOnce(String name, Consumer<String> work) {
+        once(name, () -> work.accept(name));
+    }
+
+    /**
+     * Records the piece behind the fence and then runs work outside any transaction, unless the piece is recorded for
+     * this slot. Use this for an effect that is worse twice than never, such as a mail.
+     *
+     * <p>A crash loses at most the piece that was under way. The next attempt logs {@code piece-may-be-lost} with its
+     * name when it comes to it, and does not run it. A leader that is paused may do that one piece at any later time,
+     * and then begins no other. If the work throws, this method logs the name and throws too. The piece is not
+     * repeated, so a run that catches the exception can succeed.
+     *
+     * @param name as in {@link #once}, and unlike the names of all other pieces of the run. The piece counts twice
+     *     towards {@link #PIECES_MAX}
+     * @since 0.1
+     */
+    default void atMostOnce(String name, Runnable work) {
+        once(name, work);
+    }
 }

@@ -79,14 +79,10 @@ final class RunConnection {
 
     /** Makes this the transaction of the slot or a piece, and runs work unless an operation with this id is done. */
     void once(String operationId, GuardedAction<Connection> work) throws Exception {
-        hasHadUnit = true;
-        // An attempt's first piece passes the fence in any case, which shows whether a database takes writes.
-        if (fence.unit != null && fence.run.attempt() > 1 && RunThread.unwatched(() -> isKnownAsDone(operationId))) {
+        Fenced fenced = beginUnit(operationId);
+        if (fenced == null) {
             return;
         }
-        Fenced fenced = state instanceof Fenced already ? already : RunThread.unwatched(this::enterFence);
-        fence.unit = new RunFence.Unit();
-        state = new Fenced(fenced.transaction, fenced.lane, fenced.home, fenced.hiddenCommits, fence.unit);
         inOperation = true;
         try {
             fenced.transaction.onceAlone(operationId, same -> {
@@ -99,6 +95,29 @@ final class RunConnection {
         } finally {
             inOperation = false;
         }
+    }
+
+    /** Makes this the transaction of a piece, which only finds out whether an operation with this id is done. */
+    boolean isDone(String operationId) throws Exception {
+        Fenced fenced = beginUnit(operationId);
+        if (fenced == null || fenced.transaction.isRecorded(operationId)) {
+            return true;
+        }
+        requireRecords(fenced.transaction);
+        return false;
+    }
+
+    /** Passes the fence, or returns null if reading has shown that the operation is done. */
+    private @Nullable Fenced beginUnit(String operationId) throws Exception {
+        hasHadUnit = true;
+        // An attempt's first piece passes the fence in any case, which shows whether a database takes writes.
+        if (fence.unit != null && fence.run.attempt() > 1 && RunThread.unwatched(() -> isKnownAsDone(operationId))) {
+            return null;
+        }
+        Fenced fenced = state instanceof Fenced already ? already : RunThread.unwatched(this::enterFence);
+        fence.unit = new RunFence.Unit();
+        state = new Fenced(fenced.transaction, fenced.lane, fenced.home, fenced.hiddenCommits, fence.unit);
+        return fenced;
     }
 
     /** Later slots may have run since the first attempt, and pushed the records of this slot's commits out. */

@@ -4,68 +4,166 @@ import io.mandate.election.Run;
 import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedAction;
+import io.mandate.election.internal.OutsideEffects;
+import io.mandate.election.internal.RunSignals;
+import io.mandate.election.spi.retry.LogText;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The implementation of {@link Pieces} for one run of a guarded job. Each piece is a transaction that the guard runs
- * once for the slot and the piece's name, so a repeated run skips the pieces that have committed. Confined to the run's
- * thread.
+ * The implementation of {@link Pieces} for one run of a guarded job. The guard records each piece once for the slot and
+ * the piece's name, so a repeated run skips the pieces that are recorded. The kinds of pieces differ in whether the
+ * work comes within, before or after the transaction of that record. Confined to the run's thread.
  */
 final class RunPieces implements Pieces {
-    @FunctionalInterface
-    interface Operations {
-        void once(String operationId, GuardedAction<Connection> work) throws Exception;
-    }
+    private static final Logger LOG = LoggerFactory.getLogger(Pieces.class);
 
+    private static final GuardedAction<Connection> NOTHING = connection -> {};
+
+    private final RunUnits units;
     private final RunFence fence;
-    private final Operations operations;
+    private final Run run;
     private final Set<String> done = new HashSet<>();
     private final Set<String> unfinished = new LinkedHashSet<>();
+    private int records;
     private @Nullable Exception lastFailure;
 
-    RunPieces(RunFence fence, Operations operations) {
-        this.fence = fence;
-        this.operations = operations;
+    RunPieces(RunUnits units) {
+        this.units = units;
+        this.fence = units.fence();
+        this.run = fence.run;
+    }
+
+    /** Returns these pieces as plain Java has them. */
+    JdbcJob.JdbcPieces onConnections() {
+        return new JdbcJob.JdbcPieces() {
+            @Override
+            public void once(String name, GuardedAction<Connection> work) {
+                within(name, work);
+            }
+
+            @Override
+            public void atLeastOnce(String name, GuardedAction<String> work) {
+                beforeRecord(name, work);
+            }
+
+            @Override
+            public void atMostOnce(String name, GuardedAction<String> work) {
+                afterRecord(name, work);
+            }
+        };
     }
 
     @Override
     public void once(String name, Runnable work) {
-        onConnection(name, connection -> work.run());
+        within(name, connection -> work.run());
     }
 
-    void onConnection(String name, GuardedAction<Connection> work) {
-        Run run = fence.run;
+    @Override
+    public void atLeastOnce(String name, Consumer<String> work) {
+        beforeRecord(name, work::accept);
+    }
+
+    @Override
+    public void atMostOnce(String name, Runnable work) {
+        afterRecord(name, key -> work.run());
+    }
+
+    private void within(String name, GuardedAction<Connection> work) {
+        piece(name, 1, id -> units.once(id, work));
+    }
+
+    private void beforeRecord(String name, GuardedAction<String> work) {
+        piece(name, 1, id -> {
+            if (!units.isDone(id)) {
+                runOutside(name, id, work);
+                units.once(id, NOTHING);
+            }
+        });
+    }
+
+    /** A second record says that the work has ended, so that a later attempt knows which piece is in doubt. */
+    private void afterRecord(String name, GuardedAction<String> work) {
+        AtomicReference<@Nullable Exception> thrown = new AtomicReference<>();
+        piece(name, 2, id -> {
+            boolean isNew = units.once(id, NOTHING);
+            try {
+                if (isNew) {
+                    runOutside(name, id, work);
+                }
+            } catch (Exception failure) {
+                thrown.set(failure);
+                LOG.warn("piece-not-repeated job={} slot={} piece={}", job(), run.slot(), LogText.word(name), failure);
+            }
+            units.once(idOf("ended", name), connection -> {
+                if (!isNew) {
+                    LOG.warn(
+                            "piece-may-be-lost job={} slot={} piece={} cause=\"{}\"",
+                            job(),
+                            run.slot(),
+                            LogText.word(name),
+                            "an earlier attempt has stopped during this piece, which runs at most once");
+                }
+            });
+        });
+        Exception failure = thrown.get();
+        if (failure instanceof InterruptedException) {
+            Thread.currentThread().interrupt();
+        }
+        if (failure != null) {
+            throw failure instanceof RuntimeException unchecked
+                    ? unchecked
+                    : new GuardException(
+                            "piece '" + name + "' of job '" + run.job() + "' has failed: " + failure, failure);
+        }
+    }
+
+    private String job() {
+        return LogText.word(run.job());
+    }
+
+    private void runOutside(String name, String operationId, GuardedAction<String> work) throws Exception {
+        OutsideEffects.announce(name);
+        byte[] identity = (run.job() + "/" + operationId).getBytes(StandardCharsets.UTF_8);
+        work.run(UUID.nameUUIDFromBytes(identity).toString());
+    }
+
+    private String idOf(String kind, String name) {
+        return kind + "/" + run.slot() + (run.requested() ? "-requested/" : "/") + name;
+    }
+
+    /** @param steps gets the id of the piece's record */
+    private void piece(String name, int itsRecords, GuardedAction<String> steps) {
         if (RunThread.ownRun() != fence) {
             throw fence.refuse("piece " + name, "this is not the thread of its run. Run the pieces one by one", null);
         }
         try {
             unfinished.add(name);
-            requireAllowed(name);
+            requireAllowed(name, itsRecords);
             fence.requireNoRefusal();
             if (Thread.interrupted()) {
                 // JDBC ignores an interruption, so a hand-over would otherwise wait for all pieces.
                 throw new InterruptedException();
+            } else if (RunSignals.of(run).filter(RunSignals::yields).isPresent()) {
+                throw new GuardException("partition '" + run.job() + "' goes on with another instance", null);
             }
-            commit("piece/" + run.slot() + (run.requested() ? "-requested/" : "/") + name, work);
+            steps.run(idOf("piece", name));
             unfinished.remove(name);
             done.add(name);
+            records += itsRecords;
         } catch (Exception failure) {
             lastFailure = failure;
             throw GuardException.unchecked("job/" + run.job(), run.term(), failure);
-        }
-    }
-
-    private void commit(String operationId, GuardedAction<Connection> work) throws Exception {
-        fence.isBetweenPieces = false;
-        try {
-            operations.once(operationId, work);
-        } finally {
-            fence.isBetweenPieces = true;
         }
     }
 
@@ -73,16 +171,16 @@ final class RunPieces implements Pieces {
     void requireComplete() {
         if (!unfinished.isEmpty()) {
             throw new GuardException(
-                    "job '" + fence.run.job() + "' has returned, but " + unfinished.size() + " of its pieces have"
+                    "job '" + run.job() + "' has returned, but " + unfinished.size() + " of its pieces have"
                             + " failed, first '" + unfinished.iterator().next() + "'; the last failure was "
                             + lastFailure,
                     lastFailure);
         }
-        fence.run.term().requireValid(Duration.ZERO);
+        run.term().requireValid(Duration.ZERO);
     }
 
-    private void requireAllowed(String name) {
-        String piece = "piece '" + name + "' of job '" + fence.run.job() + "' ";
+    private void requireAllowed(String name, int itsRecords) {
+        String piece = "piece '" + name + "' of job '" + run.job() + "' ";
         if (name.isEmpty() || name.length() > NAME_CHARS_MAX) {
             throw new IllegalArgumentException(piece + "needs a name of 1 to " + NAME_CHARS_MAX + " characters");
         }
@@ -90,7 +188,7 @@ final class RunPieces implements Pieces {
         if (done.contains(name)) {
             throw new IllegalArgumentException(piece + "comes twice in one run: give each piece a name of its own");
         }
-        if (done.size() == PIECES_MAX) {
+        if (records + itsRecords > PIECES_MAX) {
             throw new IllegalStateException(piece + "comes after " + PIECES_MAX + " others: make them larger");
         }
         if (!fence.isBetweenPieces) {

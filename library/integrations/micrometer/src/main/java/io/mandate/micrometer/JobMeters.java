@@ -4,6 +4,7 @@ import io.mandate.election.ElectionMonitor.Job;
 import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.SkippedSlots;
+import io.mandate.election.job.JobPartition;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -16,14 +17,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Records the runs, failures and skipped slots of one runtime's jobs as Micrometer meters. All counters of a job are
- * registered at zero with the job's first event, so that monitoring sees their first increment.
+ * registered at zero with the job's first event, so that monitoring sees their first increment. The partitions of a job
+ * share its meters, and each has four gauges of its own on the instance that has it.
  */
 final class JobMeters {
     private static final String PREFIX = RuntimeMeters.PREFIX + "job.";
@@ -51,8 +57,12 @@ final class JobMeters {
         final Timer lateness;
         final Timer waits;
         final List<Gauge> gauges = new CopyOnWriteArrayList<>();
-        volatile @Nullable JobStatus status;
-        volatile boolean isWaiting;
+
+        /** The following have an entry for each partition here, or one for the whole job. */
+        final Map<String, JobStatus> statuses = new ConcurrentHashMap<>();
+
+        final Map<String, List<Gauge>> partitionGauges = new ConcurrentHashMap<>();
+        final Set<String> waiting = ConcurrentHashMap.newKeySet();
 
         OfJob(Job job) {
             tags = common.and("election", job.election(), "name", job.name());
@@ -81,33 +91,120 @@ final class JobMeters {
                     "overdue",
                     "seconds",
                     "For how long the next slot has been due",
-                    job -> job.nextSlot()
-                            .filter(slot -> !job.paused())
-                            .map(slot -> Math.max(0, registry.config().clock().wallTime() - slot.toEpochMilli()) / 1e3)
-                            .orElse(0.0));
+                    DoubleStream::max,
+                    JobMeters.this::overdue);
             gauge(
                     "last.success",
                     "seconds",
                     "When the last successful run ended, since 1970",
-                    job -> job.lastSuccess()
-                            .map(end -> end.toEpochMilli() / 1e3)
-                            .orElse(Double.NaN));
-            gauge("waiting", null, "1 while a run waits for the jobs' share of the pool", job -> isWaiting ? 1 : 0);
-            gauge("paused", null, "1 while the job is paused", job -> job.paused() ? 1 : 0);
+                    DoubleStream::min,
+                    JobMeters::lastSuccess);
+            gauge(
+                    "waiting",
+                    null,
+                    "1 while a run waits for the jobs' share of the pool",
+                    DoubleStream::max,
+                    job -> waiting.contains(job.name()) ? 1 : 0);
+            gauge("paused", null, "1 while the job is paused", DoubleStream::min, job -> job.paused() ? 1 : 0);
         }
 
-        private void gauge(String name, @Nullable String unit, String description, ToDoubleFunction<JobStatus> value) {
-            gauges.add(Gauge.builder(PREFIX + name, () -> value.applyAsDouble(Objects.requireNonNull(status)))
+        /** @param worst chooses among the partitions */
+        private void gauge(
+                String name,
+                @Nullable String unit,
+                String description,
+                Function<DoubleStream, OptionalDouble> worst,
+                ToDoubleFunction<JobStatus> value) {
+            gauges.add(Gauge.builder(
+                            PREFIX + name,
+                            () -> worst.apply(statuses.values().stream().mapToDouble(value))
+                                    .orElse(Double.NaN))
                     .baseUnit(unit)
                     .description(description)
                     .tags(tags)
                     .register(registry));
         }
 
-        void removeGauges() {
-            gauges.forEach(registry::remove);
-            gauges.clear();
+        List<Gauge> gaugesOf(JobPartition partition) {
+            return List.of(
+                    gauge(
+                            partition,
+                            "overdue",
+                            "seconds",
+                            "For how long the next slot has been due",
+                            JobMeters.this::overdue),
+                    gauge(
+                            partition,
+                            "slot",
+                            "seconds",
+                            "The slot of the last run, since 1970",
+                            job -> job.lastRun()
+                                    .map(run -> run.slot().toEpochMilli() / 1e3)
+                                    .orElse(Double.NaN)),
+                    gauge(
+                            partition,
+                            "last.success",
+                            "seconds",
+                            "When the last successful run ended, since 1970",
+                            JobMeters::lastSuccess),
+                    gauge(
+                            partition,
+                            "failed",
+                            null,
+                            "1 if the last run has not succeeded",
+                            job -> job.lastRun()
+                                            .filter(run -> run.result() != JobRun.Result.SUCCEEDED)
+                                            .isPresent()
+                                    ? 1
+                                    : 0));
         }
+
+        private Gauge gauge(
+                JobPartition partition,
+                String name,
+                @Nullable String unit,
+                String description,
+                ToDoubleFunction<JobStatus> value) {
+            return Gauge.builder(
+                            PREFIX + "partition." + name,
+                            () -> Optional.ofNullable(statuses.get(partition.name()))
+                                    .map(value::applyAsDouble)
+                                    .orElse(Double.NaN))
+                    .baseUnit(unit)
+                    .description(description)
+                    .tags(tags.and("partition", partition.index() + "of" + partition.count()))
+                    .register(registry);
+        }
+
+        /** The job's own gauges go with its last partition. */
+        void closed(String name) {
+            statuses.remove(name);
+            Objects.requireNonNullElse(partitionGauges.remove(name), List.<Gauge>of())
+                    .forEach(registry::remove);
+            if (statuses.isEmpty()) {
+                gauges.forEach(registry::remove);
+                gauges.clear();
+            }
+        }
+
+        void removeGauges() {
+            List.copyOf(statuses.keySet()).forEach(this::closed);
+        }
+    }
+
+    private double overdue(JobStatus job) {
+        return job.nextSlot()
+                .filter(slot -> !job.paused())
+                .map(slot -> Math.max(0, registry.config().clock().wallTime() - slot.toEpochMilli()) / 1e3)
+                .orElse(0.0);
+    }
+
+    private static double lastSuccess(JobStatus job) {
+        return job.lastSuccess().map(end -> end.toEpochMilli() / 1e3).orElse(Double.NaN);
+    }
+
+    private static Job whole(Job job) {
+        return new Job(job.election(), JobPartition.named(job.name()).job());
     }
 
     private Timer timer(String name, String description, Tags tags) {
@@ -122,14 +219,22 @@ final class JobMeters {
     }
 
     private OfJob of(Job job) {
-        return jobs.computeIfAbsent(jobs.size() < JOBS_MAX || jobs.containsKey(job) ? job : OTHER, OfJob::new);
+        Job whole = whole(job);
+        return jobs.computeIfAbsent(jobs.size() < JOBS_MAX || jobs.containsKey(whole) ? whole : OTHER, OfJob::new);
     }
 
     void changed(Job job, JobStatus status) {
         OfJob meters = of(job);
-        meters.status = status;
-        if (meters.gauges.isEmpty() && jobs.containsKey(job)) {
+        if (!jobs.containsKey(whole(job))) {
+            return;
+        }
+        meters.statuses.put(job.name(), status);
+        if (meters.gauges.isEmpty()) {
             meters.addGauges();
+        }
+        JobPartition partition = JobPartition.named(job.name());
+        if (partition.count() > 1) {
+            meters.partitionGauges.computeIfAbsent(job.name(), first -> meters.gaugesOf(partition));
         }
     }
 
@@ -157,17 +262,17 @@ final class JobMeters {
     }
 
     void waits(Job job) {
-        of(job).isWaiting = true;
+        of(job).waiting.add(job.name());
     }
 
     void waited(Job job, Duration took) {
-        of(job).isWaiting = false;
+        of(job).waiting.remove(job.name());
         of(job).waits.record(took);
     }
 
     /** A job that is closed here must not seem overdue. */
     void closed(Job job) {
-        Optional.ofNullable(jobs.get(job)).ifPresent(OfJob::removeGauges);
+        Optional.ofNullable(jobs.get(whole(job))).ifPresent(meters -> meters.closed(job.name()));
     }
 
     void removeGauges() {

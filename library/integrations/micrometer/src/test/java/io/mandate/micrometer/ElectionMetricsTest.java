@@ -62,6 +62,33 @@ class ElectionMetricsTest {
     }
 
     @Test
+    void thePartitionsOfAJobShareItsMetersAndHaveGaugesOfTheirOwn() {
+        LeaderSchedule bill = named("shop")
+                .join()
+                .schedule(Schedule.fixedDelay(Duration.ofDays(1)))
+                .initialDelay(Duration.ZERO)
+                .name("bill")
+                .partitions(3)
+                .startRuns(run -> {
+                    if (run.job().equals("bill~1of3")) {
+                        throw new IOException("no route");
+                    }
+                });
+
+        await(2, "job.runs", "name", "bill", "result", "succeeded");
+        await(1, "job.partition.failed", "name", "bill", "partition", "1of3");
+        await(3, "terms.held", "kind", "partition", "name", "shop/jobs/bill");
+        assertThat(registry.find("mandate.client.job.paused").gauges()).hasSize(1);
+        assertThat(sum("job.partition.failed")).isOne();
+
+        bill.close();
+        eventually(
+                "the gauges are gone",
+                () -> registry.find("mandate.client.job.partition.slot").gauge() == null
+                        && registry.find("mandate.client.job.paused").gauge() == null);
+    }
+
+    @Test
     void metersThatAreBoundAfterOthersWereClosedCountTheTermsThatAreHeld() {
         Election election = named("billing").join();
         election.lead().join().close();

@@ -40,8 +40,13 @@ public final class StoppedTerm implements TermState {
 
     /** Returns a copy of the term that never expires, as if its holder were paused now. */
     public static Term of(Term term) {
+        return in(term.election(), term);
+    }
+
+    /** As {@link #of(Term)}, in another election. */
+    public static Term in(String election, Term term) {
         return of(
-                term.election(),
+                election,
                 term.candidate(),
                 term.token(),
                 TermAccess.stateOf(term).origin());

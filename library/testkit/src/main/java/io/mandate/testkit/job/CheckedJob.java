@@ -2,8 +2,10 @@ package io.mandate.testkit.job;
 
 import io.mandate.election.FailedRuns;
 import io.mandate.election.MissedRuns;
+import io.mandate.election.Run;
 import io.mandate.election.RunWork;
 import io.mandate.election.Term;
+import io.mandate.election.job.JobPartition;
 import io.mandate.testkit.internal.StoppedTerm;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,13 +21,14 @@ import java.util.function.Supplier;
 public final class CheckedJob {
     private static final AtomicLong LAST_MILLIS = new AtomicLong();
 
-    final Supplier<RunWork> works;
+    private final Supplier<RunWork> works;
     final boolean sharesObjects;
     String name = "checked";
     Supplier<Term> terms = () -> StoppedTerm.of("job-check", "instance", nextMillis());
     MissedRuns missedRuns = MissedRuns.CATCH_UP;
     FailedRuns failedRuns = FailedRuns.RETRY;
     int attemptsMax = Integer.MAX_VALUE;
+    private int partitions = 1;
 
     private CheckedJob(Supplier<RunWork> works, boolean sharesObjects) {
         this.works = works;
@@ -51,6 +54,39 @@ public final class CheckedJob {
      */
     public static CheckedJob perInstance(Supplier<RunWork> works) {
         return new CheckedJob(Objects.requireNonNull(works, "works"), false);
+    }
+
+    /** Returns the work of an instance, which has all partitions and runs them one after the other. */
+    RunWork newWork() {
+        RunWork work = works.get();
+        return partitions == 1 ? work : run -> runPartitions(work, run);
+    }
+
+    private void runPartitions(RunWork work, Run whole) throws Exception {
+        Exception first = null;
+        for (int index = 0; index < partitions; index++) {
+            String partition = new JobPartition(whole.job(), index, partitions).name();
+            Term term = StoppedTerm.in(whole.term().election() + "/jobs/" + partition, whole.term());
+            try {
+                work.run(new Run(term, partition, whole.slot(), whole.attempt(), whole.requested()));
+            } catch (Exception failure) {
+                first = first == null ? failure : first;
+            }
+        }
+        if (first != null) {
+            throw first;
+        }
+    }
+
+    /**
+     * Sets the job's count of partitions; the default is 1. The assertion is about all partitions together, and their
+     * steps add up. So choose a small count if the work takes it from its {@link JobPartition}.
+     *
+     * @throws IllegalArgumentException if no job can have this count
+     */
+    public CheckedJob partitions(int count) {
+        this.partitions = new JobPartition(name, 0, count).count();
+        return this;
     }
 
     /** Sets the name of the job; the default is {@code checked}. */

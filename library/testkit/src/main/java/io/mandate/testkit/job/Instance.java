@@ -3,6 +3,7 @@ package io.mandate.testkit.job;
 import io.mandate.election.Run;
 import io.mandate.election.RunWork;
 import io.mandate.election.internal.LockRequests;
+import io.mandate.election.internal.OutsideEffects;
 import io.mandate.election.job.GuardedRuns;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
@@ -72,6 +73,8 @@ final class Instance {
                         GuardedRuns.inOwnPool(same -> {
                                     OF_THREAD.set(this);
                                     LockRequests.watchThisThread(locks::requested);
+                                    OutsideEffects.watchThisThread(piece ->
+                                            before(new Step("the work of piece " + piece, "no transaction", true)));
                                     job.run(run);
                                 })
                                 .run(run);

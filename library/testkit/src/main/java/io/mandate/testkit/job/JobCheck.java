@@ -13,10 +13,10 @@ import org.junit.jupiter.api.function.Executable;
 /**
  * Checks that a job has its effect once, wherever its leader stops.
  *
- * <p>Each statement and each commit on an {@linkplain #observe(DataSource) observed} data source is a step. Before each
- * step, and after the last one, the check pauses the leader, lets a successor run the same slot, wakes the leader, and
- * runs your assertion. It does the same with a crash. The old leader still believes in its term, so only the database
- * can refuse it.
+ * <p>Each statement and each commit on an {@linkplain #observe(DataSource) observed} data source is a step, and so is
+ * the work of a piece that has no transaction. Before each step, and after the last one, the check pauses the leader,
+ * lets a successor run the same slot, wakes the leader, and runs your assertion. It does the same with a crash. The old
+ * leader still believes in its term, so only the database can refuse it.
  *
  * <p>Unless the job is {@linkplain CheckedJob#perInstance made for each instance}, leader and successor share its
  * objects, as real instances do not. The check notices a successor that waits outside the database, or leaves out a

@@ -159,7 +159,7 @@ final class Trials {
             this.shared = shared;
             this.number = number;
             this.crashes = crashes;
-            RunWork work = job.works.get();
+            RunWork work = job.newWork();
             this.ofSuccessor = promise == Promise.ONCE ? work : run -> runAfresh(work, run);
             this.leader = new Instance(number, false);
         }
@@ -301,7 +301,7 @@ final class Trials {
     }
 
     private Instance begin(Instance leader) {
-        RunWork work = job.works.get();
+        RunWork work = job.newWork();
         runSetUp();
         slot = Instant.ofEpochMilli(CheckedJob.nextMillis());
         return start(leader, work, 1);

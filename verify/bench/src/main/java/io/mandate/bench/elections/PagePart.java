@@ -11,6 +11,7 @@ import io.mandate.bench.guards.SessionGuardCost;
 import io.mandate.bench.guards.ShortTtlCost;
 import io.mandate.bench.guards.WriteCost;
 import io.mandate.bench.jobs.JobCost;
+import io.mandate.bench.jobs.PartitionScaling;
 import io.mandate.bench.page.Findings;
 import io.mandate.fixtures.ExternalTool;
 import io.mandate.fixtures.ServedStore;
@@ -112,6 +113,7 @@ final class PagePart {
             case "enforcement" -> EnforcementCost.measure(findings, smoke ? 10 : 500, directory);
             case "session-guard" -> SessionGuardCost.measure(findings, smoke ? 10 : 1_000, directory);
             case "footprint" -> Footprint.measure(findings, Duration.ofSeconds(smoke ? 6 : 60), directory);
+            case "job-partitions" -> PartitionScaling.measure(findings, smoke, directory);
             case "jobs" -> JobCost.measure(findings, smoke, directory);
             case "run" -> {
                 for (StoreKind store : List.of(StoreKind.MANDATE, StoreKind.POSTGRESQL, StoreKind.ETCD)) {

@@ -6,10 +6,11 @@ import static io.mandate.bench.page.Cells.tenths;
 import io.mandate.verify.report.Series;
 import io.mandate.verify.report.Table;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The section of the page on scheduled jobs. */
+/** The sections of the page on scheduled jobs. */
 final class JobSections {
     private static final List<String> LIBRARIES = List.of("db-scheduler", "ShedLock", "Mandate");
 
@@ -33,6 +34,24 @@ final class JobSections {
             found.note("A JVM that has only a pool takes " + tenths(bare) + " ms of CPU time a second.");
         }
         return new Section(section.table);
+    }
+
+    static Section partitions(Findings found) {
+        Table table = new Table("instances", "a slot takes, ms", "share of linear scaling");
+        Series alone = found.series("1 instances", "slot");
+        for (int instances : List.of(1, 2, 4, 8)) {
+            Series slots = found.series(instances + " instances", "slot");
+            String share = alone.values().isEmpty() || slots.values().isEmpty()
+                    ? "not measured"
+                    : String.format(Locale.ROOT, "%.2f", alone.median() / instances / slots.median());
+            table.row(instances, spread(slots, ""), share);
+        }
+        Series few = found.series("16 partitions", "idle statements");
+        if (!few.values().isEmpty()) {
+            found.note("Three idle instances together send " + tenths(few) + " statements a second with 16 partitions,"
+                    + " and " + tenths(found.series("256 partitions", "idle statements")) + " with 256.");
+        }
+        return new Section(table);
     }
 
     private void rows(String label, String quantity, Function<Series, String> cell) {

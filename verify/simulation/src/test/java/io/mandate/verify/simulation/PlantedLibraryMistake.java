@@ -7,6 +7,7 @@ import io.mandate.verify.simulation.lock.LockSimulation;
 import io.mandate.verify.simulation.schedule.AttemptSimulation;
 import io.mandate.verify.simulation.schedule.RolloutSimulation;
 import io.mandate.verify.simulation.schedule.ScheduleSimulation;
+import io.mandate.verify.simulation.schedule.ShareSimulation;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -73,6 +74,13 @@ public enum PlantedLibraryMistake {
     /** A long job is given up after some crashes, though each attempt commits a piece. */
     NEW_PIECES_DO_NOT_COUNT(
             AttemptSimulation.class, "internal.job.RunClock", "advanced", Mistakes.Nothing.class, "Lost"),
+    ANY_COUNT_OF_PARTITIONS_RUNS(
+            ShareSimulation.class, "internal.schedule.JobFamily", "obstacleToRun", Empty.class, "J9"),
+    COUNT_CHANGES_WITHIN_A_SLOT(
+            ShareSimulation.class, "internal.schedule.PartitionRecords", "unfinishedWork", Empty.class, "Lost"),
+    /** A pause reaches some partitions before a slot, and the others within it. */
+    PAUSE_SPLITS_A_SLOT(
+            ShareSimulation.class, "internal.schedule.PartitionRecords", "lastCommonSlot", Empty.class, "Partial"),
     /** An observer ends a lease as soon as it has seen its connection closed twice. */
     NO_GRACE(
             EarlyTakeOverSimulationTest.Emulated.class,

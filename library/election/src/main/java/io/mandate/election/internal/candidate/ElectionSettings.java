@@ -2,6 +2,7 @@ package io.mandate.election.internal.candidate;
 
 import io.mandate.election.ElectionMonitor;
 import io.mandate.election.TermListener;
+import io.mandate.election.internal.PartitionName;
 import io.mandate.election.internal.loop.RuntimeDriver;
 import io.mandate.election.internal.session.SessionOptions;
 import io.mandate.election.internal.work.UserCodeExecutor;
@@ -48,7 +49,8 @@ public record ElectionSettings(
 
     /** The same candidate in the election of a job that is spread. Its listener is for its own election only. */
     ElectionSettings ofJob(String election, int weight) {
+        ElectionMonitor.Kind itsKind = PartitionName.of(election).count() > 1 ? ElectionMonitor.Kind.PARTITION : kind;
         return new ElectionSettings(
-                store, session, options.ofJob(election, weight), workers, new TermListener() {}, runtime, kind);
+                store, session, options.ofJob(election, weight), workers, new TermListener() {}, runtime, itsKind);
     }
 }

@@ -3,6 +3,7 @@ package io.mandate.election.internal.candidate;
 import io.mandate.election.ElectionMonitor;
 import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
+import io.mandate.election.internal.PartitionName;
 import io.mandate.election.internal.loop.Monitors;
 import io.mandate.election.internal.queue.CandidateKeys;
 import io.mandate.election.internal.time.Moment;
@@ -20,7 +21,9 @@ final class TermReports {
 
     TermReports(ElectionSettings settings, Scheduler clocks) {
         String election = settings.options().name();
-        String workload = settings.runtime().workload();
+        String workload = settings.kind() == ElectionMonitor.Kind.PARTITION
+                ? PartitionName.of(election).job()
+                : settings.runtime().workload();
         // The election by which a member holds its name is no partition.
         this.monitors = election.endsWith(CandidateKeys.MEMBER_END)
                 ? new Monitors(Runnable::run)

@@ -123,11 +123,19 @@ public final class GuardedTransaction {
 
     /** Returns whether the records of operations that committed after a time may have been deleted as too many. */
     public boolean mayHaveForgottenSince(Instant time) throws SQLException {
+        OperationTable.Found kept = find("none");
+        return kept.first() > 1 && kept.firstMillis() % Retention.TIMES > time.toEpochMilli();
+    }
+
+    /** Returns whether an operation has committed, and records nothing. */
+    public boolean isRecorded(String operationId) throws SQLException {
+        return find(operationId).result() != null;
+    }
+
+    private OperationTable.Found find(String operationId) throws SQLException {
         Connection connection = fenced().connection;
         FenceTable table = FenceTable.of(connection, resource.schema, resource.options);
-        OperationTable.Found kept =
-                new OperationTable(table, resource.schema.table(connection, OperationTable.NAME)).find("none");
-        return kept.first() > 1 && kept.firstMillis() % Retention.TIMES > time.toEpochMilli();
+        return new OperationTable(table, resource.schema.table(connection, OperationTable.NAME)).find(operationId);
     }
 
     /** Notes a rollback to a savepoint that is older than the fence. */

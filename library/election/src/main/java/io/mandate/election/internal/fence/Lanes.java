@@ -73,6 +73,11 @@ public final class Lanes {
                 : prefix + HexFormat.of().formatHex(Eviction.hash(resource.name()));
     }
 
+    /** Returns the lanes of another resource in the same tables. */
+    public Lanes of(String other) {
+        return new Lanes(new GuardedResource(resource.dataSource, resource.options.withResource(other)), createsTables);
+    }
+
     /** Returns the lanes of the same resource in another data source. */
     public Lanes on(DataSource other) {
         return new Lanes(new GuardedResource(other, resource.options), createsTables);

@@ -3,8 +3,10 @@ package io.mandate.election.internal.job;
 import io.mandate.election.JobStatus;
 import io.mandate.election.NumberedRun;
 import io.mandate.election.UnfinishedSlots;
+import io.mandate.election.internal.PartitionName;
 import io.mandate.election.internal.queue.Names;
 import io.mandate.election.internal.schedule.Control;
+import io.mandate.election.internal.schedule.JobFamily;
 import io.mandate.election.internal.schedule.JobRecord;
 import io.mandate.election.internal.schedule.JobRecordText;
 import io.mandate.election.internal.schedule.Unfinished;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,8 +29,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The implementation behind the public {@code Jobs}: lists, pauses, resumes and triggers the jobs of an election by
- * reading and updating their records in the store. The caller need not be the leader. Thread-safe.
+ * Lists, pauses, resumes and triggers the jobs of an election by reading and updating their records in the store. Here
+ * each partition is a job; {@link WholeJobs} puts them together. The caller need not be the leader. Thread-safe.
  */
 public final class JobAdmin {
     /** The leader writes a record twice for each run, so nearly every second try wins even at the shortest period. */
@@ -47,23 +50,64 @@ public final class JobAdmin {
         this.clock = clock;
     }
 
-    public CompletableFuture<List<JobStatus>> list() {
-        return records()
-                .thenApply(jobs -> jobs.entrySet().stream()
-                        .map(job -> job.getValue().status(job.getKey()))
-                        .toList());
+    LeaseStore store() {
+        return store;
+    }
+
+    Instant now() {
+        return clock.get();
     }
 
     /** Returns the records in the order of their names. Reads one batch after the other. */
     public CompletableFuture<Map<String, JobRecord>> records() {
-        return names().thenCompose(names -> {
-            CompletableFuture<Map<String, JobRecord>> all = CompletableFuture.completedFuture(new TreeMap<>());
-            for (int from = 0; from < names.size(); from += LeaseStore.BATCH_MAX) {
-                List<String> batch = names.subList(from, Math.min(names.size(), from + LeaseStore.BATCH_MAX));
-                all = all.thenCompose(before -> add(batch, before));
-            }
-            return all;
-        });
+        return names().thenCompose(this::records);
+    }
+
+    private CompletableFuture<Map<String, JobRecord>> records(List<String> names) {
+        CompletableFuture<Map<String, JobRecord>> all = CompletableFuture.completedFuture(new TreeMap<>());
+        for (int from = 0; from < names.size(); from += LeaseStore.BATCH_MAX) {
+            List<String> batch = names.subList(from, Math.min(names.size(), from + LeaseStore.BATCH_MAX));
+            all = all.thenCompose(before -> add(batch, before));
+        }
+        return all;
+    }
+
+    /**
+     * Reads a job with its partitions; empty if its own record is missing or unreadable.
+     *
+     * @param always false to look for partitions only if that record is paused, as it is while they run
+     */
+    CompletableFuture<Optional<JobFamily>> family(String job, boolean always) {
+        return store.read(keys(job).record())
+                .thenCompose(own -> own.flatMap(JobAdmin::parseIfRecord)
+                        .filter(record -> always || record.control().paused())
+                        .map(record -> withPartitions(job, record).thenApply(Optional::of))
+                        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())))
+                .toCompletableFuture();
+    }
+
+    /** As {@link #family}, but fails if the job's own record is missing or unreadable. */
+    CompletableFuture<JobFamily> wholeFamily(String job) {
+        return existing(keys(job)).thenCompose(own -> withPartitions(job, parse(own)));
+    }
+
+    private CompletableFuture<JobFamily> withPartitions(String job, JobRecord own) {
+        return names().thenCompose(names -> records(names.stream()
+                        .filter(name -> !name.equals(job)
+                                && PartitionName.of(name).job().equals(job))
+                        .toList()))
+                .thenApply(records -> {
+                    records.put(job, own);
+                    return Objects.requireNonNull(JobFamily.group(records).get(job));
+                });
+    }
+
+    private static Optional<JobRecord> parseIfRecord(Entry entry) {
+        try {
+            return Optional.of(JobRecordText.read(entry.value()));
+        } catch (IllegalArgumentException foreign) {
+            return Optional.empty();
+        }
     }
 
     private CompletableFuture<List<String>> names() {
@@ -86,7 +130,7 @@ public final class JobAdmin {
         });
     }
 
-    private JobKeys keys(String job) {
+    JobKeys keys(String job) {
         return new JobKeys(election, Objects.requireNonNull(job, "job"));
     }
 
@@ -151,7 +195,12 @@ public final class JobAdmin {
                 + election + " has no job '" + keys.name() + "' in this store: "
                 + (names.isEmpty()
                         ? "no candidate has started one"
-                        : "name one of " + names.stream().limit(NAMES_SHOWN_MAX).toList()))));
+                        : "name one of "
+                                + names.stream()
+                                        .map(name -> PartitionName.of(name).job())
+                                        .distinct()
+                                        .limit(NAMES_SHOWN_MAX)
+                                        .toList()))));
     }
 
     public CompletableFuture<JobStatus> runNow(String job) {
@@ -175,9 +224,8 @@ public final class JobAdmin {
         });
     }
 
-    private static void requireRetriable(String job, JobRecord stored, Instant slot) {
-        List<UnfinishedSlots.Slot> slots = stored.unfinishedSlots().slots();
-        UnfinishedSlots.Slot found = slots.stream()
+    static UnfinishedSlots.Slot requireUnfinished(String job, List<UnfinishedSlots.Slot> slots, Instant slot) {
+        return slots.stream()
                 .filter(each -> each.slot().equals(slot))
                 .findFirst()
                 .orElseThrow(() -> new NoSuchElementException("job '" + job + "' has no unfinished slot at " + slot
@@ -187,6 +235,11 @@ public final class JobAdmin {
                                         + slots.stream()
                                                 .map(UnfinishedSlots.Slot::slot)
                                                 .toList())));
+    }
+
+    private static void requireRetriable(String job, JobRecord stored, Instant slot) {
+        List<UnfinishedSlots.Slot> slots = stored.unfinishedSlots().slots();
+        UnfinishedSlots.Slot found = requireUnfinished(job, slots, slot);
         long open =
                 slots.stream().filter(each -> each.nextAttempt().isPresent()).count();
         if (found.nextAttempt().isEmpty() && open >= Unfinished.SLOTS_MAX) {
@@ -195,7 +248,7 @@ public final class JobAdmin {
         }
     }
 
-    private CompletableFuture<JobStatus> change(JobKeys keys, UnaryOperator<Control> change) {
+    CompletableFuture<JobStatus> change(JobKeys keys, UnaryOperator<Control> change) {
         return steer(keys, job -> job.with(change.apply(job.control())));
     }
 

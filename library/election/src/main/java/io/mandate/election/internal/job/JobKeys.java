@@ -71,6 +71,11 @@ public record JobKeys(String election, String name) {
         return election + SPREAD + name;
     }
 
+    /** The election in which the instances queue up that have the job with this count of partitions. */
+    String membersElection(int count) {
+        return spreadElection() + "~of" + count;
+    }
+
     /** Whether an election is one that a job of this name has to itself, under any name of the application's. */
     public static boolean isSpread(String election, String job) {
         return election.endsWith(SPREAD + job);

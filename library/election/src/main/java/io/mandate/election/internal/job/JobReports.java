@@ -123,6 +123,10 @@ public final class JobReports implements JobLog {
         LOG.info("schedule-not-started {} waits-for=\"{}\"", fields, LogText.escaped(waitsFor));
     }
 
+    public void hasOtherPartitions(String why) {
+        LOG.error("schedule-has-other-partitions {} cause=\"{}\"", fields, LogText.escaped(why));
+    }
+
     @Override
     public void scheduleChanged(String from, String to, Instant since) {
         LOG.info(

@@ -103,7 +103,7 @@ final class JobsDriver {
     private void ready(OpenSchedule schedule, @Nullable Throwable failure) {
         if (failure != null) {
             schedule.reports.held("nothing: what it had to wait for has failed, so it is closed");
-            close(schedule);
+            close(schedule, true);
         } else if (isOpen(schedule)) {
             driver.on(new JobsEvent.Ready(schedule.name()));
         }
@@ -139,15 +139,18 @@ final class JobsDriver {
 
     private void close() {
         closing = true;
-        open.values().forEach(this::close);
+        open.values().forEach(schedule -> close(schedule, true));
         endIfClosed();
     }
 
-    private void close(OpenSchedule schedule) {
+    /** @param drains false to let a run take its time; the candidate then leaves when the schedule has stopped */
+    private void close(OpenSchedule schedule, boolean drains) {
         if (isOpen(schedule)) {
             Optional.ofNullable(lastRuns.get(schedule.name())).ifPresent(ScheduledRun::withdraw);
-            driver.on(new JobsEvent.Closing(schedule.name()));
-            leaveLaterIfIdle();
+            driver.on(new JobsEvent.Closing(schedule.name(), drains));
+            if (drains) {
+                leaveLaterIfIdle();
+            }
         }
     }
 

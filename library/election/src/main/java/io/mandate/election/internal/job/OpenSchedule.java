@@ -6,13 +6,13 @@ import io.mandate.election.internal.candidate.ElectionDriver;
 import io.mandate.election.internal.jobmachine.JobHealth;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /**
- * The implementation behind a public {@code LeaderSchedule}: a started job with its settings and work, through which
- * the application reads the job's health and closes it. Thread-safe unless noted.
+ * A started job, or one partition of it, with its settings and work. Through it the application reads the job's health
+ * and closes it. Thread-safe unless noted.
  */
-public final class OpenSchedule {
+final class OpenSchedule implements StartedSchedule {
     final ScheduleSettings settings;
     final RunWork work;
 
@@ -20,20 +20,21 @@ public final class OpenSchedule {
     final JobReports reports;
 
     private final ElectionDriver election;
-    private final Consumer<OpenSchedule> close;
+    private final BiConsumer<OpenSchedule, Boolean> close;
     private final Runnable stopped;
     private final CompletableFuture<Void> closed;
     private volatile JobHealth shown;
+    private volatile boolean isHandedOver;
 
     /**
-     * @param close runs on the loop
+     * @param close runs on the loop, and is told whether the drain timeout applies
      * @param stopped called before the schedule counts as closed
      */
     OpenSchedule(
             ElectionDriver election,
             ScheduleSettings settings,
             RunWork work,
-            Consumer<OpenSchedule> close,
+            BiConsumer<OpenSchedule, Boolean> close,
             Runnable stopped) {
         this.election = election;
         this.settings = settings;
@@ -45,12 +46,12 @@ public final class OpenSchedule {
         this.closed = election.candidate().threads().afterWork();
     }
 
-    /** The name that distinguishes it from the other schedules of its election; empty by default. */
+    @Override
     public String name() {
         return settings.name();
     }
 
-    /** The state, and the last failures. */
+    @Override
     public ScheduleHealth health() {
         JobHealth now = closed.isDone() || election.isClosed()
                 ? new JobHealth(ScheduleHealth.State.CLOSED, "nothing: it is closed", Optional.empty(), false)
@@ -62,30 +63,34 @@ public final class OpenSchedule {
         return new ScheduleHealth(now.state(), now.waitsFor(), now.slot(), storeFailure, reports.runFailure());
     }
 
-    /**
-     * Begins no other run, and completes when the present one has returned.
-     *
-     * @return completes when no run is under way. If no other schedule of the election is open, the candidate has left
-     *     by then
-     */
+    @Override
     public CompletableFuture<Void> closeAsync() {
         if (election.isClosed()) {
             return election.closeAsync();
         }
-        election.loop().scheduler().execute(() -> close.accept(this));
+        election.loop().scheduler().execute(() -> close.accept(this, true));
         return whenClosed();
+    }
+
+    /**
+     * Closes a partition that goes to another instance. Its run stops before the next piece, and is not interrupted.
+     */
+    void handOver() {
+        if (!isHandedOver) {
+            isHandedOver = true;
+            election.loop().scheduler().execute(() -> close.accept(this, false));
+        }
+    }
+
+    boolean isHandedOver() {
+        return isHandedOver;
     }
 
     CompletableFuture<Void> whenClosed() {
         return closed.copy();
     }
 
-    /**
-     * Returns unless the work of this candidate calls it.
-     *
-     * @param call which would wait, for the message
-     * @throws IllegalStateException if the work of this candidate calls it
-     */
+    @Override
     public void requireOtherThread(String call) {
         election.candidate().threads().requireOtherThread(call);
     }

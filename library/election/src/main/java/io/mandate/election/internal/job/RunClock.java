@@ -1,10 +1,12 @@
 package io.mandate.election.internal.job;
 
 import io.mandate.election.JobRun;
+import io.mandate.election.MissedRuns;
 import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.candidate.ElectionDriver;
 import io.mandate.election.internal.jobmachine.JobsEffect;
 import io.mandate.election.internal.schedule.Attempts;
+import io.mandate.election.internal.schedule.JobPolicy;
 import io.mandate.election.internal.schedule.JobRuns;
 import io.mandate.election.internal.schedule.JobStep;
 import io.mandate.election.internal.schedule.Unfinished.Wait;
@@ -38,6 +40,7 @@ final class RunClock extends RunSignals {
     private final boolean isResumed;
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.WORKING);
     private volatile boolean hasAdvanced;
+    private volatile boolean hasYielded;
     private JobRun run;
 
     /** When the present wait, or the present stretch of work, began. */
@@ -143,6 +146,22 @@ final class RunClock extends RunSignals {
                 }
             });
         }
+    }
+
+    /** A run yields only if its settings are sure to repeat it. */
+    @Override
+    public boolean yields() {
+        JobPolicy policy = job.settings.policy();
+        if (job.isHandedOver()
+                && policy.missedRuns() == MissedRuns.CATCH_UP
+                && policy.attemptsMax() == Integer.MAX_VALUE) {
+            hasYielded = true;
+        }
+        return hasYielded;
+    }
+
+    boolean hasYielded() {
+        return hasYielded;
     }
 
     @Override

@@ -1,7 +1,9 @@
 package io.mandate.election.internal.job;
 
+import io.mandate.election.internal.PartitionName;
 import io.mandate.election.internal.candidate.ElectionOptions;
 import io.mandate.election.internal.jobmachine.JobSpec;
+import io.mandate.election.internal.queue.Names;
 import io.mandate.election.internal.schedule.JobPolicy;
 import java.time.Duration;
 import java.util.Optional;
@@ -13,6 +15,7 @@ import java.util.concurrent.CompletionStage;
  *
  * @param timeLimit of one run; empty for none
  * @param initialDelay counts from when {@code ready} has completed
+ * @param partitions 1 for a job without partitions, and for a single partition
  * @param dropsLateSlots whether a new leader with {@code MissedRuns.SKIP} skips every slot that is already due, as
  *     release 0.0.2 did
  */
@@ -24,6 +27,7 @@ public record ScheduleSettings(
         CompletionStage<?> ready,
         boolean enabled,
         boolean spread,
+        int partitions,
         boolean dropsLateSlots) {
     private static final Duration TIME_LIMIT_MIN = Duration.ofMillis(1);
 
@@ -34,10 +38,32 @@ public record ScheduleSettings(
             throw new IllegalArgumentException(
                     "a schedule of election " + keys.election() + " is spread, and has no name: give it one");
         }
+        PartitionName last = new PartitionName(keys.name(), Math.max(0, partitions - 1), partitions);
+        if (partitions > 1) {
+            if (keys.name().isEmpty() || PartitionName.of(keys.name()).count() > 1) {
+                throw new IllegalArgumentException("a schedule of election " + keys.election() + " has partitions, so"
+                        + " it needs a name, other than one like bill~3of16");
+            }
+            Names.requireElection(new JobKeys(keys.election(), last.text()).spreadElection());
+        }
     }
 
     String name() {
         return keys.name();
+    }
+
+    /** Returns the settings of one partition, which is opened when the whole job is ready. */
+    ScheduleSettings ofPartition(int index) {
+        return new ScheduleSettings(
+                new JobKeys(keys.election(), new PartitionName(name(), index, partitions).text()),
+                policy,
+                timeLimit,
+                Duration.ZERO,
+                CompletableFuture.completedFuture(true),
+                true,
+                true,
+                1,
+                false);
     }
 
     JobSpec spec() {

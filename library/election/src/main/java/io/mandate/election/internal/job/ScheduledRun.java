@@ -142,8 +142,9 @@ final class ScheduledRun {
         } else if (timedOut && stopped) {
             String failure = "interrupted after " + job.settings.timeLimit().orElseThrow();
             ended = JobRuns.ended(worked, now, JobRun.Result.TIMED_OUT, failure);
-        } else if (drained && stopped) {
-            ended = JobRuns.ended(worked, Optional.empty(), JobRun.Result.CUT_OFF, DRAINED);
+        } else if ((drained || signals.hasYielded()) && stopped) {
+            String why = drained ? DRAINED : "its partition has moved to another instance";
+            ended = JobRuns.ended(worked, Optional.empty(), JobRun.Result.CUT_OFF, why);
         } else if (thrown == null) {
             ended = JobRuns.ended(worked, now, JobRun.Result.SUCCEEDED, "");
         } else {

@@ -9,12 +9,17 @@ import io.mandate.election.internal.work.OwnedThreads;
 import io.mandate.election.internal.work.RunPool;
 import io.mandate.election.internal.work.WorkThreads;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +31,18 @@ public final class Schedules {
     /** Most open schedules of one candidate: for more jobs, use one schedule that reads them from a table. */
     private static final int OPEN_MAX = 1_000;
 
+    private static final long CHECK_SECONDS_MAX = 5;
+
     private final ElectionDriver election;
     private final Set<String> names = new HashSet<>();
     /** The elections of the schedules that are spread. */
     private final Set<ElectionDriver> spread = new LinkedHashSet<>();
+
+    private final Map<String, PartitionedSchedule> partitioned = new HashMap<>();
+
+    /** Keeps a store that does not answer from delaying the start of each job. Needs no lock. */
+    private volatile boolean storeWasSilent;
+
     /** Null until the first work, which most candidates never get. */
     private @Nullable JobsDriver campaign;
 
@@ -51,34 +64,67 @@ public final class Schedules {
     }
 
     /** Returns an operator's access to the jobs of the election. */
-    public JobAdmin admin() {
+    public WholeJobs admin() {
         Scheduler clocks = election.loop().scheduler();
-        return new JobAdmin(election.store(), electionName(), () -> clocks.now().wallTime());
+        return new WholeJobs(new JobAdmin(
+                election.store(), electionName(), () -> clocks.now().wallTime()));
     }
 
     /**
      * Starts a schedule.
      *
      * @throws IllegalStateException if the candidate is closed, campaigns for other work, or has no room for the name,
-     *     or if the {@link ElectionCheck} fails
+     *     or if guarded work fails the {@link ElectionCheck} or has a wrong count of partitions
      */
-    public OpenSchedule start(ScheduleSettings settings, RunWork given) {
+    public StartedSchedule start(ScheduleSettings settings, RunWork given) {
         if (given instanceof ElectionCheck.Checked guarded && settings.enabled()) {
             guarded.check().require(election.store(), electionName(), election::processHasJoined);
+            requireCount(settings);
         }
         return open(settings, given);
     }
 
-    private synchronized OpenSchedule open(ScheduleSettings settings, RunWork given) {
+    /** If the store does not answer, the job starts, and runs nothing unless its count is admitted. */
+    private void requireCount(ScheduleSettings settings) {
+        try {
+            if (!storeWasSilent) {
+                admin().checkPartitions(settings.name(), settings.partitions())
+                        .get(CHECK_SECONDS_MAX, TimeUnit.SECONDS);
+            }
+        } catch (ExecutionException | TimeoutException failure) {
+            if (failure.getCause() instanceof IllegalStateException refused) {
+                throw new IllegalStateException(refused.getMessage(), refused);
+            }
+            storeWasSilent = true;
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized StartedSchedule open(ScheduleSettings settings, RunWork given) {
         RunWork work = given instanceof RunPool.Wanted ? inPool(given) : given;
         String name = settings.name();
         requireRoomFor(name);
-        OpenSchedule started =
-                settings.spread() ? startSpread(settings, work) : campaign().start(settings, work, () -> release(name));
-        names.add(name);
-        if (!settings.spread()) {
+        StartedSchedule started;
+        if (settings.partitions() > 1) {
+            started = startPartitioned(settings, work);
+        } else if (settings.spread()) {
+            started =
+                    startSpread(settings, work, rendezvousWeight(settings.keys().spreadElection()));
+        } else {
+            started = campaign().start(settings, work, () -> release(name));
             election.willCampaign();
         }
+        names.add(name);
+        return started;
+    }
+
+    private PartitionedSchedule startPartitioned(ScheduleSettings settings, RunWork work) {
+        PartitionedSchedule started = new PartitionedSchedule(
+                election, settings, partition -> startSpread(partition, work, 0), () -> release(settings.name()));
+        partitioned.put(settings.name(), started);
+        election.willCampaign();
+        started.start();
         return started;
     }
 
@@ -94,9 +140,9 @@ public final class Schedules {
     }
 
     /** Starts a schedule in an election of its own, so that it may run on another instance than the other jobs. */
-    private OpenSchedule startSpread(ScheduleSettings settings, RunWork work) {
-        String name = settings.keys().spreadElection();
-        ElectionDriver own = election.openForJob(name, rendezvousWeight(name));
+    private synchronized OpenSchedule startSpread(ScheduleSettings settings, RunWork work, int weight) {
+        election.requireOpen();
+        ElectionDriver own = election.openForJob(settings.keys().spreadElection(), weight);
         spread.add(own);
         WorkThreads threads = election.candidate().threads();
         RunWork knownHere = run -> {
@@ -157,6 +203,7 @@ public final class Schedules {
 
     private synchronized void release(String name) {
         names.remove(name);
+        partitioned.remove(name);
     }
 
     private synchronized void forget(ElectionDriver closed) {
@@ -169,6 +216,7 @@ public final class Schedules {
         if (campaign != null) {
             closing.add(campaign.closeAsync());
         }
+        List.copyOf(partitioned.values()).forEach(job -> closing.add(job.stop()));
         List.copyOf(spread).forEach(own -> closing.add(own.closeAsync()));
         return CompletableFuture.allOf(closing.toArray(CompletableFuture<?>[]::new));
     }

@@ -47,6 +47,7 @@ final class Job {
     private @Nullable Leader leader;
 
     private boolean closing;
+    private boolean drains;
     private Activity activity = Activity.IDLE;
     private @Nullable Moment wakeAt;
 
@@ -199,14 +200,19 @@ final class Job {
         }
     }
 
-    /** Begins no other run. The job stops when it has none. */
-    void close(Duration drainTimeout) {
-        if (!closing && activity().hasRun()) {
+    /**
+     * Begins no other run. The job stops when it has none.
+     *
+     * @param drainTimeout null if the present run may take any time
+     */
+    void close(@Nullable Duration drainTimeout) {
+        if (drainTimeout != null && !drains && activity().hasRun()) {
             drainAt = step.after(drainTimeout);
         } else if (!hasStarted()) {
             retire();
         }
         closing = true;
+        drains |= drainTimeout != null;
     }
 
     @Nullable

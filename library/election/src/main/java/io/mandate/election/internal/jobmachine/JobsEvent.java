@@ -116,8 +116,12 @@ public sealed interface JobsEvent {
         }
     }
 
-    /** The application closes a job. */
-    record Closing(String job) implements JobsEvent {
+    /**
+     * The application closes a job.
+     *
+     * @param drains whether a run is interrupted after the drain timeout
+     */
+    record Closing(String job, boolean drains) implements JobsEvent {
         @Override
         public void accept(Handler handler) {
             handler.closing(this);

@@ -228,7 +228,7 @@ public final class JobsMachine {
 
         @Override
         public void closing(JobsEvent.Closing event) {
-            change(jobs.get(event.job()), job -> job.close(drainTimeout));
+            change(jobs.get(event.job()), job -> job.close(event.drains() ? drainTimeout : null));
             unsettled = true;
         }
 

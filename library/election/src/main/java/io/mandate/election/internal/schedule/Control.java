@@ -44,6 +44,18 @@ public record Control(List<Pause> pauses, Optional<Instant> requested, List<Retr
         return paused() && last().from.isAfter(time);
     }
 
+    /** Whether the job is paused, and the pause began before this time. */
+    boolean isPausedBefore(Instant time) {
+        return paused() && last().from.isBefore(time);
+    }
+
+    /** With a later begin of the present pause, if that has begun at the given time. */
+    public Control withPauseMoved(Instant from, Instant later) {
+        return paused() && last().from.equals(from)
+                ? with(pauses.size() - 1, new Pause(later, Optional.empty()))
+                : this;
+    }
+
     private Pause last() {
         return pauses.get(pauses.size() - 1);
     }

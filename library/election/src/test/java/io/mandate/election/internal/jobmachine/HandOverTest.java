@@ -73,7 +73,7 @@ class HandOverTest {
 
     @Test
     void theNameOfAClosedJobIsFreeAgain() {
-        script.leading("a").on(new JobsEvent.Closing("a"));
+        script.leading("a").on(new JobsEvent.Closing("a", true));
         assertThat(script.machine.needsTerms()).isFalse();
         assertThat(script.open("a", true).second(10).answerAll().stateOf("a")).isEqualTo("Running");
     }
@@ -82,7 +82,7 @@ class HandOverTest {
     void aFollowerRequestsAHandOverWhileOneOfItsJobsWantsOne() {
         script.open("a", true).open("b", true).second(12).answerAll();
         assertThat(script.second(14).answerAll().effects()).containsOnlyOnce("RequestHandOver");
-        assertThat(script.on(new JobsEvent.Closing("a")).effects()).isEqualTo("Stop");
+        assertThat(script.on(new JobsEvent.Closing("a", true)).effects()).isEqualTo("Stop");
         assertThat(script.lead().effects()).isEqualTo("RequestHandOver");
     }
 

@@ -59,7 +59,7 @@ class JobTransitionsTest {
                     "a job that is closed never starts",
                     script -> script.open("a", false)
                             .on(new JobsEvent.Ready("a"))
-                            .on(new JobsEvent.Closing("a"))
+                            .on(new JobsEvent.Closing("a", true))
                             .second(1),
                     "Unready Delayed Retired closed",
                     "Stop"),
@@ -273,7 +273,7 @@ class JobTransitionsTest {
                             .second(10)
                             .answerAll()
                             .forget()
-                            .on(new JobsEvent.Closing("a"))
+                            .on(new JobsEvent.Closing("a", true))
                             .second(30)
                             .finish("a", JobRun.Result.CUT_OFF, Optional.empty())
                             .answerAll(),
@@ -286,7 +286,7 @@ class JobTransitionsTest {
                             .answerAll()
                             .forget()
                             .finish("a")
-                            .on(new JobsEvent.Closing("a"))
+                            .on(new JobsEvent.Closing("a", true))
                             .second(30),
                     "Running RecordingEnd closed",
                     "returned Stop Resign Release"),

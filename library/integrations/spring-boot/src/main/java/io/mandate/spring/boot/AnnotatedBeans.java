@@ -5,8 +5,10 @@ import io.mandate.spring.boot.internal.JobObserver;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
@@ -37,6 +39,8 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
     private final Interception interception;
     private final Map<String, Class<?>> examined = new ConcurrentHashMap<>();
     private final List<String> listeners = new ArrayList<>();
+    private final Set<String> startedByLeader = new HashSet<>();
+    private final Map<String, Method> partitionedJobs = new HashMap<>();
     private final Map<String, Method> lockNames = new HashMap<>();
 
     AnnotatedBeans(
@@ -68,6 +72,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                 examined.put(name, ClassUtils.getUserClass(type));
             }
         }
+        partitionedJobs.forEach((bean, job) -> PartitionedJobs.requireNoLeaderBean(beans, bean, job, startedByLeader));
         candidates.all().forEach(this::complete);
         beans.getBeanProvider(LeaseStore.class).ifUnique(candidates::compareJobsWith);
     }
@@ -166,7 +171,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                             + " would run only while one instance leads two elections.",
                     "Name the same election in @LeaderScheduled and in @LeaderOnly.");
         }
-        if (restriction != null && defaults.spreads(annotation)) {
+        if (restriction != null && defaults.spreads(annotation) && annotation.partitions() == 1) {
             throw new MandateConfigurationException(
                     ClassUtils.getQualifiedMethodName(method)
                             + " is spread, but @LeaderOnly would skip it on all instances except one.",
@@ -174,8 +179,14 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
         }
         LeaderJob.of(name, singleton(name), method, annotation, texts, defaults).ifPresent(job -> {
             candidate.add(job);
+            if (annotation.partitions() > 1) {
+                partitionedJobs.put(name, method);
+            }
             JobObserver.Policies policies = new JobObserver.Policies(
-                    annotation.missedRuns(), annotation.failedRuns(), annotation.attemptsMax());
+                    annotation.missedRuns(),
+                    annotation.failedRuns(),
+                    annotation.attemptsMax(),
+                    annotation.partitions());
             beans.getBeanProvider(JobObserver.class)
                     .ifAvailable(observer -> observer.declared(
                             candidate.name(),
@@ -205,6 +216,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
             Interception.requireSynchronousLifecycle((Lifecycle) singleton(name));
             candidate(annotation.election()).add((Lifecycle) singleton(name));
             candidate(annotation.election()).work().addEssential(name);
+            startedByLeader.add(name);
             // So the candidate stops the bean before Spring does.
             beans.registerDependentBean(name, beans.getBeanNamesForType(ApplicationCandidates.class)[0]);
         }

@@ -141,6 +141,7 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
                 all().stream().collect(Collectors.toMap(ApplicationCandidate::name, ApplicationCandidate::jobs));
         declared.forEach(
                 (election, jobs) -> jobs.forEach(job -> job.requireOwner(shared, election, declared.keySet())));
+        PartitionedJobs.requireCounts(shared, declared);
         RenamedJobs.lookFor(shared, declared);
     }
 

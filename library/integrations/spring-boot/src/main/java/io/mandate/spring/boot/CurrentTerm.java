@@ -1,7 +1,9 @@
 package io.mandate.spring.boot;
 
 import io.mandate.election.Term;
+import io.mandate.election.job.JobPartition;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 
@@ -50,8 +52,20 @@ public final class CurrentTerm {
 
     /** The term of an election or a lock in a call or in one of its callers. */
     static Optional<Term> of(String election, @Nullable CurrentTerm innermost) {
+        return find(election::equals, innermost);
+    }
+
+    /** The term of a partition of one of an election's jobs, in a call or in one of its callers. */
+    static Optional<Term> ofPartitionIn(String election, @Nullable CurrentTerm innermost) {
+        return find(
+                name -> JobPartition.named(name).count() > 1
+                        && name.substring(0, name.lastIndexOf('/') + 1).equals(election + "/jobs/"),
+                innermost);
+    }
+
+    private static Optional<Term> find(Predicate<String> isElection, @Nullable CurrentTerm innermost) {
         CurrentTerm current = innermost;
-        while (current != null && !current.term.election().equals(election)) {
+        while (current != null && !isElection.test(current.term.election())) {
             current = current.outer;
         }
         return current == null ? Optional.empty() : Optional.of(current.term);

@@ -63,6 +63,14 @@ public @interface GuardedJob {
     boolean spread() default false;
 
     /**
+     * The number of partitions, as in {@link LeaderScheduled#partitions}. Each commits once for each slot.
+     *
+     * @since 0.1
+     */
+    @AliasFor(annotation = LeaderScheduled.class)
+    int partitions() default 1;
+
+    /**
      * The name of the job, which no other guarded job on the database may have. Defaults to
      * {@code beanName.methodName}, so without an explicit name, renaming the bean or the method creates a new job.
      */

@@ -4,6 +4,7 @@ import io.mandate.election.Run;
 import io.mandate.election.RunWork;
 import io.mandate.election.Term;
 import io.mandate.election.job.GuardedRuns;
+import io.mandate.election.job.JobPartition;
 import io.mandate.election.job.Pieces;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.CallerWarning;
@@ -104,10 +105,11 @@ final class JobMethod implements RunWork {
     private void requireSignature() {
         List<Class<?>> parameters =
                 List.of(method.getParameterTypes()).subList(0, method.getParameterCount() - (suspends ? 1 : 0));
-        if (!Set.of(Run.class, Term.class, Instant.class, Pieces.class).containsAll(parameters)
+        if (!Set.of(Run.class, Term.class, Instant.class, JobPartition.class, Pieces.class)
+                        .containsAll(parameters)
                 || (guarded == null && takesPieces())) {
             throw new IllegalArgumentException(
-                    "a job takes at most a Run, a Term and an Instant, and a @GuardedJob also Pieces");
+                    "a job takes at most a Run, a Term, an Instant and a JobPartition, and a @GuardedJob also Pieces");
         }
         Class<?> result = method.getReturnType();
         if (guarded != null && result != void.class) {
@@ -117,6 +119,17 @@ final class JobMethod implements RunWork {
         if (!suspends && result != void.class && !Calls.isFuture(result) && !Calls.isReactive(result)) {
             throw new IllegalArgumentException(
                     "a job returns nothing, a future, or with Reactor a reactive type, but no " + result.getName());
+        }
+    }
+
+    /** @throws IllegalArgumentException if the method cannot run side by side with itself, each time for a share */
+    void requirePartitionable() {
+        if (Stream.of(method.getParameterTypes()).noneMatch(Set.of(JobPartition.class, Run.class)::contains)) {
+            throw new IllegalArgumentException("each partition would do all the work, because the method does not know"
+                    + " its share: give it a JobPartition parameter");
+        } else if (schedulerLock.exists()) {
+            throw new IllegalArgumentException("@SchedulerLock would skip all partitions except one: deploy the job"
+                    + " without that annotation first, and then with partitions");
         }
     }
 
@@ -175,7 +188,15 @@ final class JobMethod implements RunWork {
 
     /** @param other for the parameter that the run does not fill: the pieces, or a coroutine's continuation */
     private Object[] arguments(Run run, Object other) {
-        Map<Class<?>, Object> offered = Map.of(Run.class, run, Term.class, run.term(), Instant.class, run.slot());
+        Map<Class<?>, Object> offered = Map.of(
+                Run.class,
+                run,
+                Term.class,
+                run.term(),
+                Instant.class,
+                run.slot(),
+                JobPartition.class,
+                JobPartition.of(run));
         return Stream.of(method.getParameterTypes())
                 .map(type -> offered.getOrDefault(type, other))
                 .toArray();

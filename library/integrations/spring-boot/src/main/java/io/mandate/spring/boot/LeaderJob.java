@@ -5,6 +5,7 @@ import io.mandate.election.LeaderSchedule;
 import io.mandate.election.Schedule;
 import io.mandate.election.ScheduleBuilder;
 import io.mandate.election.job.GuardedRuns;
+import io.mandate.election.job.JobPartition;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.store.LeaseStore;
 import java.lang.reflect.Method;
@@ -64,7 +65,11 @@ record LeaderJob(
             JobDefaults defaults) {
         Supplier<GuardedRuns> once = guarded(name, bean, method, texts, defaults);
         SessionGuard asItIs = once == null ? defaults.sessionGuard(annotation).orElse(null) : null;
-        return new JobMethod(bean, method, defaults.observations(), once, asItIs);
+        JobMethod work = new JobMethod(bean, method, defaults.observations(), once, asItIs);
+        if (new JobPartition(name, 0, annotation.partitions()).count() > 1) {
+            work.requirePartitionable();
+        }
+        return work;
     }
 
     /** Null unless the method is a {@link GuardedJob}. */
@@ -124,7 +129,7 @@ record LeaderJob(
 
     /** Whether it runs only while this instance leads the election that the annotation names. */
     boolean needsThisElection() {
-        return isEnabled() && !defaults.spreads(annotation);
+        return isEnabled() && !defaults.spreads(annotation) && annotation.partitions() == 1;
     }
 
     /** Refuses a {@link GuardedJob} that has left the election in which it has committed. */
@@ -143,6 +148,7 @@ record LeaderJob(
             ScheduleBuilder job = defaults.applyTo(election.schedule(schedule))
                     .name(name)
                     .spread(defaults.spreads(annotation))
+                    .partitions(annotation.partitions())
                     .missedRuns(annotation.missedRuns())
                     .failedRuns(annotation.failedRuns())
                     .attemptsMax(annotation.attemptsMax());

@@ -13,12 +13,13 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.Lifecycle;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
  * The Spring AOP advisor for {@link LeaderOnly}. It starts a method only if this instance leads, and otherwise skips
- * the call or throws {@link NotLeaderException}. Listeners for {@link LeadershipLostEvent} are the exception: they may
- * start after the term has ended.
+ * the call or throws {@link NotLeaderException}. A partition of one of the election's jobs may call it on any instance.
+ * Listeners for {@link LeadershipLostEvent} are the exception: they may start after the term has ended.
  */
 final class LeaderOnlyAdvisor extends AdmissionAdvisor {
     private static final long serialVersionUID = 1L;
@@ -69,7 +70,10 @@ final class LeaderOnlyAdvisor extends AdmissionAdvisor {
             ApplicationCandidate candidate,
             @Nullable CurrentTerm caller,
             CallerTransactions transactions) {
-        Optional<Term> ofCaller = CurrentTerm.of(candidate.name(), caller);
+        Optional<Term> ofCaller = CurrentTerm.of(candidate.name(), caller)
+                // A partition acts for the leader, but its instance has not started the leader's beans.
+                .or(() -> CurrentTerm.ofPartitionIn(candidate.name(), caller)
+                        .filter(partition -> !Lifecycle.class.isAssignableFrom(type)));
         if (ofCaller.isEmpty()) {
             // Skips Spring's own call of start(), because this bean is started only when a term begins.
             if (LeaderOnlyMethods.isStart(method, type)) {

@@ -68,6 +68,16 @@ public @interface LeaderScheduled {
     boolean spread() default false;
 
     /**
+     * The number of partitions, from 1 to 256. With more than one, the method runs once for each partition and slot, on
+     * all instances, and needs a parameter of type {@link io.mandate.election.job.JobPartition}. To change the number,
+     * pause the job between two slots, deploy, and resume it; otherwise the instance does not start.
+     *
+     * @see io.mandate.election.ScheduleBuilder#partitions
+     * @since 0.1
+     */
+    int partitions() default 1;
+
+    /**
      * The name under which the store keeps the job's status and last slot. Defaults to {@code beanName.methodName}, so
      * without an explicit name, renaming the bean or the method creates a new job.
      */

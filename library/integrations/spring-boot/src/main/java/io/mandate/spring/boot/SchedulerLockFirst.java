@@ -39,21 +39,30 @@ final class SchedulerLockFirst {
         this.method = method;
     }
 
-    void run(Run run, Object[] arguments, RunWork work) throws Exception {
+    /** Whether ShedLock intercepts the method. */
+    boolean exists() {
+        return locks().findAny().isPresent();
+    }
+
+    private Stream<Object> locks() {
         Class<?> type = AopUtils.getTargetClass(bean);
-        AtomicBoolean hasRun = new AtomicBoolean();
-        Stream<Object> locks = Stream.of(bean instanceof Advised proxy ? proxy.getAdvisors() : new Advisor[0])
+        return Stream.of(bean instanceof Advised proxy ? proxy.getAdvisors() : new Advisor[0])
                 .filter(each -> each.getClass().getPackageName().equals("net.javacrumbs.shedlock.spring.aop")
                         && each instanceof PointcutAdvisor lock
                         && lock.getPointcut().getMethodMatcher().matches(method, type))
                 .map(Advisor::getAdvice);
+    }
+
+    void run(Run run, Object[] arguments, RunWork work) throws Exception {
+        Class<?> type = AopUtils.getTargetClass(bean);
+        AtomicBoolean hasRun = new AtomicBoolean();
         MethodInterceptor guarded = call -> {
             hasRun.set(true);
             lastLocked = Instant.now();
             work.run(run);
             return null;
         };
-        List<Object> chain = Stream.concat(locks, Stream.of(guarded)).toList();
+        List<Object> chain = Stream.concat(locks(), Stream.of(guarded)).toList();
         boolean waits = run.attempt() > 1 || !run.slot().isAfter(lastLocked);
         for (boolean isFirst = true; !hasRun.get() && (isFirst || waits); isFirst = false) {
             if (!isFirst) {

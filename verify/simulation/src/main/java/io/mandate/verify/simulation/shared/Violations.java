@@ -14,8 +14,9 @@ import java.util.stream.Collectors;
  * on a loop or another thread, nothing is reported to the handler of uncaught exceptions, and no error is logged.
  */
 public final class Violations {
-    /** Simulated work fails on purpose. */
-    private static final List<String> EXPECTED_ERRORS = List.of("partition-work-failed", "scheduled-run-failed");
+    /** Simulated work fails on purpose, and instances are started with a wrong count. */
+    private static final List<String> EXPECTED_ERRORS =
+            List.of("partition-work-failed", "scheduled-run-failed", "schedule-has-other-partitions");
 
     private static final int FRAMES_SHOWN = 4;
 

@@ -67,6 +67,7 @@ public final class JobChecks {
                     .terms(() -> nextTerm(election))
                     .missedRuns(found.policies().missedRuns())
                     .failedRuns(found.policies().failedRuns())
+                    .partitions(found.policies().partitions())
                     .attemptsMax(found.policies().attemptsMax());
             return found.isGuardedAsItIs()
                     ? jobs.check.verifyFence(checked, setUp, assertion)

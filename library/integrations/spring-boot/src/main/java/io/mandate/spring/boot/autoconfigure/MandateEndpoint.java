@@ -70,10 +70,19 @@ public final class MandateEndpoint {
         schedules.forEach(schedule -> jobs.put(schedule.name(), describe(schedule.health())));
         report.put("jobs", jobs);
         CompletableFuture<Void> stored = election.jobs()
-                .list()
-                .thenAccept(all ->
-                        all.forEach(job -> jobs.computeIfAbsent(job.name(), elsewhere -> new ConcurrentSkipListMap<>())
-                                .putAll(describe(job))));
+                .listWithPartitions()
+                .thenAccept(all -> all.forEach((job, partitions) -> {
+                    Map<String, Object> shown =
+                            jobs.computeIfAbsent(job.name(), elsewhere -> new ConcurrentSkipListMap<>());
+                    shown.putAll(describe(job));
+                    if (!partitions.isEmpty()) {
+                        shown.put(
+                                "partitions",
+                                partitions.stream()
+                                        .map(MandateEndpoint::describe)
+                                        .toList());
+                    }
+                }));
         StoreHealth.await(
                 election.leader()
                         .thenAccept(first -> first.ifPresent(leader -> {

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * connection, so that a test can pause a job between two statements.
  */
 public interface JobObserver {
-    /** The settings of a job that decide whether a slot is repeated. */
-    record Policies(MissedRuns missedRuns, FailedRuns failedRuns, int attemptsMax) {}
+    /** The settings of a job that decide whether a slot is repeated, and how many runs it has. */
+    record Policies(MissedRuns missedRuns, FailedRuns failedRuns, int attemptsMax, int partitions) {}
 
     /** Learns of a job at the application's start. */
     void declared(String election, String job, RunWork work, Policies policies, boolean isGuardedAsItIs);

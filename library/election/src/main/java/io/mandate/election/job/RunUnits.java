@@ -1,0 +1,75 @@
+package io.mandate.election.job;
+
+import io.mandate.election.guard.GuardedAction;
+import io.mandate.election.internal.RunSignals;
+import io.mandate.election.internal.sql.SqlFailures;
+import java.sql.Connection;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Begins the transactions of one run's slot or pieces, each behind the fence. Confined to the run's thread. */
+record RunUnits(RunFence fence, GuardedRuns.Transactions transactions) {
+    @FunctionalInterface
+    private interface UnitWork {
+        void run(RunConnection followed, Connection connection) throws Exception;
+    }
+
+    /** Runs the slot or a piece in a new transaction. Returns false, and runs nothing, if it has committed before. */
+    boolean once(String operationId, GuardedAction<Connection> work) throws Exception {
+        AtomicBoolean isNew = new AtomicBoolean();
+        inUnit((followed, connection) -> followed.once(operationId, same -> {
+            isNew.set(true);
+            work.run(connection);
+        }));
+        if (isNew.get() && fence.inPieces) {
+            RunSignals.of(fence.run).ifPresent(RunSignals::advanced);
+        }
+        return isNew.get();
+    }
+
+    /** Returns whether a piece has committed. After a no, no earlier term can commit it any more. */
+    boolean isDone(String operationId) throws Exception {
+        AtomicBoolean isDone = new AtomicBoolean();
+        inUnit((followed, connection) -> isDone.set(followed.isDone(operationId)));
+        return isDone.get();
+    }
+
+    private void inUnit(UnitWork work) throws Exception {
+        Runnable endOfUse = fence.turn.use(!fence.inPieces);
+        AtomicBoolean hasConnection = new AtomicBoolean();
+        fence.isBetweenPieces = false;
+        try {
+            transactions.inNew(connection -> {
+                hasConnection.set(true);
+                follow(connection, work);
+            });
+        } catch (Exception failure) {
+            if (!hasConnection.get() && SqlFailures.isOfDatabase(failure)) {
+                fence.failureToBegin = failure;
+            }
+            throw failure;
+        } finally {
+            endOfUse.run();
+            // After a failed rollback, a framework may keep the connection.
+            Optional.ofNullable(fence.unit).ifPresent(unit -> unit.end(false));
+            fence.isBetweenPieces = fence.inPieces;
+        }
+    }
+
+    private void follow(Connection connection, UnitWork work) throws Exception {
+        if (connection.isWrapperFor(RunConnection.class)) {
+            work.run(connection.unwrap(RunConnection.class), connection);
+            return;
+        }
+        // Hibernate may have it from a tenant's pool that is not watched, so its commit cannot be intercepted.
+        RunConnection unseen = new RunConnection(
+                Objects.requireNonNull(RunThread.current()), fence.database.dataSource.unwatched(), connection);
+        try {
+            work.run(unseen, connection);
+            unseen.commit(leftToFramework -> {});
+        } finally {
+            unseen.ended(false);
+        }
+    }
+}

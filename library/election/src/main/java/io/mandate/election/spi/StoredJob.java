@@ -1,0 +1,63 @@
+package io.mandate.election.spi;
+
+import io.mandate.election.JobStatus;
+import io.mandate.election.NumberedRun;
+import io.mandate.election.UnfinishedSlots;
+import io.mandate.election.internal.schedule.JobFamily;
+import io.mandate.election.internal.schedule.JobRecord;
+import io.mandate.election.internal.schedule.JobRecordText;
+import io.mandate.election.internal.schedule.PartitionRecords;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A job with its partitions as {@link io.mandate.election.Jobs} shows it, for a tool that has read the records itself.
+ * This class is immutable.
+ *
+ * @since 0.1
+ */
+public final class StoredJob {
+    private final PartitionRecords shown;
+
+    private StoredJob(PartitionRecords shown) {
+        this.shown = shown;
+    }
+
+    /**
+     * Puts a job together.
+     *
+     * @param records the values under the {@linkplain KeyLayout.Job#key keys} of the job and of its partitions, by name
+     * @throws IllegalArgumentException if the job's own record is missing, or a value is no record that this version
+     *     can read
+     */
+    public static StoredJob of(String job, Map<String, String> records) {
+        Map<String, JobRecord> parsed = new HashMap<>();
+        records.forEach((name, text) -> parsed.put(name, JobRecordText.read(text)));
+        JobFamily family = JobFamily.group(parsed).get(job);
+        if (family == null) {
+            throw new IllegalArgumentException("job '" + job + "' has no record among " + records.keySet());
+        }
+        return new StoredJob(family.shown());
+    }
+
+    /** Returns the status of the whole job. */
+    public JobStatus status() {
+        return shown.status();
+    }
+
+    /** Returns the status of each partition, in the order of their indexes; empty for a job without partitions. */
+    public List<JobStatus> partitions() {
+        return shown.count() == 1 ? List.of() : shown.statuses();
+    }
+
+    /** Returns the {@linkplain io.mandate.election.Jobs#history history} of the whole job. */
+    public List<NumberedRun> history() {
+        return shown.history();
+    }
+
+    /** Returns the slots that are unfinished in any partition. */
+    public UnfinishedSlots unfinished() {
+        return shown.unfinished();
+    }
+}

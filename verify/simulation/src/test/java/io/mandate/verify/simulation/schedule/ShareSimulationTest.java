@@ -1,0 +1,32 @@
+package io.mandate.verify.simulation.schedule;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mandate.verify.simulation.shared.Outcome;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A job's partitions and changes of their count over many seeds; {@code -Dsimulation.seed} chooses others. */
+@Tag("integration")
+class ShareSimulationTest {
+    private static final long SEEDS = 60;
+
+    @Test
+    void invariantsHold() {
+        long first = Long.getLong("simulation.seed", 1);
+        Map<String, Long> counts = new ConcurrentHashMap<>();
+        LongStream.range(first, first + SEEDS).parallel().forEach(seed -> {
+            Outcome outcome = new ShareSimulation(seed).run().outcome();
+            assertThat(outcome.violation()).as("./dev seed shares %d", seed).isNull();
+            outcome.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
+        });
+        // Too few events would test too little.
+        assertThat(List.of("changes of the count", "crashes", "freezes", "intruders", "refused starts", "rollbacks"))
+                .allSatisfy(what ->
+                        assertThat(counts.getOrDefault(what, 0L)).as(what).isGreaterThan(SEEDS / 5));
+    }
+}
