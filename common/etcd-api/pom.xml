@@ -22,6 +22,8 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
+      <!-- Compiled against a newer runtime, the generated code binds to methods that the minimum lacks. -->
+      <version>${protoc.version}</version>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>

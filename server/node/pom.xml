@@ -31,6 +31,10 @@
       <artifactId>mandate-etcd-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.mandate</groupId>
       <artifactId>mandate-tls</artifactId>
     </dependency>

@@ -93,7 +93,8 @@ public final class JobsCommand implements Callable<Integer> {
                         .count()
                 > 1) {
             throw new SettingException(
-                    "--history, --partitions, --run, --retry, --pause, --resume and --forget exclude each other: give one");
+                    "--history, --partitions, --run, --retry, --pause, --resume and --forget exclude each other:"
+                            + " give one");
         } else if (slot != null && retry == null) {
             throw new SettingException("--slot says which slot to retry: add --retry JOB");
         }

@@ -1,6 +1,7 @@
 package io.mandate.bench.jobs;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.mandate.bench.page.Findings;
 import io.mandate.election.Election;
 import io.mandate.election.ElectionRuntime;
 import io.mandate.election.Schedule;
@@ -8,7 +9,6 @@ import io.mandate.election.job.JdbcJob;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.postgres.Postgres;
 import io.mandate.store.jdbc.JdbcStore;
-import io.mandate.verify.report.Findings;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;

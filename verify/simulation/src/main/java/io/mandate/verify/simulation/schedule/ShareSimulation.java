@@ -280,7 +280,7 @@ public final class ShareSimulation {
                         if (failure == null) {
                             then.run();
                         } else {
-                            trace.event("operator", "fails: %s", failure.getMessage());
+                            trace.event("operator", "fails: %s", failure);
                             count("failed requests");
                             bills.requestFailed(since, now().plusSeconds(1));
                             repeat(request, since, then);
