@@ -159,6 +159,37 @@ class PartitionedJobTest {
     }
 
     @Test
+    void aResumeDoesNotTakeTheKeysOfADeadInstanceForTheDeployment() {
+        deploy("old", MINUTELY, 2).runInEveryTerm(term -> {});
+        fleet.runUntil(5);
+        fleet.soon(jobs.pause("bill"));
+        deploy("new", MINUTELY, 1);
+        fleet.runUntil(10);
+        fleet.process("old").kill();
+
+        assertThatThrownBy(() -> fleet.soon(jobs.resume("bill"))).hasMessageContaining("try again in some seconds");
+        fleet.runUntil(20);
+        fleet.soon(jobs.resume("bill"));
+
+        assertThat(sharesAt(60)).isEqualTo(Map.of("new", 1L));
+    }
+
+    @Test
+    void aLeaderThatHasSleptThroughAPauseSkipsItsSlot() {
+        bill(fleet.join("a", builder -> builder.ttl(Duration.ofMinutes(1))), MINUTELY, 1)
+                .startRuns(this::note);
+        fleet.runUntil(59);
+        fleet.process("a").pause(Duration.ofSeconds(5).toNanos());
+        fleet.store.stallWatches(Duration.ofSeconds(10));
+        fleet.soon(jobs.pause("bill"));
+        fleet.runUntil(61);
+        fleet.soon(jobs.resume("bill"));
+        fleet.runUntil(125);
+
+        assertThat(slotsOfPartitions(1)).containsOnly(List.of(120L));
+    }
+
+    @Test
     void aCountCannotChangeWhileItOwesASlot() {
         Election old = deploy("old", MINUTELY, 2);
         fleet.runUntil(30);

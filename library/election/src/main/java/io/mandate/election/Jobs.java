@@ -36,7 +36,8 @@ public final class Jobs {
      * @throws IllegalArgumentException if no election can have this name
      */
     public static Jobs of(LeaseStore store, String election) {
-        return new Jobs(new WholeJobs(new JobAdmin(Objects.requireNonNull(store, "store"), election, Instant::now)));
+        return new Jobs(new WholeJobs(
+                new JobAdmin(Objects.requireNonNull(store, "store"), election, Instant::now), WholeJobs::inRealTime));
     }
 
     /**

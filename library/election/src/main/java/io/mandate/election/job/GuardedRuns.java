@@ -187,7 +187,7 @@ public final class GuardedRuns {
     void wholeOnConnection(Run run, GuardedAction<Connection> work) throws Exception {
         watch(
                 new RunFence(run, databaseOf(run), false),
-                fence -> new RunUnits(fence, transactions).once(run.operationId(), work));
+                fence -> new RunUnits(fence, transactions::inNew).once(run.operationId(), work));
     }
 
     /** Runs work outside any transaction, and fences each transaction that the work begins. */
@@ -197,7 +197,7 @@ public final class GuardedRuns {
 
     void inPiecesOnConnections(Run run, GuardedAction<RunPieces> work) throws Exception {
         watch(new RunFence(run, databaseOf(run), true), fence -> {
-            RunPieces pieces = new RunPieces(new RunUnits(fence, transactions));
+            RunPieces pieces = new RunPieces(new RunUnits(fence, transactions::inNew));
             work.run(pieces);
             pieces.requireComplete();
         });

@@ -205,7 +205,26 @@ public final class JdbcJob {
                 name,
                 watch(dataSource),
                 runs -> run -> runs.inPiecesOnConnections(
-                        run, pieces -> work.run(JobPartition.of(run), pieces.onConnections(), run.slot())));
+                        run, pieces -> work.run(JobPartition.of(run), onConnections(pieces), run.slot())));
+    }
+
+    private static JdbcPieces onConnections(RunPieces pieces) {
+        return new JdbcPieces() {
+            @Override
+            public void once(String name, GuardedAction<Connection> work) {
+                pieces.within(name, work);
+            }
+
+            @Override
+            public void atLeastOnce(String name, GuardedAction<String> work) {
+                pieces.beforeRecord(name, work);
+            }
+
+            @Override
+            public void atMostOnce(String name, GuardedAction<String> work) {
+                pieces.afterRecord(name, work);
+            }
+        };
     }
 
     private static RunWork workOf(String name, WatchedDataSource dataSource, Function<GuardedRuns, RunWork> inRuns) {

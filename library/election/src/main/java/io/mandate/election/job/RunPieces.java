@@ -44,26 +44,6 @@ final class RunPieces implements Pieces {
         this.run = fence.run;
     }
 
-    /** Returns these pieces as plain Java has them. */
-    JdbcJob.JdbcPieces onConnections() {
-        return new JdbcJob.JdbcPieces() {
-            @Override
-            public void once(String name, GuardedAction<Connection> work) {
-                within(name, work);
-            }
-
-            @Override
-            public void atLeastOnce(String name, GuardedAction<String> work) {
-                beforeRecord(name, work);
-            }
-
-            @Override
-            public void atMostOnce(String name, GuardedAction<String> work) {
-                afterRecord(name, work);
-            }
-        };
-    }
-
     @Override
     public void once(String name, Runnable work) {
         within(name, connection -> work.run());
@@ -79,11 +59,11 @@ final class RunPieces implements Pieces {
         afterRecord(name, key -> work.run());
     }
 
-    private void within(String name, GuardedAction<Connection> work) {
+    void within(String name, GuardedAction<Connection> work) {
         piece(name, 1, id -> units.once(id, work));
     }
 
-    private void beforeRecord(String name, GuardedAction<String> work) {
+    void beforeRecord(String name, GuardedAction<String> work) {
         piece(name, 1, id -> {
             if (!units.isDone(id)) {
                 runOutside(name, id, work);
@@ -93,7 +73,7 @@ final class RunPieces implements Pieces {
     }
 
     /** A second record says that the work has ended, so that a later attempt knows which piece is in doubt. */
-    private void afterRecord(String name, GuardedAction<String> work) {
+    void afterRecord(String name, GuardedAction<String> work) {
         AtomicReference<@Nullable Exception> thrown = new AtomicReference<>();
         piece(name, 2, id -> {
             boolean isNew = units.once(id, NOTHING);

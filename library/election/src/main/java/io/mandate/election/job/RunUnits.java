@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Begins the transactions of one run's slot or pieces, each behind the fence. Confined to the run's thread. */
-record RunUnits(RunFence fence, GuardedRuns.Transactions transactions) {
+record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTransaction) {
     @FunctionalInterface
     private interface UnitWork {
         void run(RunConnection followed, Connection connection) throws Exception;
@@ -40,7 +40,7 @@ record RunUnits(RunFence fence, GuardedRuns.Transactions transactions) {
         AtomicBoolean hasConnection = new AtomicBoolean();
         fence.isBetweenPieces = false;
         try {
-            transactions.inNew(connection -> {
+            inNewTransaction.run(connection -> {
                 hasConnection.set(true);
                 follow(connection, work);
             });

@@ -131,7 +131,7 @@ final class JobMeters {
                             partition,
                             "overdue",
                             "seconds",
-                            "For how long the next slot has been due",
+                            "For how long the partition has been due",
                             JobMeters.this::overdue),
                     gauge(
                             partition,
@@ -145,7 +145,7 @@ final class JobMeters {
                             partition,
                             "last.success",
                             "seconds",
-                            "When the last successful run ended, since 1970",
+                            "When the partition last succeeded, since 1970",
                             JobMeters::lastSuccess),
                     gauge(
                             partition,

@@ -78,6 +78,9 @@ public enum PlantedLibraryMistake {
             ShareSimulation.class, "internal.schedule.JobFamily", "obstacleToRun", Empty.class, "J9"),
     COUNT_CHANGES_WITHIN_A_SLOT(
             ShareSimulation.class, "internal.schedule.PartitionRecords", "unfinishedWork", Empty.class, "Lost"),
+    /** A resume takes the keys of a dead instance for the deployment. */
+    NO_INSTANCE_HAS_TO_ANSWER(
+            ShareSimulation.class, "internal.schedule.Control", "hasProbe", Mistakes.AlwaysFalse.class, "Lost"),
     /** A pause reaches some partitions before a slot, and the others within it. */
     PAUSE_SPLITS_A_SLOT(
             ShareSimulation.class, "internal.schedule.PartitionRecords", "lastCommonSlot", Empty.class, "Partial"),

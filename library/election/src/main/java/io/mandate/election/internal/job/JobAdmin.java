@@ -175,6 +175,10 @@ public final class JobAdmin {
         return existing(keys(job)).thenApply(entry -> parse(entry).unfinishedSlots());
     }
 
+    CompletableFuture<JobRecord> record(String job) {
+        return existing(keys(job)).thenApply(JobAdmin::parse);
+    }
+
     public CompletableFuture<JobStatus> status(String job) {
         return existing(keys(job)).thenApply(entry -> parse(entry).status(job));
     }

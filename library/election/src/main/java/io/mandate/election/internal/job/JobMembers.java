@@ -47,7 +47,9 @@ final class JobMembers {
         this.loop = queue.loop().scheduler();
         this.count = count;
         this.share = share;
-        Schedules.of(queue).runInEveryTerm(term -> {});
+        JobsDriver campaign = new JobsDriver(queue);
+        queue.alsoClose(campaign::closeAsync);
+        campaign.runInEveryTerm(term -> {});
         this.watch =
                 queue.store().watch(CandidateKeys.prefix(queue.options().name()), () -> loop.execute(this::readSoon));
         readSoon();

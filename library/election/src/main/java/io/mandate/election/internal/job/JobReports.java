@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
 public final class JobReports implements JobLog {
     private static final Logger LOG = LoggerFactory.getLogger(JobReports.class);
 
+    /** What a job waits for whose {@code notBefore} has failed. */
+    static final String NEVER_READY = "nothing: what it had to wait for has failed, so it is closed";
+
     private final ElectionMonitor.Job job;
     private final String fields;
     private final Consumer<Consumer<ElectionMonitor>> monitors;

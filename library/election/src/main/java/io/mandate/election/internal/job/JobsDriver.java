@@ -102,7 +102,7 @@ final class JobsDriver {
 
     private void ready(OpenSchedule schedule, @Nullable Throwable failure) {
         if (failure != null) {
-            schedule.reports.held("nothing: what it had to wait for has failed, so it is closed");
+            schedule.reports.held(JobReports.NEVER_READY);
             close(schedule, true);
         } else if (isOpen(schedule)) {
             driver.on(new JobsEvent.Ready(schedule.name()));

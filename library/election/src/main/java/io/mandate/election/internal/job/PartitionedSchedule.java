@@ -69,7 +69,7 @@ final class PartitionedSchedule implements StartedSchedule {
 
     private void ready(@Nullable Throwable failure) {
         if (failure != null) {
-            waitsFor = "nothing: what it had to wait for has failed, so it is closed";
+            waitsFor = JobReports.NEVER_READY;
             reports.held(waitsFor);
             close();
         } else if (!closing) {

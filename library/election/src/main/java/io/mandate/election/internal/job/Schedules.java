@@ -66,8 +66,16 @@ public final class Schedules {
     /** Returns an operator's access to the jobs of the election. */
     public WholeJobs admin() {
         Scheduler clocks = election.loop().scheduler();
-        return new WholeJobs(new JobAdmin(
-                election.store(), electionName(), () -> clocks.now().wallTime()));
+        return new WholeJobs(
+                new JobAdmin(
+                        election.store(), electionName(), () -> clocks.now().wallTime()),
+                (nanos, task) -> {
+                    if (election.isClosed()) {
+                        WholeJobs.inRealTime(nanos, task);
+                    } else {
+                        clocks.execute(() -> clocks.schedule(nanos, task));
+                    }
+                });
     }
 
     /**

@@ -4,7 +4,7 @@ import io.mandate.election.ScheduleHealth;
 import java.util.concurrent.CompletableFuture;
 
 /** The implementation behind a public {@code LeaderSchedule}, which describes the methods. Thread-safe. */
-public sealed interface StartedSchedule permits OpenSchedule, PartitionedSchedule {
+public interface StartedSchedule {
     String name();
 
     ScheduleHealth health();

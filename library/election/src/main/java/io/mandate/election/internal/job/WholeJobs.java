@@ -4,11 +4,8 @@ import io.mandate.election.JobStatus;
 import io.mandate.election.NumberedRun;
 import io.mandate.election.UnfinishedSlots;
 import io.mandate.election.internal.PartitionName;
-import io.mandate.election.internal.origin.Origins;
-import io.mandate.election.internal.queue.ElectionQueue;
 import io.mandate.election.internal.schedule.Control;
 import io.mandate.election.internal.schedule.JobFamily;
-import io.mandate.election.internal.schedule.JobRecord;
 import io.mandate.election.internal.schedule.PartitionRecords;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.RequestLimits;
@@ -18,13 +15,13 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 /**
  * The implementation behind the public {@code Jobs}. It shows and steers a partitioned job as one job, by the rule of
@@ -33,9 +30,18 @@ import java.util.stream.Collectors;
  */
 public final class WholeJobs {
     private final JobAdmin admin;
+    private final DeployedCount deployed;
 
-    public WholeJobs(JobAdmin admin) {
+    /** @param delays runs a task after so many nanoseconds */
+    public WholeJobs(JobAdmin admin, BiConsumer<Long, Runnable> delays) {
         this.admin = admin;
+        this.deployed = new DeployedCount(admin, delays);
+    }
+
+    /** Runs a task after a delay, for a caller without a running loop. */
+    public static void inRealTime(long nanos, Runnable task) {
+        CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Runnable::run)
+                .execute(task);
     }
 
     /** Returns each job with its partitions, in the order of the names. */
@@ -101,7 +107,7 @@ public final class WholeJobs {
         return either(
                 job,
                 () -> admin.runNow(job),
-                family -> deployed(family).thenCompose(partitions -> {
+                family -> deployed.among(family).thenCompose(partitions -> {
                     Instant now = admin.now();
                     return change(partitions.records().keySet(), control -> control.request(now))
                             .thenCompose(requested -> status(job));
@@ -112,7 +118,7 @@ public final class WholeJobs {
         return either(
                 job,
                 () -> admin.resume(job),
-                family -> deployed(family).thenCompose(partitions -> {
+                family -> deployed.among(family).thenCompose(partitions -> {
                     Instant now = admin.now();
                     return change(partitions.records().keySet(), control -> control.resume(now))
                             .thenCompose(resumed -> status(job));
@@ -123,7 +129,7 @@ public final class WholeJobs {
         return either(
                 job,
                 () -> admin.retry(job, slot),
-                family -> deployed(family).thenCompose(partitions -> {
+                family -> deployed.among(family).thenCompose(partitions -> {
                     List<String> unfinished = partitions.records().entrySet().stream()
                             .filter(each -> each.getValue().unfinishedSlots().slots().stream()
                                     .anyMatch(open -> open.slot().equals(slot)))
@@ -173,62 +179,5 @@ public final class WholeJobs {
 
     private CompletionStage<?> change(Collection<String> partitions, UnaryOperator<Control> change) {
         return RequestLimits.oneByOne(List.copyOf(partitions), name -> admin.change(admin.keys(name), change));
-    }
-
-    /**
-     * Returns the count that a request should make run. While the job is paused, that is the count of the instances
-     * that are alive, so a deployment that was broken off resumes the former count.
-     */
-    private CompletionStage<PartitionRecords> deployed(JobFamily family) {
-        if (!family.shown().isPaused()) {
-            return CompletableFuture.completedFuture(family.shown());
-        }
-        return RequestLimits.oneByOne(
-                        List.copyOf(family.counts().keySet()),
-                        count -> hasInstance(family, count)
-                                .thenApply(has -> Optional.of(count).filter(same -> has)))
-                .thenCompose(found -> {
-                    List<Integer> alive =
-                            found.stream().flatMap(Optional::stream).toList();
-                    if (alive.size() > 1) {
-                        throw new StoreException("job '" + family.name() + "' has instances with "
-                                + alive.stream().map(JobFamily::words).collect(Collectors.joining(" and with "))
-                                + ": finish the deployment or its rollback first");
-                    }
-                    if (alive.isEmpty()) {
-                        throw new StoreException("job '" + family.name() + "' has no running instance, so its count of"
-                                + " partitions is unknown: start an instance first");
-                    }
-                    int count = alive.get(0);
-                    // Finding the instances can take a TTL, so the records are read again.
-                    return admin.wholeFamily(family.name()).thenApply(again -> runnable(again, count));
-                });
-    }
-
-    private static PartitionRecords runnable(JobFamily family, int count) {
-        family.obstacleToRun(count).ifPresent(why -> {
-            throw new StoreException(why);
-        });
-        return family.of(count);
-    }
-
-    /** An instance without partitions shows itself by taking the job's own record, as it does even in a pause. */
-    private CompletionStage<Boolean> hasInstance(JobFamily family, int count) {
-        if (count > 1) {
-            return ElectionQueue.livingLeader(
-                            admin.store(), admin.keys(family.name()).membersElection(count))
-                    .thenApply(Optional::isPresent);
-        }
-        JobRecord.Holder holder = family.own().holder();
-        if (holder.token() == 0) {
-            return CompletableFuture.completedFuture(false);
-        }
-        return ElectionQueue.livingLeader(admin.store(), holder.election())
-                .thenCombine(
-                        Origins.readOrNone(admin.store()),
-                        (leader, origins) -> leader.isPresent()
-                                && origins.of(holder.election())
-                                                .token(leader.get().creation())
-                                        == holder.token());
     }
 }

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The part of a {@link JobRecord} that operators change: pauses, a request to run the job now, and requests to retry
@@ -15,6 +16,8 @@ import java.util.Optional;
  */
 public record Control(List<Pause> pauses, Optional<Instant> requested, List<Retry> retries) {
     static final Control NONE = new Control(List.of(), Optional.empty(), List.of());
+
+    private static final Pause PROBE = new Pause(Instant.EPOCH, Optional.of(Instant.EPOCH));
 
     /** The limit of pauses that no leader has processed. A further pause extends the last one. */
     static final int PAUSES_MAX = 16;
@@ -47,6 +50,17 @@ public record Control(List<Pause> pauses, Optional<Instant> requested, List<Retr
     /** Whether the job is paused, and the pause began before this time. */
     boolean isPausedBefore(Instant time) {
         return paused() && last().from.isBefore(time);
+    }
+
+    /** With a pause that has no slots. A leader of any release removes it at once, and so shows that it is alive. */
+    public Control withProbe() {
+        return hasProbe()
+                ? this
+                : new Control(Stream.concat(Stream.of(PROBE), pauses.stream()).toList(), requested, retries);
+    }
+
+    public boolean hasProbe() {
+        return pauses.contains(PROBE);
     }
 
     /** With a later begin of the present pause, if that has begun at the given time. */

@@ -231,13 +231,16 @@ public final class JobRules {
                 Optional.empty()));
     }
 
-    /** The job with a run under way; unchanged if it is that already, or if an operator has paused it meanwhile. */
+    /**
+     * The job with a run under way; unchanged if it is that already, or if an operator has paused it meanwhile, even if
+     * that pause has ended.
+     */
     public static JobRecord begun(JobRecord job, JobRun run) {
         Control control = job.control();
         boolean isPaused = job.unfinished()
                 .extraOf(run)
                 .map(extra -> control.isPausedAfter(extra.asked()))
-                .orElse(control.paused() && !run.requested());
+                .orElse(!control.pauses().isEmpty() && !run.requested());
         if (job.progress().running().isPresent() || isPaused) {
             return job;
         }

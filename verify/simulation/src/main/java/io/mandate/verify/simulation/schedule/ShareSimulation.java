@@ -59,6 +59,7 @@ public final class ShareSimulation {
     private int deployed;
 
     private boolean isDeploying;
+    private int intruders;
 
     /** @param seed determines all events */
     public ShareSimulation(long seed) {
@@ -211,7 +212,11 @@ public final class ShareSimulation {
         if (count != deployed && !isDeploying) {
             count("intruders");
             Instance intruder = start(count);
-            time.after(random.nextLong(40 * SECOND), () -> stop(intruder));
+            intruders++;
+            time.after(random.nextLong(40 * SECOND), () -> {
+                stop(intruder);
+                intruders--;
+            });
         }
     }
 
@@ -263,7 +268,12 @@ public final class ShareSimulation {
             time.after(random.nextLong(2 * SECOND), this::replaceNext);
         }
 
+        /** The deployment has ended when all other instances were told to stop, though their keys may be left. */
         private void resume() {
+            if (intruders > 0) {
+                time.after(SECOND, this::resume);
+                return;
+            }
             trace.event("operator", "resumes");
             Supplier<CompletableFuture<?>> request =
                     () -> jobs.checkPartitions("bill", deployed).thenCompose(admitted -> jobs.resume("bill"));
