@@ -275,6 +275,17 @@ class ElectionCommandsTest {
                                     .filter(line -> line.matches("bill~[01]of2 +waiting +ada +\\S+Z +succeeded +\\S+"))
                                     .count()
                             == 2);
+            assertThat(mandate("jobs", "mall", "--history", "bill").out())
+                    .hasSize(3)
+                    .anyMatch(line -> line.startsWith("bill~1of2/1 "));
+            mandate("jobs", "mall", "--pause", "bill~0of2");
+            assertThat(mandate("jobs", "mall").out().get(2)).endsWith("paused among them: 1");
+            assertThat(mandate("jobs", "mall", "--retry", "bill", "--slot", "2026-03-01T03:00:00Z")
+                            .err())
+                    .contains("no unfinished slot at 2026-03-01T03:00:00Z");
+            assertThat(mandate("jobs", "mall", "--retry", "bill", "--slot", "today")
+                            .err())
+                    .contains("'today' is no slot");
         }
     }
 

@@ -16,8 +16,8 @@ import java.util.Optional;
 final class JobRows {
     private static final String NONE = "-";
 
-    /** @param partitions 0 for a job without partitions */
-    record Shown(JobStatus job, String state, UnfinishedSlots unfinished, int partitions) {}
+    /** @param partitions empty for a job without partitions */
+    record Shown(JobStatus job, String state, UnfinishedSlots unfinished, List<JobStatus> partitions) {}
 
     private JobRows() {}
 
@@ -50,8 +50,11 @@ final class JobRows {
     private static List<String> withRemarks(List<String> table, List<Shown> jobs) {
         List<String> lines = new ArrayList<>(table);
         for (Shown shown : jobs) {
-            if (shown.partitions > 0) {
-                lines.add(row(shown).get(0) + ": " + shown.partitions + " partitions, which --partitions prints");
+            if (!shown.partitions.isEmpty()) {
+                long paused =
+                        shown.partitions.stream().filter(JobStatus::paused).count();
+                lines.add(row(shown).get(0) + ": " + shown.partitions.size() + " partitions, which --partitions prints"
+                        + (paused == 0 || shown.job.paused() ? "" : "; paused among them: " + paused));
             }
             shown.job
                     .lastRun()
@@ -122,7 +125,7 @@ final class JobRows {
                 .with("runs", job.runs())
                 .with("failures", job.failures())
                 .with("skips", job.skips())
-                .with("partitions", Math.max(1, shown.partitions))
+                .with("partitions", Math.max(1, shown.partitions.size()))
                 .with("givenUp", shown.unfinished.givenUp())
                 .with(
                         "unfinishedSlot",

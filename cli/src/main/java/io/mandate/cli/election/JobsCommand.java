@@ -12,24 +12,29 @@ import io.mandate.election.UnfinishedSlots;
 import io.mandate.election.spi.KeyLayout;
 import io.mandate.election.store.LeaseStore;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /** {@code mandate jobs}. */
 @Command(
@@ -44,6 +49,18 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true)
 public final class JobsCommand implements Callable<Integer> {
+    /** The command turns picocli's own converters for times off, to start faster. */
+    static final class SlotTime implements ITypeConverter<Instant> {
+        @Override
+        public Instant convert(String text) {
+            try {
+                return Instant.parse(text);
+            } catch (DateTimeParseException noTime) {
+                throw new TypeConversionException("'" + text + "' is no slot: write it as 2026-03-01T03:00:00Z");
+            }
+        }
+    }
+
     @Spec
     private CommandSpec spec;
 
@@ -74,7 +91,11 @@ public final class JobsCommand implements Callable<Integer> {
             description = "Run the job's latest unfinished slot again now. A guarded job skips what has committed.")
     private @Nullable String retry;
 
-    @Option(names = "--slot", paramLabel = "TIME", description = "With --retry: another slot, as the list names it.")
+    @Option(
+            names = "--slot",
+            paramLabel = "TIME",
+            converter = SlotTime.class,
+            description = "With --retry: another slot, as the list names it.")
     private @Nullable Instant slot;
 
     @Option(names = "--pause", paramLabel = "JOB", description = "Skip the slots of the job until it is resumed.")
@@ -106,9 +127,7 @@ public final class JobsCommand implements Callable<Integer> {
     private int show(OpenStore open) throws ExecutionException, InterruptedException {
         try {
             if (history != null) {
-                List<NumberedRun> runs =
-                        Jobs.of(open.store(), name).history(history).get();
-                output.print(runs.stream().map(RunRows::fields).toList(), () -> RunRows.lines(runs));
+                printHistory(Jobs.of(open.store(), name), history);
                 return ExitCode.OK;
             }
             Jobs all = Jobs.of(open.store(), name);
@@ -125,11 +144,8 @@ public final class JobsCommand implements Callable<Integer> {
                         job.failures() == 0 && job.running().isEmpty()
                                 ? new UnfinishedSlots(List.of(), 0, false)
                                 : all.unfinished(job.name()).get();
-                shown.add(new JobRows.Shown(
-                        job,
-                        state(open.store(), job, each.getValue()),
-                        unfinished,
-                        each.getValue().size()));
+                shown.add(
+                        new JobRows.Shown(job, state(open.store(), job, each.getValue()), unfinished, each.getValue()));
             }
             output.print(
                     shown.stream().map(JobRows::fields).toList(),
@@ -143,6 +159,22 @@ public final class JobsCommand implements Callable<Integer> {
             }
             throw failed;
         }
+    }
+
+    private void printHistory(Jobs jobs, String job) throws ExecutionException, InterruptedException {
+        List<NumberedRun> shown = jobs.history(job).get();
+        List<RunRows.Row> rows = new ArrayList<>();
+        List<JobStatus> itsPartitions = jobs.partitions(job).get();
+        for (JobStatus partition : itsPartitions) {
+            jobs.history(partition.name()).get().stream()
+                    .filter(shown::contains)
+                    .forEach(run -> rows.add(new RunRows.Row(partition.name(), run)));
+        }
+        rows.sort(Comparator.comparingInt(row -> shown.indexOf(row.numbered())));
+        if (itsPartitions.isEmpty()) {
+            shown.forEach(run -> rows.add(new RunRows.Row(null, run)));
+        }
+        output.print(rows.stream().map(RunRows::fields).toList(), () -> RunRows.lines(rows));
     }
 
     private int no(OpenStore open, String why) {
@@ -190,12 +222,11 @@ public final class JobsCommand implements Callable<Integer> {
     }
 
     private String state(LeaseStore opened, JobStatus job, List<JobStatus> itsPartitions) {
-        if (job.running().isPresent()) {
-            JobStatus running = itsPartitions.stream()
-                    .filter(each -> each.running().isPresent())
-                    .findFirst()
-                    .orElse(job);
-            RunState run = Holders.stateOfRun(opened, new KeyLayout.Job(name, running.name()));
+        Optional<JobStatus> running = (itsPartitions.isEmpty() ? List.of(job) : itsPartitions)
+                .stream().filter(each -> each.running().isPresent()).findFirst();
+        if (running.isPresent()) {
+            RunState run = Holders.stateOfRun(
+                    opened, new KeyLayout.Job(name, running.get().name()));
             return run.name().toLowerCase(Locale.ROOT);
         } else if (job.runRequested()) {
             return "requested";

@@ -8,21 +8,25 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** The history of a job, as {@code mandate jobs} prints it. */
 final class RunRows {
+    /** @param partition null for a job without partitions */
+    record Row(@Nullable String partition, NumberedRun numbered) {}
+
     private RunRows() {}
 
-    static List<String> lines(List<NumberedRun> runs) {
+    static List<String> lines(List<Row> runs) {
         return Table.lines(
                 List.of("RUN", "SLOT", "ATTEMPT", "INSTANCE", "TOOK", "RESULT", "FAILURE"),
                 runs.stream().map(RunRows::row).toList());
     }
 
-    private static List<String> row(NumberedRun numbered) {
-        JobRun run = numbered.run();
+    private static List<String> row(Row row) {
+        JobRun run = row.numbered.run();
         return List.of(
-                Long.toString(numbered.number()),
+                (row.partition == null ? "" : Fields.printable(row.partition) + "/") + row.numbered.number(),
                 run.slot().truncatedTo(ChronoUnit.MILLIS).toString(),
                 run.requested() ? "requested" : Integer.toString(run.attempt()),
                 orDash(run.candidate()),
@@ -43,10 +47,10 @@ final class RunRows {
         return run.result().name().toLowerCase(Locale.ROOT);
     }
 
-    static Fields fields(NumberedRun numbered) {
-        JobRun run = numbered.run();
-        return new Fields()
-                .with("run", numbered.number())
+    static Fields fields(Row row) {
+        JobRun run = row.numbered.run();
+        return (row.partition == null ? new Fields() : new Fields().with("partition", row.partition))
+                .with("run", row.numbered.number())
                 .with("slot", run.slot().toString())
                 .with("requested", run.requested())
                 .with("attempt", run.attempt())

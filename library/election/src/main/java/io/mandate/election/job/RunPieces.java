@@ -135,7 +135,8 @@ final class RunPieces implements Pieces {
                 // JDBC ignores an interruption, so a hand-over would otherwise wait for all pieces.
                 throw new InterruptedException();
             } else if (RunSignals.of(run).filter(RunSignals::yields).isPresent()) {
-                throw new GuardException("partition '" + run.job() + "' goes on with another instance", null);
+                throw new GuardException(
+                        "partition '" + run.job() + "' leaves this instance, and its slot goes on later", null);
             }
             steps.run(idOf("piece", name));
             unfinished.remove(name);

@@ -143,7 +143,7 @@ final class ScheduledRun {
             String failure = "interrupted after " + job.settings.timeLimit().orElseThrow();
             ended = JobRuns.ended(worked, now, JobRun.Result.TIMED_OUT, failure);
         } else if ((drained || signals.hasYielded()) && stopped) {
-            String why = drained ? DRAINED : "its partition has moved to another instance";
+            String why = drained ? DRAINED : "its partition leaves this instance";
             ended = JobRuns.ended(worked, Optional.empty(), JobRun.Result.CUT_OFF, why);
         } else if (thrown == null) {
             ended = JobRuns.ended(worked, now, JobRun.Result.SUCCEEDED, "");

@@ -51,8 +51,8 @@ final class PartitionedJobs {
                         .filter(IllegalStateException.class::isInstance)
                         .map(refused -> new MandateConfigurationException(
                                 (IllegalStateException) refused,
-                                "Pause and resume the job in the console, by the actuator, or by 'mandate jobs "
-                                        + election + " --pause " + job.name() + "'. Or restore the partitions of "
+                                "Take those steps in the console, by the actuator, or by 'mandate jobs " + election
+                                        + " --pause " + job.name() + "' and --resume. Or restore the partitions of "
                                         + ClassUtils.getQualifiedMethodName(job.method()) + ".")))
                 .completeOnTimeout(Optional.empty(), STORE_SECONDS_MAX, TimeUnit.SECONDS);
     }
