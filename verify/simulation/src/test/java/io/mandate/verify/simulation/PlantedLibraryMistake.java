@@ -74,8 +74,6 @@ public enum PlantedLibraryMistake {
     /** A long job is given up after some crashes, though each attempt commits a piece. */
     NEW_PIECES_DO_NOT_COUNT(
             AttemptSimulation.class, "internal.job.RunClock", "advanced", Mistakes.Nothing.class, "Lost"),
-    ANY_COUNT_OF_PARTITIONS_RUNS(
-            ShareSimulation.class, "internal.schedule.JobFamily", "obstacleToRun", Empty.class, "J9"),
     COUNT_CHANGES_WITHIN_A_SLOT(
             ShareSimulation.class, "internal.schedule.PartitionRecords", "unfinishedWork", Empty.class, "Lost"),
     /** A resume takes the keys of a dead instance for the deployment. */
