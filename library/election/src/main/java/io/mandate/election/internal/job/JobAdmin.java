@@ -301,14 +301,19 @@ public final class JobAdmin {
                         .thenApply(result -> entry.isPresent()));
     }
 
+    /**
+     * Deletes the listing last, because that makes a leader read the record. If a leader has written the record again
+     * meanwhile, the job gets its listing back.
+     */
     public CompletableFuture<Void> forget(String job) {
         JobKeys keys = keys(job);
         return existing(keys)
-                .thenCompose(record -> store.read(keys.listing())
-                        .thenCompose(
-                                listing -> listing.map(this::delete).orElse(CompletableFuture.completedStage(false)))
-                        .thenCompose(unlisted -> delete(record)))
-                .thenAccept(deleted -> {});
+                .thenCompose(this::delete)
+                .thenCompose(deleted -> store.read(keys.listing()))
+                .thenCompose(listing -> listing.map(this::delete).orElse(CompletableFuture.completedStage(false)))
+                .thenCompose(unlisted -> store.read(keys.record()))
+                .thenCompose(again -> again.isEmpty() ? CompletableFuture.completedStage(false) : touch(keys.listing()))
+                .thenAccept(done -> {});
     }
 
     private CompletionStage<Boolean> delete(Entry entry) {
