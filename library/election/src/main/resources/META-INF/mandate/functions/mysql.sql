@@ -104,7 +104,7 @@ BEGIN
   CALL mandate_internal_term(term, own_token, own_writer, since, lock_millis, own_election);
   SET is_owner = last_token <= 0 OR LENGTH(last_election) = 0 OR HEX(last_election) = HEX(own_election);
   SET former = SUBSTRING_INDEX(SUBSTRING_INDEX(term, '.', 9), '.', -1);
-  WHILE NOT is_owner AND since > last_token AND former <> '' DO
+  WHILE NOT is_owner AND since > last_token AND former <> SPACE(0) DO
     -- 2f is a slash: the name is the former one, or below it.
     SET is_owner = CONCAT(LOWER(HEX(last_election)), '2f') LIKE CONCAT(SUBSTRING_INDEX(former, '-', 1), '2f%');
     SET former = SUBSTRING(former, LENGTH(SUBSTRING_INDEX(former, '-', 1)) + 2);
@@ -131,7 +131,7 @@ CREATE PROCEDURE mandate_internal_look(name LONGTEXT CHARACTER SET utf8mb4 COLLA
   OUT its_election LONGTEXT CHARACTER SET utf8mb4 COLLATE utf8mb4_bin, OUT its_token BIGINT, OUT its_version BIGINT)
 SQL SECURITY INVOKER
 BEGIN
-  DECLARE CONTINUE HANDLER FOR NOT FOUND SET its_election = '', its_token = 0, its_version = 0;
+  DECLARE CONTINUE HANDLER FOR NOT FOUND SET its_election = SPACE(0), its_token = 0, its_version = 0;
   IF is_dirty THEN
     SET TRANSACTION ISOLATION LEVEL READ UNCOMMITTED;
   ELSE
@@ -529,7 +529,7 @@ BEGIN
     END IF;
   END;
   INSERT INTO mandate_operation (resource, operation_id, operation_number, token, recorded_millis, result)
-    VALUES (name, operation, lower_number, 0, 0, ''), (name, ' bracket', upper_number, 0, 0, '');
+    VALUES (name, operation, lower_number, 0, 0, SPACE(0)), (name, ' bracket', upper_number, 0, 0, SPACE(0));
   CALL mandate_internal_next(name, lower_number, latest, its_millis, its_id);
   IF latest = upper_number THEN
     SET latest = 0;
@@ -579,7 +579,7 @@ BEGIN
     SET base = (IF(days < 6, 236 + 24 * days, 351 + days) * 512 + 330) << 42;
     INSERT INTO mandate_operation (resource, operation_id, operation_number, token, recorded_millis, result)
       VALUES (name, operation, latest, CAST(SUBSTRING_INDEX(SUBSTRING_INDEX(term, '.', 2), '.', -1) AS SIGNED),
-        base + now_millis, '');
+        base + now_millis, SPACE(0));
     IF may_delete THEN
       CALL mandate_internal_purge(name, base, now_millis - days * 86400000, latest);
     ELSE
@@ -610,6 +610,6 @@ BEGIN
     CALL mandate_internal_fail(4,
       CONCAT_WS(' ', 'call mandate_result once, after mandate_once has begun the operation', operation));
   END IF;
-  UPDATE mandate_operation SET result = COALESCE(given, '') WHERE resource = name AND operation_id = operation;
+  UPDATE mandate_operation SET result = COALESCE(given, SPACE(0)) WHERE resource = name AND operation_id = operation;
 END
 //

@@ -86,6 +86,27 @@ BEGIN
 END $$
 //
 
+-- Whether a successor may end this session. Pgpool-II takes that for a shutdown, and fails over to a standby. No
+-- function can see Pgpool-II, so on a server with a standby the session has to say that it does not use it.
+CREATE OR REPLACE FUNCTION mandate_internal_may_be_ended() RETURNS boolean LANGUAGE plpgsql AS $$
+DECLARE
+  said text := lower(coalesce(current_setting('mandate.pgpool', true), ''));
+BEGIN
+  IF said IN ('on', 'true', 'off', 'false') THEN
+    RETURN said IN ('off', 'false');
+  ELSIF said <> '' THEN
+    RAISE EXCEPTION 'the setting mandate.pgpool is %, and neither on nor off', quote_literal(left(said, 60))
+      USING ERRCODE = 'MN004', HINT = 'Set it to off if this session does not come through Pgpool-II.';
+  ELSIF NOT has_function_privilege('pg_catalog.pg_stat_get_wal_senders()', 'EXECUTE')
+      OR NOT has_function_privilege('pg_catalog.pg_get_replication_slots()', 'EXECUTE') THEN
+    RETURN false;
+  END IF;
+  RETURN NOT EXISTS (SELECT FROM pg_catalog.pg_stat_get_wal_senders() sender
+    FULL JOIN pg_catalog.pg_get_replication_slots() slot ON slot.active_pid = sender.pid
+    WHERE slot.slot_type IS DISTINCT FROM 'logical');
+END $$
+//
+
 -- As TagBudget: a transaction tags its first 8 resources, then the batches of its first 4 terms, and then nothing.
 CREATE OR REPLACE FUNCTION mandate_internal_tag(tag bigint[], own record, origin bigint) RETURNS void
 LANGUAGE plpgsql AS $$
@@ -116,6 +137,30 @@ BEGIN
   RAISE SQLSTATE 'MN999';
 EXCEPTION WHEN SQLSTATE 'MN999' OR insufficient_privilege THEN
   RETURN is_free IS NOT TRUE;
+END $$
+//
+
+-- Ends a tagged transaction's session. It is found again, because a pool may have lent its backend to another client
+-- since. After SET ROLE, only the login may have the right; the exception restores the role.
+CREATE OR REPLACE FUNCTION mandate_internal_end(id text, low_key bigint, token bigint) RETURNS void
+LANGUAGE plpgsql AS $$
+BEGIN
+  FOR as_login IN 0..1 LOOP
+    BEGIN
+      IF as_login = 1 THEN
+        PERFORM set_config('role', 'none', true);
+      END IF;
+      PERFORM pg_terminate_backend(pid) FROM pg_locks WHERE virtualtransaction = id AND pid > 0
+        AND locktype = 'advisory' AND classid::bigint = low_key AND objid::bigint = token & 4294967295;
+      RAISE SQLSTATE 'MN999';
+    EXCEPTION WHEN SQLSTATE 'MN999' THEN
+      RETURN;
+    WHEN insufficient_privilege THEN
+      IF as_login = 1 OR current_setting('role') = 'none' THEN
+        RAISE;
+      END IF;
+    END;
+  END LOOP;
 END $$
 //
 
@@ -153,9 +198,7 @@ BEGIN
       is_waiting := is_waiting OR clock_timestamp() < grace_end;
       CONTINUE WHEN is_waiting;
       BEGIN
-        -- The transaction is found again, because a pool may have lent its backend to another client since.
-        PERFORM pg_terminate_backend(pid) FROM pg_locks WHERE virtualtransaction = other.id AND pid > 0
-          AND locktype = 'advisory' AND classid::bigint = tag[2] AND objid::bigint = other.token & 4294967295;
+        PERFORM mandate_internal_end(other.id, tag[2], other.token);
         RAISE NOTICE 'ended the transaction of the stale token % on %', other.token, resource;
       EXCEPTION WHEN insufficient_privilege THEN
         RAISE WARNING 'the transaction of the stale token % blocks %: %', other.token, resource, SQLERRM
@@ -190,11 +233,15 @@ DECLARE
   tag bigint[] := mandate_internal_keys(name);
   origin bigint := ((own.election_hash * 2654435769::numeric % 4294967296)::bigint & -16384) | (own.writer >> 25);
   timeout text := current_setting('lock_timeout');
+  may_be_ended boolean := mandate_internal_may_be_ended();
   batch bigint[];
   fence record;
   is_held boolean;
 BEGIN
-  PERFORM mandate_internal_tag(tag, own, origin);
+  -- No guard ends a transaction without a tag.
+  IF may_be_ended THEN
+    PERFORM mandate_internal_tag(tag, own, origin);
+  END IF;
   SELECT election, token, version INTO fence FROM mandate_fence WHERE resource = name FOR NO KEY UPDATE SKIP LOCKED;
   IF FOUND THEN
     RETURN fence;
@@ -209,6 +256,10 @@ BEGIN
     is_held := FOUND;
     IF is_held THEN
       PERFORM mandate_internal_admit(name, own, fence);
+    END IF;
+    IF fence.token < own.token AND NOT may_be_ended AND NOT mandate_internal_is_tagged(tag, own) THEN
+      RAISE WARNING 'a transaction blocks %, and is not ended, because it may come through Pgpool-II', name
+        USING HINT = 'Without Pgpool-II, set mandate.pgpool to off. With it, set idle_in_transaction_session_timeout.';
     END IF;
     IF is_held OR mandate_internal_is_tagged(tag, own) THEN
       PERFORM mandate_internal_evict(name, own, tag, origin);

@@ -140,7 +140,7 @@ final class MySqlMarks implements SessionMarks {
     /** FOR UPDATE makes a proxy ask the primary. */
     private static List<Held> held(FenceTable table, long stamp) throws SQLException {
         String prefix = Sql.of("SELECT ")
-                .plus(name(table, Sql.of("?", stamp), Sql.of("''")))
+                .plus(name(table, Sql.of("?", stamp), Sql.of(Sql.EMPTY_ON_MYSQL)))
                 .rows(table.connection(), Sql.UNTIMED, row -> row.getString(1))
                 .get(0);
         String name = "CONCAT(?, high.digit * " + ROOT_OF_SLOTS + " + low.digit)";

@@ -44,8 +44,8 @@ record MySqlOperations(OperationTable table, boolean brackets) {
         long upper = Long.MAX_VALUE - pair;
         boolean isNew = Sql.of("INSERT IGNORE INTO " + table.name())
                         .plus(" (resource, operation_id, operation_number, token, recorded_millis, result) VALUES")
-                        .plus(" (?, ?, ?, 0, 0, ''),", table.resource(), operationId, lower)
-                        .plus(" (?, ?, ?, 0, 0, '')", table.resource(), UPPER, upper)
+                        .plus(" (?, ?, ?, 0, 0, " + Sql.EMPTY_ON_MYSQL + "),", table.resource(), operationId, lower)
+                        .plus(" (?, ?, ?, 0, 0, " + Sql.EMPTY_ON_MYSQL + ")", table.resource(), UPPER, upper)
                         .write(table.connection(), table.fence().timeout())
                 == 2;
         Found found;

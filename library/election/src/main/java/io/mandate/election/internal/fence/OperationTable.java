@@ -77,7 +77,16 @@ record OperationTable(FenceTable fence, String name) {
         return Sql.of("INSERT INTO " + name + " (" + dialect().resource())
                 .plus(", operation_id, operation_number, token, recorded_millis, result)")
                 .plus(" VALUES (?, ?, ?, ?, ?, ", resource(), operationId, number, token, recordedMillis)
-                .plus(dialect() == Dialect.H2 ? "COALESCE(?, CHR(0)))" : "?)", result);
+                .plus(resultValue() + ")", result);
+    }
+
+    /** Some modes of H2 and MariaDB make NULL of an empty parameter, which the column refuses. */
+    String resultValue() {
+        return switch (dialect()) {
+            case H2 -> "COALESCE(?, CHR(0))";
+            case MYSQL -> "COALESCE(?, " + Sql.EMPTY_ON_MYSQL + ")";
+            default -> "?";
+        };
     }
 
     /** Reads the result from the columns {@code operation_id, result, resource}; null if no operation was found. */

@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 
@@ -184,20 +185,39 @@ final class PostgresEviction {
                 .plus(" GROUP BY virtualtransaction HAVING count(DISTINCT classid::bigint) = 3");
     }
 
+    private static void end(FenceTable table, Term term, Tagged predecessor) throws SQLException {
+        String refusal = "";
+        for (String termination : PostgresServer.TERMINATIONS) {
+            Optional<String> refused = end(table, term, predecessor, termination);
+            if (refused.isEmpty()) {
+                return;
+            }
+            refusal = refused.get();
+        }
+        Eviction.warnOnce(
+                table,
+                refusal,
+                "GRANT pg_signal_backend to this role, or let all candidates log in as one role; only a superuser"
+                        + " can end a superuser's session; until then a frozen leader blocks its successor");
+    }
+
     /**
      * One statement finds the transaction again and ends its backend, because a pool may have lent the backend to
-     * another client since the check. The savepoint keeps a refusal from aborting this transaction.
+     * another client since the check. The savepoint keeps a refusal from aborting this transaction, and restores the
+     * role. Returns the server's refusal, if there is one.
      */
-    private static void end(FenceTable table, Term term, Tagged predecessor) throws SQLException {
+    private static Optional<String> end(FenceTable table, Term term, Tagged predecessor, String termination)
+            throws SQLException {
         long staleToken = predecessor.fence().token();
         Sql terminate = Sql.of(
-                "SELECT pid, pg_terminate_backend(pid) FROM pg_catalog.pg_locks WHERE virtualtransaction = ?"
+                "SELECT pid, " + termination + " FROM pg_catalog.pg_locks WHERE virtualtransaction = ?"
                         + " AND locktype = 'advisory' AND classid::bigint = ? AND objid::bigint = ? AND pid > 0",
                 predecessor.transaction(),
                 predecessor.lowKey(),
                 staleToken & PostgresTag.HALF);
         Connection connection = table.connection();
         Savepoint before = connection.setSavepoint();
+        Optional<String> refusal = Optional.empty();
         try {
             for (long pid : terminate.rows(connection, table.timeout(), row -> row.getLong(1))) {
                 Eviction.logEnded(table, term, staleToken, pid);
@@ -206,13 +226,10 @@ final class PostgresEviction {
             if (!SqlFailures.isNotAllowed(failure)) {
                 throw failure;
             }
-            connection.rollback(before);
-            Eviction.warnOnce(
-                    table,
-                    SqlFailures.summary(failure),
-                    "GRANT pg_signal_backend to this role, or let all candidates log in as one role; only a superuser"
-                            + " can end a superuser's session; until then a frozen leader blocks its successor");
+            refusal = Optional.of(SqlFailures.summary(failure));
         }
+        connection.rollback(before);
         connection.releaseSavepoint(before);
+        return refusal;
     }
 }

@@ -145,18 +145,22 @@ final class PostgresMarks implements SessionMarks {
                     + " idle_in_transaction_session_timeout and idle_session_timeout, or connect directly and delete"
                     + " the row '" + PostgresServer.PGPOOL_ROW + "' of " + table.name());
         }
-        try {
-            var unused = Sql.of(SELECT + "pg_terminate_backend(pid)")
-                    .plus(locks(table, stamp))
-                    .rows(connection, table.timeout(), row -> row.getBoolean(1));
-            return Optional.empty();
-        } catch (SQLException failure) {
-            if (!SqlFailures.isNotAllowed(failure)) {
-                throw failure;
+        String refusal = "";
+        for (String termination : PostgresServer.TERMINATIONS) {
+            try {
+                var unused = Sql.of(SELECT + termination)
+                        .plus(locks(table, stamp))
+                        .rows(connection, table.timeout(), row -> row.getBoolean(1));
+                return Optional.empty();
+            } catch (SQLException failure) {
+                if (!SqlFailures.isNotAllowed(failure)) {
+                    throw failure;
+                }
+                refusal = SqlFailures.summary(failure);
             }
-            return Optional.of(SqlFailures.summary(failure) + "; GRANT pg_signal_backend to this role, or let all"
-                    + " instances log in as one role; only a superuser can end a superuser's session");
         }
+        return Optional.of(refusal + "; GRANT pg_signal_backend to this role, or let all instances log in as one role;"
+                + " only a superuser can end a superuser's session");
     }
 
     private static Sql locks(FenceTable table, long stamp) {

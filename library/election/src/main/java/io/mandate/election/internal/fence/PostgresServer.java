@@ -11,6 +11,7 @@ import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,14 @@ public record PostgresServer(boolean isPostgres, boolean showsLocks, Route route
     /** Why no session is ended on the route {@link Route#UNKNOWN}. */
     static final String ROUTE_UNKNOWN =
             "the connection does not unwrap to PostgreSQL's driver, which can check for Pgpool-II";
+
+    /**
+     * The expressions that end the backend {@code pid}, to be tried in turn. A session belongs to its login, so after
+     * {@code SET ROLE} only the login may have the right. The second one changes the role until the transaction ends.
+     */
+    static final List<String> TERMINATIONS = List.of(
+            "pg_terminate_backend(pid)",
+            "CASE WHEN set_config('role', 'none', true) IS NOT NULL THEN pg_terminate_backend(pid) END");
 
     /** Whether Pgpool-II is between the application and the server, and how it reacts when a session is terminated. */
     enum Route {

@@ -29,8 +29,11 @@ public record MySqlSession(boolean isWritable, @Nullable Boolean isInTransaction
     private static final Map<Connection, String> URLS = Collections.synchronizedMap(new WeakHashMap<>());
     private static final Recent<String, Boolean> LOGS_STATEMENTS = new Recent<>(256);
 
-    /** Only MariaDB has the second variable, and executes the comment. FOR UPDATE makes a proxy ask the primary. */
-    private static final Sql QUESTION = Sql.of("SELECT @@read_only, -1 /*M! + 1 + @@in_transaction */ FOR UPDATE");
+    /** FOR UPDATE makes a proxy ask the primary. */
+    private static final Sql QUESTION = Sql.of("SELECT @@read_only, -1 FOR UPDATE");
+
+    /** Only MariaDB has the second variable. An executable comment for it would pin the connection on RDS Proxy. */
+    private static final Sql QUESTION_TO_MARIADB = Sql.of("SELECT @@read_only, @@in_transaction FOR UPDATE");
 
     /** Asks by one request, which begins neither a transaction nor a snapshot. */
     public static MySqlSession of(Connection connection) throws SQLException {
@@ -40,8 +43,12 @@ public record MySqlSession(boolean isWritable, @Nullable Boolean isInTransaction
                 // MySQL tells by a flag in each answer.
                 row.getLong(2) >= 0
                         ? Boolean.valueOf(row.getLong(2) > 0)
-                        : DriverInternals.isInTransaction(connection));
-        return QUESTION.rows(connection, Sql.UNTIMED, reader).get(0);
+                        : DriverInternals.hasBegunTransaction(connection));
+        boolean isMariaDb = String.valueOf(connection.getMetaData().getDatabaseProductVersion())
+                .contains("MariaDB");
+        return (isMariaDb ? QUESTION_TO_MARIADB : QUESTION)
+                .rows(connection, Sql.UNTIMED, reader)
+                .get(0);
     }
 
     /** Throws unless the server {@link #isWritable}. */

@@ -22,6 +22,9 @@ public record Sql(String text, List<Object> parameters) {
     /** For a statement that cannot wait for a lock. A timeout costs a timer in most drivers. */
     public static final Duration UNTIMED = Duration.ZERO;
 
+    /** The empty text on MySQL and MariaDB. With MariaDB's {@code EMPTY_STRING_IS_NULL}, the literal is NULL. */
+    public static final String EMPTY_ON_MYSQL = "SPACE(0)";
+
     private interface Execution<T> {
         T run(PreparedStatement statement) throws SQLException;
     }
@@ -59,6 +62,8 @@ public record Sql(String text, List<Object> parameters) {
     public <T> List<T> rowsOfAll(Connection connection, Reader<T> reader) throws SQLException {
         return run(connection, text, UNTIMED, statement -> {
             List<T> rows = new ArrayList<>();
+            // With PostgreSQL's defaultRowFetchSize, a query would be a cursor, which the next statement may close.
+            statement.setFetchSize(0);
             boolean hasRows = statement.execute();
             while (hasRows || statement.getUpdateCount() >= 0) {
                 if (hasRows) {

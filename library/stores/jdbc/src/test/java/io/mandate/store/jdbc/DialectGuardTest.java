@@ -66,6 +66,34 @@ class DialectGuardTest {
         }
     }
 
+    @Nested
+    @Tag("integration")
+    @Tag("servers")
+    class PostgresWithCursors extends On {
+        PostgresWithCursors() {
+            super(Server.at(Server.POSTGRESQL.url() + "&defaultRowFetchSize=1"));
+        }
+
+        @Override
+        protected boolean overtakesFrozenWriter() {
+            return true;
+        }
+    }
+
+    @Nested
+    @Tag("integration")
+    @Tag("servers")
+    class MariaDbWithoutEmptyTexts extends On {
+        MariaDbWithoutEmptyTexts() {
+            super(Server.at(Server.MARIADB.url() + GuardSettingsTest.EMPTY_IS_NULL));
+        }
+
+        @Override
+        protected boolean overtakesFrozenWriter() {
+            return true;
+        }
+    }
+
     /** The driver then counts the rows that have changed, and not those that match. */
     @Nested
     @Tag("integration")

@@ -93,6 +93,35 @@ class GuardProxiesTest {
     }
 
     @Test
+    void functionsThatWereInstalledPastPgpoolEndOnlyASessionThatSaysItIsDirect() throws Exception {
+        PostgresReplicas servers = new PostgresReplicas();
+        try (GuardedDatabase terms = new GuardedDatabase("PostgreSQL");
+                Pgpool pgpool = new Pgpool(servers);
+                Connection pooled = DriverManager.getConnection(pgpool.url("postgres"));
+                Connection direct = servers.primary().getConnection();
+                Connection script = servers.primary().getConnection()) {
+            GuardFunctions.install(servers.primary());
+            Queries.execute(script, "SET lock_timeout = '200ms'");
+            Queries.execute(direct, "SET mandate.pgpool = off");
+            FunctionGuard.begin(pooled, "pooled", TermText.of(terms.term(1)));
+            FunctionGuard.begin(direct, "direct", TermText.of(terms.term(1)));
+
+            assertWaits(servers.primary(), "pooled", terms);
+            assertThatThrownBy(() -> FunctionGuard.begin(script, "pooled", TermText.of(terms.term(2))))
+                    .hasMessageContaining("lock timeout");
+            script.rollback();
+            Queries.execute(script, "SET lock_timeout = 0");
+            FunctionGuard.begin(script, "direct", TermText.of(terms.term(2)));
+
+            pooled.commit();
+            assertThatThrownBy(direct::commit).isInstanceOf(SQLException.class);
+            assertThat(pgpool.hasDetachedServer()).isFalse();
+        } finally {
+            servers.end();
+        }
+    }
+
+    @Test
     void anIsolationLevelDoesNotStayOnTheSessionsOfAPooler() throws SQLException {
         try (GuardedDatabase database = new GuardedDatabase("PostgreSQL")) {
             for (String url : List.of(database.url, database.url + "&autosave=always")) {

@@ -31,13 +31,19 @@ final class GuardedDatabase implements AutoCloseable {
 
     /** Takes a product, and " functions" after it if those are to be used. */
     GuardedDatabase(String way) throws SQLException {
+        this(way, "");
+    }
+
+    /** @param settings appended to the URL */
+    GuardedDatabase(String way, String settings) throws SQLException {
         isPostgres = way.startsWith("PostgreSQL");
         usesFunctions = way.endsWith(" functions");
         server = isPostgres ? Server.POSTGRESQL : way.startsWith("MariaDB") ? Server.MARIADB : Server.MYSQL;
         Server.execute(server.url(), "CREATE SCHEMA " + name);
-        url = isPostgres
-                ? server.url() + "&currentSchema=" + name
-                : server.url().replaceFirst("/\\w+\\?", "/" + name + "?");
+        url = (isPostgres
+                        ? server.url() + "&currentSchema=" + name
+                        : server.url().replaceFirst("/\\w+\\?", "/" + name + "?"))
+                + settings;
         if (usesFunctions) {
             GuardFunctions.install(Server.at(url));
         } else {
