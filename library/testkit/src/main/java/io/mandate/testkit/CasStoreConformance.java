@@ -2,6 +2,7 @@ package io.mandate.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Watch;
 import io.mandate.election.store.records.CasStore;
@@ -164,6 +165,21 @@ public abstract class CasStoreConformance implements ConformanceSuite {
                     .extracting(VersionedRecord::content)
                     .isEqualTo("content " + i);
         }
+    }
+
+    @Test
+    void aListOfTheExistingRecordsHasEachAcknowledgedOneOfItsPrefix() {
+        boolean isUnsupported = get(store.existing("test/")
+                .handle((names, failure) ->
+                        failure != null && Causes.unwrap(failure) instanceof UnsupportedOperationException));
+        Assumptions.assumeFalse(isUnsupported, "the store does not list its records");
+        String name = freshName();
+        String ofOtherKind = freshName().replace("test/", "tests/");
+        create(ofOtherKind, "first");
+        create(name, "first");
+
+        assertThat(get(other.existing("test/"))).contains(name).allMatch(found -> found.matches("test/\\d+"));
+        assertThat(get(other.existing("unused/"))).isEmpty();
     }
 
     @Test

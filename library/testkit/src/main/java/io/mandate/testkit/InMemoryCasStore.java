@@ -6,12 +6,14 @@ import io.mandate.election.store.records.CasGuarantees;
 import io.mandate.election.store.records.CasStore;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * An in-memory {@link CasStore} with any number of connections. It counts requests, so that a test can measure the
@@ -150,6 +152,14 @@ public class InMemoryCasStore implements CasStore {
             shared.reads.incrementAndGet();
             shared.recordsRead.addAndGet(names.size());
             return names.stream().map(this::find).toList();
+        });
+    }
+
+    @Override
+    public CompletionStage<Set<String>> existing(String prefix) {
+        return ask(() -> {
+            shared.reads.incrementAndGet();
+            return names().stream().filter(name -> name.startsWith(prefix)).collect(Collectors.toSet());
         });
     }
 

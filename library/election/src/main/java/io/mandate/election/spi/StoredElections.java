@@ -6,6 +6,7 @@ import io.mandate.election.TermRecord;
 import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.history.TermHistory;
 import io.mandate.election.internal.origin.Clearance;
+import io.mandate.election.internal.origin.MoveRecord;
 import io.mandate.election.internal.origin.Origins;
 import io.mandate.election.internal.queue.ElectionQueue;
 import io.mandate.election.internal.queue.Names;
@@ -105,6 +106,19 @@ public final class StoredElections {
         return Origins.readOrNone(store)
                 .thenApply(origins -> origins.transits().stream()
                         .anyMatch(transit -> transit.move().equals(move)));
+    }
+
+    /**
+     * Reads the names that a move has brought to the store. The result is empty if the store's moves cannot be read.
+     *
+     * @since 0.1
+     */
+    public static CompletionStage<List<String>> namesMovedBy(LeaseStore store, String move) {
+        return Origins.readOrNone(store)
+                .thenApply(origins -> origins.moves().stream()
+                        .map(MoveRecord::election)
+                        .filter(election -> origins.wasMade(election, move))
+                        .toList());
     }
 
     /**

@@ -60,7 +60,7 @@ public interface LeaseStore extends AutoCloseable {
      * Finds the keys that begin with one of the prefixes, including the keys that have further slashes. A move uses
      * this method to find the locks that are held. It may be slow, and it is not linearizable: the result has every key
      * that exists throughout the call, in any order, and may have keys whose lease has ended. Only a result of at least
-     * {@value #LIST_MAX} entries may be incomplete.
+     * {@value #LIST_MAX} entries may be incomplete. A caller that no longer needs the result may cancel the stage.
      *
      * <p>By default this method calls {@link #list}, so a store whose lists omit keys must override it. A store that
      * wraps another store must forward it. The default stage fails with an {@link UnsupportedOperationException} if

@@ -3,6 +3,7 @@ package io.mandate.election.internal.jobmachine;
 import io.mandate.election.internal.time.Moment;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The leader is <em>outranked</em> if another candidate waits for it to become idle, such as one that requests a
  * hand-over or has a larger weight. That interrupts no run, unlike the urgent claim of a higher priority at the same
- * weight. The jobs finish what was due when the hand-over began. For as long as that takes, the other jobs go on; then
- * the candidate resigns.
+ * weight. Each job finishes one run that was due when the hand-over began, and leaves any backlog to the successor. For
+ * as long as that takes, the other jobs go on; then the candidate resigns.
  *
  * <p>Once the candidate resigns, no run begins. But a run that ignores its interruption keeps the term, and must not
  * stop all other jobs with it: they go on while it is stuck.
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>Following</td><td>none</td><td>term began</td><td>Leading</td><td></td></tr>
  *   <tr><td>Leading</td><td>all</td><td>outranked</td><td>Outranked</td><td></td></tr>
  *   <tr><td>Outranked</td><td>all</td><td>tick: the term has its minimum length</td><td>Finishing</td><td></td></tr>
- *   <tr><td>Finishing</td><td>those that were due; all while another job has yet to finish one of those</td>
+ *   <tr><td>Finishing</td><td>one of each job that was due; all while another job has yet to finish that run</td>
  *   <td>tick: no job reads or runs</td><td>Resigning</td><td>resign</td></tr>
  *   <tr><td>Outranked, Finishing</td><td></td><td>no longer outranked</td><td>Leading</td><td></td></tr>
  *   <tr><td>Leading, Outranked, Finishing</td><td></td><td>asked to finish</td><td>Resigning</td><td></td></tr>
@@ -51,8 +52,12 @@ final class HandOver {
         /** Another candidate waits, and the term is too young to be handed over. */
         record Outranked(Moment began, Moment until) implements State {}
 
-        /** The jobs finish the runs that were due by {@code since}. */
-        record Finishing(Moment began, Instant since) implements State {}
+        /**
+         * Each job finishes one run that was due by {@code since}.
+         *
+         * @param served the jobs whose work has returned since then
+         */
+        record Finishing(Moment began, Instant since, Set<String> served) implements State {}
 
         /** The term ends as soon as its work has returned. */
         record Resigning() implements State {}
@@ -84,7 +89,9 @@ final class HandOver {
     boolean allows(String job, Instant due) {
         Stream<Job> others = jobs.stream().filter(other -> !other.spec.name().equals(job));
         if (state instanceof State.Finishing finishing) {
-            return !due.isAfter(finishing.since) || others.anyMatch(other -> other.owes(finishing.since));
+            return (!due.isAfter(finishing.since) && !finishing.served.contains(job))
+                    || others.anyMatch(
+                            other -> !finishing.served.contains(other.spec.name()) && other.owes(finishing.since));
         } else if (state instanceof State.Resigning) {
             return others.anyMatch(other -> other.activity() == Activity.STUCK);
         }
@@ -116,6 +123,12 @@ final class HandOver {
         }
     }
 
+    void workReturned(String job) {
+        if (state instanceof State.Finishing finishing) {
+            finishing.served.add(job);
+        }
+    }
+
     void askedToFinish() {
         if (keepsLeading()) {
             transition(new State.Resigning());
@@ -136,7 +149,7 @@ final class HandOver {
     /** Takes as many steps as the work permits, and returns whether the term is to be released. */
     boolean advance(boolean termWorkRuns) {
         if (state instanceof State.Outranked outranked && step.isDue(outranked.until)) {
-            transition(new State.Finishing(outranked.began, step.now().wallTime()));
+            transition(new State.Finishing(outranked.began, step.now().wallTime(), new HashSet<>()));
         }
         if (state instanceof State.Finishing && !any(job -> job == Activity.READING || job.runsInTerm())) {
             transition(new State.Resigning());

@@ -269,6 +269,9 @@ public final class JobsMachine {
 
         @Override
         public void returned(JobsEvent.Returned event) {
+            if (!event.isLate()) {
+                handOver.workReturned(event.job());
+            }
             change(jobs.get(event.job()), job -> job.returned(event, term));
         }
 

@@ -1,6 +1,7 @@
 package io.mandate.election.internal.move;
 
 import io.mandate.election.internal.TermOrigin;
+import io.mandate.election.internal.origin.MovePhase;
 import io.mandate.election.internal.origin.Origins;
 import io.mandate.election.internal.origin.TransitRecord;
 import io.mandate.election.internal.queue.TimedKeys;
@@ -61,7 +62,7 @@ final class Drain {
     private CompletionStage<List<TransitRecord>> draining() {
         return Origins.read(target).thenCompose(here -> {
             List<TransitRecord> transits = move.unfinishedIn(here).stream()
-                    .filter(transit -> here.wasMade(transit.election(), transit.move()))
+                    .filter(transit -> MovePhase.of(Origins.UNKNOWN, here, transit) == MovePhase.DRAINING)
                     .toList();
             return transits.isEmpty()
                     ? CompletableFuture.completedFuture(transits)
@@ -182,6 +183,15 @@ final class Drain {
     /** Names what may still be held in the source, for a message. */
     String describe() {
         return allKnown ? remaining().keySet().stream().limit(LISTED_MAX).collect(Collectors.joining(",")) : "unknown";
+    }
+
+    /** Says what the drain waits for, as {@link SourceHolders#awaited} does. */
+    List<String> awaited() {
+        return holders.awaited();
+    }
+
+    boolean isSearching() {
+        return holders.isSearching();
     }
 
     CompletableFuture<Void> close() {

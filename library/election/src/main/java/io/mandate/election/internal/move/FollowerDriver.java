@@ -2,6 +2,7 @@ package io.mandate.election.internal.move;
 
 import io.mandate.election.internal.loop.Participant;
 import io.mandate.election.internal.loop.RuntimeDriver;
+import io.mandate.election.internal.origin.MovePhase;
 import io.mandate.election.internal.origin.Origins;
 import io.mandate.election.internal.origin.StorePair;
 import io.mandate.election.internal.origin.TransitRecord;
@@ -140,8 +141,12 @@ public final class FollowerDriver {
 
     private void completeMoves(LeaseStore from, Origins inSource, LeaseStore to, Origins inTarget) {
         for (TransitRecord begun : inTarget.transits()) {
-            boolean due = !inTarget.wasMade(begun.election(), begun.move()) || pollsWithoutChange >= POLLS_UNTIL_DRAIN;
-            if (due && inSource.isSourceOf(begun) && inTarget.isUnfinished(begun)) {
+            boolean needsHelp = switch (MovePhase.of(inSource, inTarget, begun)) {
+                case NOT_BEGUN, COPIED, COMPLETE -> false;
+                case SOURCE_CLOSED -> true;
+                case DRAINING -> pollsWithoutChange >= POLLS_UNTIL_DRAIN && inSource.isSourceOf(begun);
+            };
+            if (needsHelp) {
                 NavigableMap<String, String> names = new TreeMap<>();
                 inTarget.transits().stream()
                         .filter(transit -> transit.id() == begun.id())

@@ -2,18 +2,22 @@ package io.mandate.election.internal.move;
 
 import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.TermOrigin;
+import io.mandate.election.internal.origin.MovePhase;
 import io.mandate.election.internal.origin.MoveRecord;
 import io.mandate.election.internal.origin.OriginReader;
 import io.mandate.election.internal.origin.Origins;
 import io.mandate.election.internal.origin.TransitRecord;
 import io.mandate.election.internal.queue.ElectionQueue;
 import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.RequestLimits;
 import io.mandate.election.store.StoreException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -36,6 +40,12 @@ import java.util.stream.Stream;
  * until a {@link Drain} has seen the last one in the source finish.
  */
 final class MoveAttempt {
+    /** Half of a value. The other half is for the locks that are still held. */
+    private static final int HANDED_OVER_BYTES_MAX = LeaseStore.VALUE_BYTES_MAX / 2;
+
+    /** What a line of a transit has besides the name. */
+    private static final int LINE_BYTES = 16;
+
     /** A name in both stores; the sides are equal for a move in place. */
     private record Sides(Side source, Side target) {}
 
@@ -44,18 +54,21 @@ final class MoveAttempt {
     private final MoveSettings move;
     private final Scheduler loop;
     private final long random;
-    private final Runnable closing;
+    private final Consumer<MovePhase> reached;
     private final ElectionHolds holds;
     private final SourceHolders holders;
 
-    /** @param closing called before the source is closed */
-    MoveAttempt(MoveSettings move, Scheduler loop, long random, Runnable closing) {
+    /**
+     * @param holders shared by all attempts of a mover, so that the source is searched only once
+     * @param reached told the phase that the stores show, and each phase before the write that may begin it
+     */
+    MoveAttempt(MoveSettings move, Scheduler loop, long random, SourceHolders holders, Consumer<MovePhase> reached) {
         this.move = move;
         this.loop = loop;
         this.random = random;
-        this.closing = closing;
+        this.reached = reached;
         this.holds = new ElectionHolds(move.target(), loop);
-        this.holders = new SourceHolders(move, loop);
+        this.holders = holders;
     }
 
     /** Returns the names that have arrived by this try; none if all were there. Call {@link #release} afterwards. */
@@ -80,11 +93,21 @@ final class MoveAttempt {
     private CompletionStage<List<NameMove>> move(NavigableMap<String, String> due) {
         return RequestLimits.oneByOne(
                         List.copyOf(due.entrySet()), name -> sides(inTarget(name.getKey()), name.getValue()))
-                .thenCompose(all -> awaitLongHolders(all)
+                .thenCompose(all -> phase().thenCompose(
+                                phase -> phase == MovePhase.SOURCE_CLOSED ? Steps.none() : awaitLongHolders(all))
                         .thenCompose(finished -> holdElections(all))
                         .thenCompose(idle -> RequestLimits.oneByOne(all, MoveAttempt::hold)))
                 .thenApply(this::plan)
                 .thenCompose(names -> write(names).thenApply(written -> names));
+    }
+
+    private CompletionStage<MovePhase> phase() {
+        return Origins.read(move.sourceStore())
+                .thenCombine(Origins.read(move.targetStore()), move::phaseOfDue)
+                .thenApply(phase -> {
+                    reached.accept(phase);
+                    return phase;
+                });
     }
 
     /**
@@ -127,7 +150,8 @@ final class MoveAttempt {
 
     /**
      * A mover that does not follow the move has to wait until the source has drained. So it waits for the present
-     * holders first, while a timeout is still harmless. Elections are held later, and a workload drains as a whole.
+     * holders first, while a timeout is still harmless and the jobs run. Elections are held later, and a workload
+     * drains as a whole.
      */
     private CompletionStage<Void> awaitLongHolders(List<Sides> all) {
         List<Side> sources = all.stream()
@@ -138,8 +162,8 @@ final class MoveAttempt {
             return Steps.none();
         }
         List<String> names = sources.stream().map(Side::name).toList();
-        return holders.find(names)
-                .thenCompose(found -> new Workloads(move.sourceStore()).owning(holders.remaining(), names))
+        CompletionStage<?> search = holders.hasSearched() ? Steps.none() : holders.find(names);
+        return search.thenCompose(found -> new Workloads(move.sourceStore()).owning(holders.remaining(), names))
                 .thenAccept(workloads ->
                         workloads.forEach(workload -> holders.ignore(name -> TermOrigin.isWithin(name, workload))))
                 .thenCompose(ignored -> Steps.forEach(
@@ -200,7 +224,8 @@ final class MoveAttempt {
                         .flatMap(earlier -> held.to.origins().moveOf(target.name()))
                         .map(MoveRecord::name)
                         .orElse(""),
-                source.equals(target) ? TransitRecord.Held.NONE : TransitRecord.Held.ALL);
+                source.equals(target) ? TransitRecord.Held.NONE : TransitRecord.Held.ALL,
+                source.equals(target) ? List.of() : listable(held.from.led()));
         MoveRecord arrival = Counters.arrival(
                 transit,
                 held.to.origins(),
@@ -212,9 +237,20 @@ final class MoveAttempt {
         return new NameMove(source, held.from, target, held.to, transit, arrival);
     }
 
+    /** Returns as many elections as fit into a transit. The others wait for the drain. */
+    private static List<String> listable(List<String> elections) {
+        int longest = elections.stream()
+                .mapToInt(name -> name.getBytes(StandardCharsets.UTF_8).length)
+                .max()
+                .orElse(0);
+        return elections.stream()
+                .limit(HANDED_OVER_BYTES_MAX / (longest + LINE_BYTES))
+                .toList();
+    }
+
     private CompletionStage<Void> write(List<NameMove> names) {
         return Steps.forAll(names, NameMove::prepare)
-                .thenRun(closing)
+                .thenRun(() -> reached.accept(MovePhase.SOURCE_CLOSED))
                 .thenCompose(prepared -> Steps.forAll(names, NameMove::closeSource))
                 .thenCompose(closed ->
                         Steps.forAll(names, NameMove::clearSource).runAfterBoth(outwaitRecentOrigins(), () -> {}))
@@ -235,14 +271,13 @@ final class MoveAttempt {
                 .thenCompose(used -> used ? Steps.pause(loop, nanos) : Steps.none());
     }
 
-    /** Names the elections and locks whose holders have not handed over yet. */
+    /** Names the elections whose leaders have not handed over yet. */
     List<String> awaited() {
-        return Stream.concat(holds.awaited().stream(), holders.awaited().stream())
-                .toList();
+        return holds.awaited();
     }
 
     /** Releases all elections, and makes every further step fail. */
     CompletableFuture<Void> release() {
-        return CompletableFuture.allOf(holds.release(), holders.close());
+        return holds.release();
     }
 }

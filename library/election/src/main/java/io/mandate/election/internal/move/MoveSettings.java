@@ -1,6 +1,7 @@
 package io.mandate.election.internal.move;
 
 import io.mandate.election.internal.candidate.ElectionSettings;
+import io.mandate.election.internal.origin.MovePhase;
 import io.mandate.election.internal.origin.Origins;
 import io.mandate.election.internal.origin.StorePair;
 import io.mandate.election.internal.origin.TransitRecord;
@@ -8,6 +9,7 @@ import io.mandate.election.internal.queue.Names;
 import io.mandate.election.internal.store.CheckedStore;
 import io.mandate.election.store.LeaseStore;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -95,8 +97,18 @@ public record MoveSettings(
     NavigableMap<String, String> dueIn(Origins there) {
         NavigableMap<String, String> due = new TreeMap<>(formerNames);
         unfinishedIn(there).forEach(transit -> due.put(transit.election(), transit.formerName()));
-        due.keySet().removeIf(election -> there.wasMade(election, name));
+        due.keySet()
+                .removeIf(election ->
+                        MovePhase.of(Origins.UNKNOWN, there, election, name).hasArrived());
         return due;
+    }
+
+    /** Returns the furthest phase among the names that have yet to arrive. */
+    MovePhase phaseOfDue(Origins source, Origins there) {
+        return dueIn(there).keySet().stream()
+                .map(election -> MovePhase.of(source, there, election, name))
+                .max(Comparator.naturalOrder())
+                .orElse(MovePhase.DRAINING);
     }
 
     /** Whether all names have arrived in a target with these origins, and the source has drained. */

@@ -2,6 +2,7 @@ package io.mandate.election.internal.move;
 
 import io.mandate.election.TermEndedException;
 import io.mandate.election.internal.loop.RuntimeDriver;
+import io.mandate.election.internal.origin.MovePhase;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.spi.retry.Backoff;
 import io.mandate.election.spi.retry.Causes;
@@ -9,10 +10,13 @@ import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.StoreException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,10 +41,13 @@ public final class Mover {
     /** How long a caller that follows the move waits for the drain. Its jobs have no leader until it joins. */
     private static final long DRAIN_NANOS_IF_FOLLOWED = 3_000_000_000L;
 
+    private static final long PROGRESS_NANOS = 10_000_000_000L;
+
     private final MoveSettings move;
     private final RuntimeDriver runtime;
     private final Scheduler loop;
     private final SplittableRandom random;
+    private final SourceHolders longHolders;
     private final Drain drain;
     private final CompletableFuture<Boolean> result = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -48,7 +55,7 @@ public final class Mover {
     private @Nullable Throwable lastFailure;
     private int failures;
     private int rounds;
-    private volatile boolean sourceClosed;
+    private volatile MovePhase phase = MovePhase.NOT_BEGUN;
     private boolean arrived;
     private boolean madeNow;
     private boolean over;
@@ -59,6 +66,7 @@ public final class Mover {
         this.loop = runtime.openLoop("mandate-move");
         this.random = new SplittableRandom(
                 runtime.seed() ^ move.name().hashCode() ^ loop.now().wallNanos());
+        this.longHolders = new SourceHolders(move, loop);
         this.drain = new Drain(move, loop);
     }
 
@@ -68,7 +76,9 @@ public final class Mover {
         mover.loop.execute(mover::begin);
         mover.loop.schedule(
                 move.timeout().toNanos(),
-                () -> mover.loop.schedule(mover.sourceClosed ? GRACE_NANOS : 0, mover::timedOut));
+                () -> mover.loop.schedule(
+                        mover.phase.compareTo(MovePhase.SOURCE_CLOSED) >= 0 ? GRACE_NANOS : 0, mover::timedOut));
+        mover.loop.schedule(PROGRESS_NANOS, mover::reportProgress);
         mover.result.whenComplete((made, failure) -> {
             if (failure != null) {
                 mover.stop();
@@ -94,13 +104,14 @@ public final class Mover {
 
     private void begin() {
         if (!over) {
-            MoveAttempt begun = new MoveAttempt(move, loop, random.nextLong(), () -> sourceClosed = true);
+            MoveAttempt begun = new MoveAttempt(move, loop, random.nextLong(), longHolders, next -> phase = next);
             attempt = begun;
             begun.run()
                     .whenComplete((names, failure) -> loop.execute(() -> {
                         if (failure == null) {
                             arrived(names);
-                            begun.release().whenComplete((released, unused) -> loop.execute(this::drain));
+                            CompletableFuture.allOf(begun.release(), longHolders.close())
+                                    .whenComplete((released, unused) -> loop.execute(this::drain));
                         } else {
                             failed(begun, Causes.unwrap(failure));
                         }
@@ -110,6 +121,7 @@ public final class Mover {
 
     private void arrived(List<NameMove> names) {
         arrived = true;
+        phase = MovePhase.DRAINING;
         madeNow = !names.isEmpty();
         failures = 0;
         if (move.isFollowed()) {
@@ -192,26 +204,53 @@ public final class Mover {
         }
     }
 
+    private void reportProgress() {
+        if (!over && !result.isDone()) {
+            LOG.info(
+                    "move-progress move={} phase={} state=\"{}\"",
+                    LogText.word(move.name()),
+                    phase.name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                    LogText.escaped(awaited().orElseGet(this::describeFailure)));
+            loop.schedule(PROGRESS_NANOS, this::reportProgress);
+        }
+    }
+
+    /** Says what the move is waiting for, unless that is only the answer of a store. */
+    private Optional<String> awaited() {
+        if (longHolders.isSearching() || drain.isSearching()) {
+            return Optional.of(
+                    "it is still searching " + move.sourceStore().guarantees().store()
+                            + " for held locks, as store-scan-is-slow in the log shows");
+        }
+        List<String> awaited = Stream.of(
+                        attempt == null ? List.<String>of() : attempt.awaited(),
+                        arrived ? drain.awaited() : longHolders.awaited())
+                .flatMap(List::stream)
+                .toList();
+        return awaited.isEmpty()
+                ? Optional.empty()
+                : Optional.of("it is still waiting for " + String.join(" and ", awaited)
+                        + ", whose holder is still at work or whose store does not answer");
+    }
+
+    private String describeFailure() {
+        return lastFailure == null ? "a store does not answer" : Causes.describe(lastFailure);
+    }
+
     private void timedOut() {
         if (arrived) {
             returnWhileDraining(LOG::warn);
             return;
         }
-        List<String> awaited = attempt == null ? List.of() : attempt.awaited();
-        String why = "a store does not answer";
-        if (!awaited.isEmpty()) {
-            why = "it is still waiting for " + String.join(" and ", awaited)
-                    + ", whose holder is still at work or whose store does not answer";
-        } else if (lastFailure != null) {
-            why = Causes.describe(lastFailure);
-        }
+        Optional<String> awaited = awaited();
+        String effect = phase == MovePhase.SOURCE_CLOSED
+                ? "the old store may be closed already, so that no job runs: make the move again at once"
+                : "this attempt has changed nothing, so make the move again";
+        String remedy = awaited.isPresent()
+                ? ", with a longer timeout"
+                : " when both stores answer. Omit the old store only if it is lost for good";
         end(new StoreException("move '" + move.name() + "' of " + move.elections() + " was not done within "
-                + move.timeout() + ": " + why
-                + (sourceClosed
-                        ? "; the old store may be closed already, so"
-                        : "; this attempt has changed nothing, so")
-                + " make the move again, with a longer timeout if a run takes"
-                + " longer, and without the old store if that is lost"));
+                + move.timeout() + ": " + awaited.orElseGet(this::describeFailure) + "; " + effect + remedy));
     }
 
     /** The caller learns the result when the elections are released. */
@@ -221,7 +260,7 @@ public final class Mover {
         }
         over = true;
         CompletableFuture<Void> released = attempt == null ? CompletableFuture.allOf() : attempt.release();
-        CompletableFuture.allOf(released, drain.close())
+        CompletableFuture.allOf(released, longHolders.close(), drain.close())
                 .whenComplete((done, unused) -> move.target().workers().execute(() -> {
                     runtime.endLoop(loop);
                     ended.complete(null);

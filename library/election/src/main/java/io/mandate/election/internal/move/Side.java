@@ -37,8 +37,9 @@ record Side(LeaseStore store, String name, ElectionHolds holds) {
      * What was read of a side while it was held.
      *
      * @param creation that of a key which the move has just created in the name's queue
+     * @param led the {@link #elections} that the move leads
      */
-    record State(Origins origins, Map<String, JobRecord> jobs, long creation, long largestToken) {}
+    record State(Origins origins, Map<String, JobRecord> jobs, long creation, long largestToken, List<String> led) {}
 
     /** Returns the election among the movers of this name. Holding the name itself would stop the callers of a lock. */
     String movers() {
@@ -87,7 +88,8 @@ record Side(LeaseStore store, String name, ElectionHolds holds) {
                             jobs.values().stream().map(job -> job.holder().token()))
                     .filter(token -> token != TOKEN_OF_DEPARTED)
                     .reduce(origins.of(name).token(creation), Math::max);
-            return new State(origins, jobs, creation, largestToken);
+            List<String> led = terms.stream().map(HeldTerm::election).toList();
+            return new State(origins, jobs, creation, largestToken, led);
         });
     }
 

@@ -53,6 +53,8 @@ final class SourceHolders {
 
     private final Map<String, HandOverRequest> asked = new TreeMap<>();
     private CompletableFuture<Void> holdsClosed = CompletableFuture.allOf();
+    private CompletableFuture<List<Entry>> scan = CompletableFuture.completedFuture(List.of());
+    private volatile boolean hasSearched;
     private boolean closed;
 
     SourceHolders(MoveSettings move, Scheduler loop) {
@@ -69,7 +71,7 @@ final class SourceHolders {
                 .distinct()
                 .toList();
         Predicate<String> moved = found -> names.stream().anyMatch(name -> TermOrigin.isWithin(found, name));
-        return store.scan(prefixes)
+        return beginScan(prefixes)
                 .exceptionallyCompose(failure -> withoutScan(prefixes, failure))
                 .thenApply(entries -> {
                     List<String> queues = entries.stream()
@@ -77,6 +79,7 @@ final class SourceHolders {
                             .filter(moved)
                             .toList();
                     queues.forEach(this::add);
+                    hasSearched = true;
                     boolean full = entries.size() >= LeaseStore.LIST_MAX;
                     if (full && queues.isEmpty()) {
                         warnOfUnseenHolders(
@@ -89,6 +92,27 @@ final class SourceHolders {
                                     .toList(),
                             !full || queues.isEmpty());
                 });
+    }
+
+    private synchronized CompletionStage<List<Entry>> beginScan(List<String> prefixes) {
+        requireOpen();
+        scan = store.scan(prefixes).toCompletableFuture();
+        return scan;
+    }
+
+    private void requireOpen() {
+        if (closed) {
+            throw new StoreException("the move has been given up");
+        }
+    }
+
+    synchronized boolean isSearching() {
+        return !scan.isDone();
+    }
+
+    /** Whether {@link #find} has succeeded. */
+    boolean hasSearched() {
+        return hasSearched;
     }
 
     private static Stream<String> queueOf(Entry entry) {
@@ -152,9 +176,8 @@ final class SourceHolders {
     /** Returns whether the holder is to be asked now. */
     private synchronized boolean saw(String queue, Optional<Entry> first) {
         long seen = holders.getOrDefault(queue, NOT_SEEN);
-        if (closed) {
-            throw new StoreException("the move has been given up");
-        } else if (first.isPresent() && seen == NOT_SEEN) {
+        requireOpen();
+        if (first.isPresent() && seen == NOT_SEEN) {
             holders.put(queue, first.get().creation());
         } else if (first.isEmpty() || first.get().creation() != seen) {
             holders.remove(queue);
@@ -211,6 +234,7 @@ final class SourceHolders {
 
     synchronized CompletableFuture<Void> close() {
         closed = true;
+        scan.cancel(false);
         List.copyOf(asked.keySet()).forEach(this::withdrawRequest);
         return holdsClosed;
     }

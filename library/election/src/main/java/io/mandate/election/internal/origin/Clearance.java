@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A move records first a departure in the source, and then an arrival in the target. The name lives in the source
  * until the arrival. A process that knows only the source stops at the departure. One that knows only the target starts
- * when the {@link TransitRecord} says that the name is free. A process that knows both (a {@link StorePair}) checks the
- * other store directly, so its locks never wait for the move.
+ * when the {@link TransitRecord} says that the name is free, or that the mover has led the election itself. A process
+ * that knows both (a {@link StorePair}) checks the other store directly, so its locks never wait for the move.
  *
  * <p>The caller must be first in its queue before it asks. Every term in the source therefore has its key there before
  * the arrival, and a later read finds that key. Thread-safe.
@@ -86,9 +86,17 @@ public final class Clearance {
                     .orElseGet(() -> now(new Elsewhere(why, Optional.empty())));
         }
         return here.draining(name)
+                .filter(transit -> !isFreeAtOnce(here, transit))
                 .map(transit -> isFreeInSource(transit, pair, now)
                         .thenApply(free -> free ? new Begin(origin) : waitFor(transit)))
                 .orElseGet(() -> now(new Begin(origin)));
+    }
+
+    /** A job must not wait for the search for held locks, which may outlast the mover. */
+    private boolean isFreeAtOnce(Origins here, TransitRecord transit) {
+        return kind == Kind.ELECTION
+                && transit.wasHandedOver(name)
+                && MovePhase.of(Origins.UNKNOWN, here, transit).hasArrived();
     }
 
     /** The lock stays here with its old counter, if the other store is really the one that expects it. */

@@ -163,8 +163,7 @@ public record Origins(int counter, long since, List<MoveRecord> moves, List<Tran
 
     /** Whether a transit has not arrived yet, or is still draining. */
     public boolean isUnfinished(TransitRecord transit) {
-        return !wasMade(transit.election(), transit.move())
-                || draining(transit.election()).filter(transit::equals).isPresent();
+        return MovePhase.of(UNKNOWN, this, transit) != MovePhase.COMPLETE;
     }
 
     /**

@@ -20,6 +20,7 @@ import java.util.TreeMap;
  *
  * @param id is shared by all names of one move, and by their departures in the source
  * @param unfinishedMove the name of an earlier move whose holders this record stands for too; usually empty
+ * @param handedOver the elections, by their names in the source, that the mover led there while it closed the source
  */
 public record TransitRecord(
         String election,
@@ -29,7 +30,8 @@ public record TransitRecord(
         boolean spread,
         long aboveToken,
         String unfinishedMove,
-        Held held) {
+        Held held,
+        List<String> handedOver) {
     private static final String FORMAT = "mandate-transit-1";
 
     /**
@@ -73,8 +75,14 @@ public record TransitRecord(
         return Optional.ofNullable(held.all ? Instant.MAX : held.until.get(inSource(within)));
     }
 
+    /** Whether an election within this one has no leader in the source, whatever else is still held there. */
+    boolean wasHandedOver(String within) {
+        return handedOver.contains(inSource(within));
+    }
+
     public TransitRecord with(Held still) {
-        return new TransitRecord(election, formerName, move, id, spread, aboveToken, unfinishedMove, still);
+        List<String> needed = still.equals(Held.NONE) ? List.of() : handedOver;
+        return new TransitRecord(election, formerName, move, id, spread, aboveToken, unfinishedMove, still, needed);
     }
 
     /** Returns the record as the store keeps it. */
@@ -89,6 +97,7 @@ public record TransitRecord(
         new TreeMap<>(held.until)
                 .forEach((name, until) -> lines.add("held\t" + URLEncoder.encode(name, StandardCharsets.UTF_8) + "\t"
                         + (until.equals(Instant.MAX) ? "" : until)));
+        handedOver.forEach(name -> lines.add("handed-over\t" + name));
         return String.join("\n", lines);
     }
 
@@ -115,7 +124,8 @@ public record TransitRecord(
                     fields.get(4).equals("spread"),
                     MoveRecord.number(fields.get(5), Long.MAX_VALUE),
                     fields.get(6),
-                    new Held(byWord.containsKey("all-held"), until)));
+                    new Held(byWord.containsKey("all-held"), until),
+                    List.copyOf(byWord.getOrDefault("handed-over", List.of()))));
         } catch (IndexOutOfBoundsException | IllegalArgumentException | DateTimeException foreign) {
             return Optional.empty();
         }

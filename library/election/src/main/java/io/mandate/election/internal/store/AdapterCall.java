@@ -2,8 +2,11 @@ package io.mandate.election.internal.store;
 
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.StoreException;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +49,29 @@ public final class AdapterCall {
         } catch (Throwable thrown) {
             checked.completeExceptionally(failureFor(adapter, method, thrown));
         }
+        return checked;
+    }
+
+    /** As {@link #ask}, for a long operation. Cancelling the result cancels the adapter's stage, if it is a future. */
+    static <A> CompletionStage<A> askCancellably(
+            Object adapter,
+            String method,
+            Supplier<@Nullable CompletionStage<A>> call,
+            Predicate<@Nullable A> isAnswer) {
+        AtomicReference<@Nullable CompletionStage<A>> ofAdapter = new AtomicReference<>();
+        CompletionStage<A> checked = ask(
+                adapter,
+                method,
+                () -> {
+                    ofAdapter.set(call.get());
+                    return ofAdapter.get();
+                },
+                isAnswer);
+        checked.whenComplete((value, failure) -> {
+            if (failure instanceof CancellationException && ofAdapter.get() instanceof Future<?> running) {
+                running.cancel(false);
+            }
+        });
         return checked;
     }
 

@@ -97,7 +97,7 @@ public final class CheckedStore implements LeaseStore {
 
     @Override
     public CompletionStage<List<Entry>> scan(List<String> prefixes) {
-        return AdapterCall.ask(adapter, "scan", () -> adapter.scan(prefixes), CheckedStore::isComplete);
+        return AdapterCall.askCancellably(adapter, "scan", () -> adapter.scan(prefixes), CheckedStore::isComplete);
     }
 
     @Override

@@ -93,6 +93,19 @@ public interface CasStore extends AutoCloseable {
     }
 
     /**
+     * Returns the names of the records that begin with the prefix. Unlike {@link #list}, the result has every record
+     * whose write was acknowledged before this call. A move then reads only these records, instead of all that are
+     * possible. By default the stage fails with an {@link UnsupportedOperationException}.
+     *
+     * @param prefix lower-case letters, followed by a slash
+     * @since 0.1
+     */
+    default CompletionStage<Set<String>> existing(String prefix) {
+        return CompletableFuture.failedStage(
+                new UnsupportedOperationException(getClass().getName() + " does not implement CasStore.existing"));
+    }
+
+    /**
      * Writes a record if the record has the expected version.
      *
      * @param expectedVersion the {@link VersionedRecord#version} that was last read or written

@@ -52,6 +52,11 @@ final class CheckedCasStore implements CasStore {
     }
 
     @Override
+    public CompletionStage<Set<String>> existing(String prefix) {
+        return AdapterCall.ask(adapter, "existing", () -> adapter.existing(prefix), Objects::nonNull);
+    }
+
+    @Override
     public boolean checksWitness() {
         return adapter.checksWitness();
     }

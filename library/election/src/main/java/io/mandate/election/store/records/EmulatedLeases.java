@@ -202,7 +202,10 @@ public final class EmulatedLeases implements LeaseStore, RequestTimeout.Owner {
     @Override
     public CompletionStage<List<Entry>> scan(List<String> prefixes) {
         prefixes.forEach(RequestLimits::requirePrefix);
-        return ask(() -> KeyScan.of(records, loop, prefixes));
+        KeyScan scan = new KeyScan(records, loop, prefixes);
+        CompletionStage<List<Entry>> found = ask(scan::run);
+        found.whenComplete((entries, failure) -> scan.stop());
+        return found;
     }
 
     @Override

@@ -214,6 +214,20 @@ final class Records {
         }
     }
 
+    /** As {@link CasStore#existing}. Its time, which may be that of many requests, does not count as a latency. */
+    CompletionStage<Set<String>> existing(String prefix) {
+        CompletableFuture<Set<String>> answer = new CompletableFuture<>();
+        store.existing(prefix)
+                .whenComplete((names, failure) -> loop.execute(() -> {
+                    if (failure == null) {
+                        answer.complete(names);
+                    } else {
+                        answer.completeExceptionally(Causes.unwrap(failure));
+                    }
+                }));
+        return answer;
+    }
+
     /** As {@link CasStore#closedAmong}. */
     CompletableFuture<Set<String>> closedAmong(Set<String> connections) {
         return ask(() -> store.closedAmong(connections));

@@ -3,6 +3,7 @@ package io.mandate.election.internal.jobmachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.election.MissedRuns;
 import org.junit.jupiter.api.Test;
 
 class HandOverTest {
@@ -51,6 +52,31 @@ class HandOverTest {
     void otherJobsGoOnOnlyWhileARunIsOwed() {
         finishWhatWasDue();
         assertThat(script.finish("b").answerAll().effects()).isEqualTo("returned Resign Release");
+    }
+
+    @Test
+    void aBacklogIsLeftToTheSuccessor() {
+        script.with(MissedRuns.CATCH_UP)
+                .leading("a")
+                .second(100)
+                .answerAll()
+                .on(OUTRANKED)
+                .forget();
+
+        assertThat(script.finish("a").answerAll().effects()).endsWith("Resign Release");
+    }
+
+    @Test
+    void twoBacklogsDoNotKeepEachOtherGoing() {
+        script.with(MissedRuns.CATCH_UP)
+                .leading("a", "b")
+                .second(100)
+                .answerAll()
+                .on(OUTRANKED);
+        assertThat(script.finish("a").answerAll().stateOf("a")).isEqualTo("Running");
+        assertThat(script.finish("b").answerAll().forget().stateOf("b")).isEqualTo("Held");
+
+        assertThat(script.finish("a").answerAll().effects()).endsWith("Resign Release");
     }
 
     @Test

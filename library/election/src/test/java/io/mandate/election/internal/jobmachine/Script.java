@@ -48,6 +48,7 @@ final class Script {
     private Moment now = at(0);
     private @Nullable Moment wakeAt;
     private Schedule schedule = Schedule.fixedRate(Duration.ofSeconds(10));
+    private MissedRuns missedRuns = MissedRuns.LATEST;
     private long revision;
     private long leader = 3;
     private boolean termIsOver = true;
@@ -61,10 +62,15 @@ final class Script {
         return this;
     }
 
+    Script with(MissedRuns other) {
+        missedRuns = other;
+        return this;
+    }
+
     Script open(String job, boolean isReady) {
         Duration tolerance = Duration.ofSeconds(5);
         JobPolicy policy = new JobPolicy(
-                schedule, MissedRuns.LATEST, FailedRuns.NEXT_SLOT, tolerance, tolerance, 3, false, Duration.ofDays(7));
+                schedule, missedRuns, FailedRuns.NEXT_SLOT, tolerance, tolerance, 3, false, Duration.ofDays(7));
         return on(new JobsEvent.Opened(
                 new JobSpec(job, job, job + "/slot", policy, Duration.ofSeconds(1), true, false, false), isReady));
     }

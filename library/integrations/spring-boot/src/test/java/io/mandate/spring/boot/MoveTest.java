@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
+import io.mandate.election.LockHandle;
 import io.mandate.election.MissedRuns;
 import io.mandate.election.Term;
 import io.mandate.election.spi.StoredElections;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.locks.Lock;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -32,10 +34,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.dao.CannotAcquireLockException;
@@ -49,6 +54,7 @@ import org.springframework.transaction.annotation.Transactional;
 
 /** Rolling deployments with {@code mandate.move.*}. The job has no {@code once}, so a repeated slot shows. */
 @Tag("slow")
+@ExtendWith(OutputCaptureExtension.class)
 class MoveTest {
     private static final long PERIOD_MILLIS = 200;
     private static final String PLAIN = "mandate.enabled=true";
@@ -257,6 +263,50 @@ class MoveTest {
         held.unlock();
         assertThat(wanted.tryLock()).isTrue();
         wanted.unlock();
+    }
+
+    private static Optional<LockHandle> lockInCode(AnnotationConfigApplicationContext context, String name)
+            throws InterruptedException {
+        return context.getBean(Elections.class).named(name).lock().tryAcquire(Duration.ofMillis(500));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"payout", "order/17"})
+    void aLockThatIsBuiltInCodeMovesAtItsFirstUse(String name) throws InterruptedException {
+        AnnotationConfigApplicationContext old = start("old", "mandate.move.to.jdbc.table=elections");
+        LockHandle held = lockInCode(old, name).orElseThrow();
+        AnnotationConfigApplicationContext next = start("new", MOVING);
+
+        assertThat(lockInCode(next, name)).isEmpty();
+        held.close();
+
+        try (LockHandle moved = next.getBean(Elections.class).named(name).lock().acquire()) {
+            assertThat(moved.term().token()).isGreaterThan(held.term().token());
+            assertThat(lockInCode(old, name)).isEmpty();
+        }
+    }
+
+    @Test
+    void aLockThatIsBuiltInCodeWorksAndWarnsIfTheFormerStoreIsGone(CapturedOutput log) throws InterruptedException {
+        start("first", "mandate.move.name=first").close();
+        AnnotationConfigApplicationContext next =
+                start("second", "mandate.move.name=first mandate.move.from.url=gone:");
+
+        assertThat(lockInCode(next, "order/1")).isPresent();
+        assertThat(lockInCode(next, "order/2")).isPresent();
+
+        assertThat(log.toString()).containsOnlyOnce("add order to mandate.move.also");
+    }
+
+    @Test
+    void theFirstDeploymentWarnsOfMoreNamesInCodeThanAMoveTakesAlong(CapturedOutput log) {
+        Elections elections =
+                start("old", "mandate.move.to.jdbc.table=elections").getBean(Elections.class);
+
+        IntStream.range(0, 16).forEach(id -> elections.named("order/" + id));
+        assertThat(log.toString()).doesNotContain("move-omits-name");
+        elections.named("order/16");
+        assertThat(log.toString()).contains("add order to mandate.move.also");
     }
 
     @Test

@@ -165,4 +165,9 @@ public record AzureBlobOptions(
     URI blob(String name) {
         return URI.create(endpoint.toString().replaceFirst("/$", "") + "/" + container + "/" + prefix + "/" + name);
     }
+
+    URI listing(String names) {
+        return URI.create(endpoint.toString().replaceFirst("/$", "") + "/" + container
+                + "?restype=container&comp=list&prefix=" + prefix + "/" + names);
+    }
 }

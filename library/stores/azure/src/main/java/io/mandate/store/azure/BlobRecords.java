@@ -4,12 +4,17 @@ import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.records.CasGuarantees;
 import io.mandate.election.store.records.CasStore;
+import java.net.URLEncoder;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +33,11 @@ final class BlobRecords implements CasStore, RequestTimeout.Owner {
 
     /** Errors that only say that the blob has another version. Others with the same status have other reasons. */
     private static final Set<String> REFUSALS = Set.of("BlobAlreadyExists", "ConditionNotMet", MISSING);
+
+    /** The name of a record has no character that XML escapes. */
+    private static final Pattern LISTED_NAME = Pattern.compile("/([a-z]+/\\d+)</Name>");
+
+    private static final Pattern NEXT_MARKER = Pattern.compile("<NextMarker>([^<]+)</NextMarker>");
 
     private final AzureBlobOptions options;
     private final Failures failures;
@@ -66,6 +76,25 @@ final class BlobRecords implements CasStore, RequestTimeout.Owner {
                 return VersionedRecord.ABSENT;
             }
             throw failures.of("read", answer);
+        });
+    }
+
+    @Override
+    public CompletionStage<Set<String>> existing(String prefix) {
+        return listFrom("", prefix, new HashSet<>());
+    }
+
+    private CompletionStage<Set<String>> listFrom(String marker, String prefix, Set<String> found) {
+        BlobRequest list = new BlobRequest("GET", options.listing(prefix), new TreeMap<>(), "");
+        BlobRequest page =
+                marker.isEmpty() ? list : list.withQuery("marker=" + URLEncoder.encode(marker, StandardCharsets.UTF_8));
+        return client.send(false, page).thenCompose(answer -> {
+            if (answer.statusCode() != OK || !answer.body().contains("</EnumerationResults>")) {
+                throw failures.of("list", answer);
+            }
+            LISTED_NAME.matcher(answer.body()).results().forEach(name -> found.add(name.group(1)));
+            Matcher next = NEXT_MARKER.matcher(answer.body());
+            return next.find() ? listFrom(next.group(1), prefix, found) : CompletableFuture.completedFuture(found);
         });
     }
 

@@ -25,7 +25,8 @@ record BlobRequest(String method, URI uri, SortedMap<String, String> headers, St
     }
 
     BlobRequest withQuery(String query) {
-        return new BlobRequest(method, URI.create(uri + "?" + query), headers, body);
+        return new BlobRequest(
+                method, URI.create(uri + (uri.getRawQuery() == null ? "?" : "&") + query), headers, body);
     }
 
     int bodyBytes() {

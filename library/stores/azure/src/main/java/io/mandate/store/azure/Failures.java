@@ -53,7 +53,7 @@ final class Failures {
     /**
      * An answer that does not fit the request.
      *
-     * @param request {@code "read"} or {@code "write"}
+     * @param request {@code "read"}, {@code "list"} or {@code "write"}
      */
     StoreException of(String request, HttpResponse<String> answer) {
         String code = code(answer);

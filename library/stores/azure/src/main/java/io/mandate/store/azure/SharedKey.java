@@ -1,17 +1,19 @@
 package io.mandate.store.azure;
 
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Signs requests with a key of the account, as "Authorize with Shared Key" in the reference of Azure Storage describes.
- * Requests have no query. Thread-safe.
+ * Thread-safe.
  */
 final class SharedKey implements UnaryOperator<BlobRequest> {
     private static final String ALGORITHM = "HmacSHA256";
@@ -51,7 +53,15 @@ final class SharedKey implements UnaryOperator<BlobRequest> {
                 .filter(header -> header.getKey().startsWith("x-ms-"))
                 .map(header -> header.getKey() + ":" + header.getValue() + "\n")
                 .collect(Collectors.joining());
-        return first + standard + own + "/" + account + request.uri().getRawPath();
+        return first + standard + own + "/" + account + request.uri().getRawPath() + parameters(request);
+    }
+
+    private static String parameters(BlobRequest request) {
+        return Stream.ofNullable(request.uri().getRawQuery())
+                .flatMap(query -> Stream.of(query.split("&", -1)))
+                .map(parameter -> "\n" + URLDecoder.decode(parameter.replaceFirst("=", ":"), StandardCharsets.UTF_8))
+                .sorted()
+                .collect(Collectors.joining());
     }
 
     private String sign(String text) {

@@ -9,6 +9,7 @@ import io.mandate.election.store.records.CasGuarantees;
 import io.mandate.election.store.records.CasStore;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +65,14 @@ final class CassandraRecords implements CasStore, RequestTimeout.Owner {
                     + " was not written by Mandate: delete it, and let no other program write to this table");
         }
         return new VersionedRecord(content, version.toString());
+    }
+
+    @Override
+    public CompletionStage<Set<String>> existing(String prefix) {
+        return requests.ask(
+                false,
+                "list the records",
+                table -> table.names(prefix, options, requestTimeout().present()));
     }
 
     @Override

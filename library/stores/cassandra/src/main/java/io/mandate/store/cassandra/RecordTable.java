@@ -14,8 +14,10 @@ import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.StoreException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The prepared statements with which one Cassandra session reads and writes the store's table. Immutable.
  *
- * <p>All writes are lightweight transactions, and all reads use serial consistency. A plain write could be ordered
- * before a write that was acknowledged earlier.
+ * <p>All writes are lightweight transactions, and all reads of a record use serial consistency. A plain write could be
+ * ordered before a write that was acknowledged earlier.
  *
  * @param prefix the prefix of the row names, which is empty unless each data center has its own elections
  */
@@ -100,6 +102,28 @@ record RecordTable(CqlSession session, String prefix, PreparedStatement select, 
 
     CompletionStage<AsyncResultSet> read(String name, Duration timeout) {
         return session.executeAsync(select.bind(prefix + name).setTimeout(timeout));
+    }
+
+    /** A range cannot be read serially. A quorum suffices, because a write is acknowledged when a quorum has it. */
+    CompletionStage<Set<String>> names(String kind, CassandraOptions options, Duration timeout) {
+        SimpleStatement all = SimpleStatement.newInstance("SELECT name FROM " + options.tableCql())
+                .setConsistencyLevel(
+                        options.perDatacenter() ? DefaultConsistencyLevel.LOCAL_QUORUM : DefaultConsistencyLevel.QUORUM)
+                .setIdempotent(true)
+                .setTimeout(timeout);
+        return session.executeAsync(all).thenCompose(first -> collect(first, kind, new HashSet<>()));
+    }
+
+    private CompletionStage<Set<String>> collect(AsyncResultSet page, String kind, Set<String> found) {
+        for (Row row : page.currentPage()) {
+            String name = Objects.requireNonNull(row.getString("name"));
+            if (name.startsWith(prefix + kind)) {
+                found.add(name.substring(prefix.length()));
+            }
+        }
+        return page.hasMorePages()
+                ? page.fetchNextPage().thenCompose(next -> collect(next, kind, found))
+                : CompletableFuture.completedFuture(found);
     }
 
     /** @param expected null if there must be no such record */

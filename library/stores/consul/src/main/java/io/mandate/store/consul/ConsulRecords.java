@@ -10,9 +10,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
  * The {@link CasStore} on Consul's key-value store, with one key for each record. It uses the transaction API, because
@@ -76,6 +78,18 @@ final class ConsulRecords implements CasStore, RequestTimeout.Owner {
                             .map(name -> found.getOrDefault(keyOf(name), VersionedRecord.ABSENT))
                             .toList();
                 });
+    }
+
+    @Override
+    public CompletionStage<Set<String>> existing(String prefix) {
+        String root = options.root() + "/";
+        return place.scope()
+                .thenCompose(scope -> transactions.read(false, List.of(scope.getTree(root + prefix))))
+                .thenApply(entries -> entries.stream()
+                        .map(KvEntry::key)
+                        .filter(key -> key.endsWith(KEY_END))
+                        .map(key -> key.substring(root.length(), key.length() - KEY_END.length()))
+                        .collect(Collectors.toSet()));
     }
 
     @Override

@@ -10,14 +10,17 @@ import io.mandate.store.aws.AwsFailures;
 import io.mandate.store.aws.AwsRequests;
 import io.mandate.store.aws.Repeats;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.dynamodb.DynamoDbAsyncClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.BatchGetItemRequest;
@@ -25,6 +28,7 @@ import software.amazon.awssdk.services.dynamodb.model.BatchGetItemResponse;
 import software.amazon.awssdk.services.dynamodb.model.ConditionalCheckFailedException;
 import software.amazon.awssdk.services.dynamodb.model.KeysAndAttributes;
 import software.amazon.awssdk.services.dynamodb.model.PutItemRequest;
+import software.amazon.awssdk.services.dynamodb.model.ScanRequest;
 
 /**
  * The {@link CasStore} on DynamoDB, with one item for each record. Each write stores a random UUID as the version, so a
@@ -157,6 +161,34 @@ final class DynamoDbRecords implements CasStore, RequestTimeout.Owner {
                     + " be 2 leaders: use a table in one region");
         }
         return new VersionedRecord(content.s(), version.s());
+    }
+
+    /** A scan costs one unit for each 4 KB of items, and a read costs one for each name, also of a missing item. */
+    @Override
+    public CompletionStage<Set<String>> existing(String prefix) {
+        return table.ready().thenCompose(ready -> scanFrom(null, prefix, new HashSet<>()));
+    }
+
+    private CompletionStage<Set<String>> scanFrom(
+            @Nullable Map<String, AttributeValue> lastKey, String prefix, Set<String> found) {
+        ScanRequest request = ScanRequest.builder()
+                .tableName(options.table())
+                .consistentRead(true)
+                .projectionExpression("#name")
+                .expressionAttributeNames(Map.of("#name", Table.KEY))
+                .exclusiveStartKey(lastKey)
+                .overrideConfiguration(requests.limits())
+                .build();
+        return requests.read(false, "list its items", client -> client.scan(request))
+                .thenCompose(answer -> {
+                    answer.items().stream()
+                            .map(Table::nameOf)
+                            .filter(name -> name.startsWith(prefix))
+                            .forEach(found::add);
+                    return answer.lastEvaluatedKey().isEmpty()
+                            ? CompletableFuture.completedFuture(found)
+                            : scanFrom(answer.lastEvaluatedKey(), prefix, found);
+                });
     }
 
     @Override

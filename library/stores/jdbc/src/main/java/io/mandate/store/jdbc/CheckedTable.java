@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -100,6 +101,11 @@ final class CheckedTable {
             }
             return found;
         });
+    }
+
+    /** As {@link CasStore#existing}. */
+    Set<String> existing(Connection connection, String prefix, Duration limit) throws SQLException {
+        return use(connection, limit, (table, session) -> table.existing(connection, prefix));
     }
 
     private void confirm(Connection connection, String settings) throws SQLException {

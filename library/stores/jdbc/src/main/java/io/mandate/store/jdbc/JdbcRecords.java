@@ -132,6 +132,12 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
         return requests.ask(view.limit(), connection -> view.list(connection, prefix));
     }
 
+    @Override
+    public CompletableFuture<Set<String>> existing(String prefix) {
+        Duration limit = timeout.present();
+        return requests.ask(limit, connection -> table.existing(connection, prefix, limit));
+    }
+
     /** Triggers all watches after a failover, which may have lost a leader's key without any notification. */
     private void noteTimeline(String present) {
         if (!present.equals(timeline)) {

@@ -44,6 +44,14 @@ record RecordSql(Dialect dialect, String table, String timeline, String settings
                         + " AS timeline) server LEFT JOIN " + name() + " ON" + where;
     }
 
+    /** Returns the query for the timeline and the names that are like its parameter. */
+    String selectNames() {
+        return timeline.isEmpty()
+                ? "SELECT '', name FROM " + name() + " WHERE name LIKE ?"
+                : "SELECT timeline, name FROM (SELECT " + timeline + " AS timeline) server LEFT JOIN " + name()
+                        + " ON name LIKE ?";
+    }
+
     /** Returns the insert, which may also take the timeline. For an existing record, it does nothing or fails. */
     String insert(Duration limit) {
         String columns = "INSERT INTO " + name() + " (version, content, summary, name) ";

@@ -9,9 +9,11 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -79,6 +81,23 @@ final class RecordTable {
         VersionedRecord absent = record("", timeline, new byte[0]);
         return new Read(
                 names.stream().map(name -> found.getOrDefault(name, absent)).toList(), settings);
+    }
+
+    /** As {@link io.mandate.election.store.records.CasStore#existing}. */
+    Set<String> existing(Connection connection, String prefix) throws SQLException {
+        return setup.run(connection, () -> {
+            Set<String> names = new HashSet<>();
+            try (PreparedStatement statement = prepare(connection, sql.selectNames())) {
+                statement.setString(1, prefix + "%");
+                try (ResultSet rows = statement.executeQuery()) {
+                    while (rows.next()) {
+                        Discovery.requirePrimary(sql.table(), rows.getString(1));
+                        Optional.ofNullable(rows.getString(2)).ifPresent(names::add);
+                    }
+                }
+            }
+            return names;
+        });
     }
 
     private static VersionedRecord record(String stored, String timeline, byte[] content) {

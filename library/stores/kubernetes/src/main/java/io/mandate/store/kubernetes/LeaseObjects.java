@@ -12,9 +12,12 @@ import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -47,6 +50,9 @@ final class LeaseObjects implements CasStore, RequestTimeout.Owner {
 
     /** The size limit of a batch read. Each record takes a request, because a list would scan the whole namespace. */
     private static final int READ_ALL_MAX = 16;
+
+    /** The size of a list's pages, as in kubectl. */
+    private static final int PAGE_OBJECTS = 500;
 
     /** Busy API servers sometimes need a second for a write. */
     private static final long TTL_MILLIS_MIN = 2_000;
@@ -131,6 +137,29 @@ final class LeaseObjects implements CasStore, RequestTimeout.Owner {
         return Math.max(0, Math.min(epoch, VersionedRecord.EPOCH_MAX));
     }
 
+    /** A list without a {@code resourceVersion} is as current as a read, and its pages are of one moment. */
+    @Override
+    public CompletionStage<Set<String>> existing(String names) {
+        return listFrom("", names, new HashSet<>());
+    }
+
+    private CompletionStage<Set<String>> listFrom(String page, String names, Set<String> found) {
+        String path = objectsOf(kind(names)) + "&limit=" + PAGE_OBJECTS + "&continue="
+                + URLEncoder.encode(page, StandardCharsets.UTF_8);
+        return api.send(false, "GET", path, "").thenCompose(answer -> {
+            if (answer.status() != Answer.OK || !answer.object().text("kind").equals("LeaseList")) {
+                throw api.unexpected(answer);
+            }
+            answer.object().get("items").elements().stream()
+                    .map(lease -> lease.text("metadata", "name"))
+                    .filter(name -> name.startsWith(object(names)))
+                    .forEach(name ->
+                            found.add(names + name.substring(object(names).length())));
+            String next = answer.object().text("metadata", "continue");
+            return next.isEmpty() ? CompletableFuture.completedFuture(found) : listFrom(next, names, found);
+        });
+    }
+
     @Override
     public CompletionStage<Optional<String>> compareAndSet(
             String name, String expectedVersion, String content, String summary) {
@@ -164,8 +193,12 @@ final class LeaseObjects implements CasStore, RequestTimeout.Owner {
     }
 
     private KindWatch watchOf(String kind) {
+        return new KindWatch(api, objectsOf(kind));
+    }
+
+    private String objectsOf(String kind) {
         String labels = PREFIX + "=" + prefix + "," + KIND + "=" + kind;
-        return new KindWatch(api, objects + "?labelSelector=" + URLEncoder.encode(labels, StandardCharsets.UTF_8));
+        return objects + "?labelSelector=" + URLEncoder.encode(labels, StandardCharsets.UTF_8);
     }
 
     @Override

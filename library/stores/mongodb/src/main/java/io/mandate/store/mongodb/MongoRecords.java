@@ -21,8 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.conversions.Bson;
@@ -81,6 +83,16 @@ final class MongoRecords implements CasStore, RequestTimeout.Owner {
                     .forEach(document -> found.put(document.getString("_id").getValue(), document));
             return names.stream().map(name -> record(name, found.get(name))).toList();
         });
+    }
+
+    @Override
+    public CompletionStage<Set<String>> existing(String prefix) {
+        return requests.ask(
+                false,
+                "list records",
+                (client, records) -> findAll(client, records, Filters.regex("_id", "^" + prefix)).stream()
+                        .map(document -> document.getString("_id").getValue())
+                        .collect(Collectors.toSet()));
     }
 
     /**

@@ -10,19 +10,24 @@ import io.mandate.store.aws.AwsFailures;
 import io.mandate.store.aws.AwsRequests;
 import io.mandate.store.aws.Repeats;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.ResponseBytes;
 import software.amazon.awssdk.core.async.AsyncRequestBody;
 import software.amazon.awssdk.core.async.AsyncResponseTransformer;
 import software.amazon.awssdk.services.s3.S3AsyncClient;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /**
@@ -115,6 +120,27 @@ final class S3Records implements CasStore, RequestTimeout.Owner {
                     + " was not written by Mandate: choose a prefix that nobody else uses");
         }
         return new VersionedRecord(object.group("content"), found.response().eTag());
+    }
+
+    @Override
+    public CompletionStage<Set<String>> existing(String prefix) {
+        return listFrom(null, prefix, new HashSet<>());
+    }
+
+    private CompletionStage<Set<String>> listFrom(@Nullable String page, String prefix, Set<String> found) {
+        ListObjectsV2Request request = ListObjectsV2Request.builder()
+                .bucket(options.bucket())
+                .prefix(key(prefix))
+                .continuationToken(page)
+                .overrideConfiguration(requests.limits())
+                .build();
+        return requests.read(false, "list objects", client -> client.listObjectsV2(request))
+                .thenCompose(answer -> {
+                    answer.contents().forEach(object -> found.add(object.key().substring(key("").length())));
+                    return Boolean.TRUE.equals(answer.isTruncated())
+                            ? listFrom(Objects.requireNonNull(answer.nextContinuationToken()), prefix, found)
+                            : CompletableFuture.completedFuture(found);
+                });
     }
 
     @Override

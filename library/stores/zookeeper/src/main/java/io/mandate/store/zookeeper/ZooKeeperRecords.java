@@ -10,8 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
@@ -126,6 +128,30 @@ final class ZooKeeperRecords implements CasStore, RequestTimeout.Owner {
                                     ZnodeVersion.of(stat).toString()));
                         case NONODE -> found.complete(VersionedRecord.ABSENT);
                         default -> found.completeExceptionally(failures.of(code, "read " + path));
+                    }
+                },
+                null);
+        return found;
+    }
+
+    @Override
+    public CompletionStage<Set<String>> existing(String prefix) {
+        return connection.ask(false, client -> readBarrier(client).thenCompose(passed -> children(client, prefix)));
+    }
+
+    private CompletableFuture<Set<String>> children(ZooKeeper client, String prefix) {
+        String path = pathOf(prefix.substring(0, prefix.length() - 1));
+        CompletableFuture<Set<String>> found = new CompletableFuture<>();
+        client.getChildren(
+                path,
+                false,
+                (result, asked, context, children) -> {
+                    Code code = Failures.codeOf(result);
+                    switch (code) {
+                        case OK ->
+                            found.complete(children.stream().map(prefix::concat).collect(Collectors.toSet()));
+                        case NONODE -> found.complete(Set.of());
+                        default -> found.completeExceptionally(failures.of(code, "list " + path));
                     }
                 },
                 null);

@@ -133,7 +133,7 @@ public class MandateAutoConfiguration {
         Optional<NextStore> next = Optional.ofNullable(nextStores.getIfAvailable());
         return name -> {
             unused.used(name);
-            move.ifPresent(MoveAtStart::beforeUse);
+            move.ifPresent(configured -> configured.beforeUse(name));
             return properties
                     .describe(next.map(other -> other.storeOf(name)).orElse(store), name)
                     .runtime(runtime)

@@ -2,7 +2,6 @@ package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.ElectionMove;
 import io.mandate.election.MoveFollower;
-import io.mandate.election.spi.StoredElections;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.spring.boot.Elections;
@@ -12,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,18 +21,23 @@ import org.springframework.context.SmartLifecycle;
  * Moves the application's elections to another store or name at startup, as {@link MoveProperties} specifies. It runs
  * just before the candidates start, when the rest of the startup is done, so the elections are leaderless only briefly.
  * Message listeners and the web server start earlier and may take locks, so until the move is complete a
- * {@link MoveFollower} directs each lock to the right store. Thread-safe.
+ * {@link MoveFollower} directs each lock to the right store. A name that is built in code moves when it is first used.
+ * Thread-safe.
  */
 final class MoveAtStart implements SmartLifecycle, AutoCloseable {
     private final MoveProperties properties;
     private final MovedNames names;
     private final Elections elections;
-    private final Supplier<LeaseStore> target;
     private final boolean spread;
     private final Function<StoreProperties, LeaseStore> stores;
 
     /** The declared names that the follower was last made for. */
     private final AtomicReference<@Nullable Set<String>> examined = new AtomicReference<>();
+
+    private final NamesInCode inCode;
+
+    /** Held while a move runs. The follower's callbacks take the monitor meanwhile. */
+    private final ReentrantLock moving = new ReentrantLock();
 
     private @Nullable LeaseStore former;
     private @Nullable MoveFollower follower;
@@ -55,13 +60,16 @@ final class MoveAtStart implements SmartLifecycle, AutoCloseable {
         this.properties = properties;
         this.names = names;
         this.elections = elections;
-        this.target = target;
         this.spread = spread;
         this.stores = stores;
+        this.inCode = new NamesInCode(properties, names, target, stores);
     }
 
-    /** Called before each lock is built. Follows the move for the names that are known by now. */
-    void beforeUse() {
+    /** Called before each lock or election is built. Follows the move for the names that are known by now. */
+    void beforeUse(String name) {
+        if (inCode.isNew(name) && !moving.isHeldByCurrentThread()) {
+            exclusively(() -> takeAlong(name));
+        }
         if (starting && properties.from() != null) {
             Set<String> declared = names.declared();
             if (!declared.isEmpty() && !declared.equals(examined.getAndSet(declared))) {
@@ -70,15 +78,44 @@ final class MoveAtStart implements SmartLifecycle, AutoCloseable {
         }
     }
 
+    private void takeAlong(String name) {
+        if (inCode.add(name)) {
+            try {
+                if (!starting && properties.from() != null) {
+                    makeMove();
+                }
+            } catch (RuntimeException failed) {
+                names.remove(name);
+                throw failed;
+            }
+            inCode.settle(name);
+        }
+    }
+
     @Override
     public void start() {
-        starting = false;
+        exclusively(() -> {
+            starting = false;
+            makeMove();
+        });
+        running = true;
+    }
+
+    private void exclusively(Runnable step) {
+        moving.lock();
+        try {
+            step.run();
+        } finally {
+            moving.unlock();
+        }
+    }
+
+    private void makeMove() {
         ifDue(move -> {
             follow(move);
             move.run();
         });
         closeWhenComplete();
-        running = true;
     }
 
     private interface Action {
@@ -111,11 +148,7 @@ final class MoveAtStart implements SmartLifecycle, AutoCloseable {
      */
     private NavigableSet<String> due(String name) throws InterruptedException {
         NavigableSet<String> all = names.declared();
-        if (!all.isEmpty()
-                && describe(name, all).wasMade()
-                && !StoredElections.hasCarriedLocks(target.get(), name)
-                        .toCompletableFuture()
-                        .join()) {
+        if (!all.isEmpty() && describe(name, all).wasMade() && !inCode.hasCarriedLocks(name)) {
             return new TreeSet<>();
         }
         all.addAll(names.ofIntegrations());
@@ -159,9 +192,22 @@ final class MoveAtStart implements SmartLifecycle, AutoCloseable {
         if (last != null) {
             last.onChange(() -> {
                 if (last.isComplete()) {
-                    replaceFollower(null).thenRun(this::close);
+                    stopFollowing(last);
                 }
             });
+        }
+    }
+
+    /** A name from the code may have brought another follower meanwhile, which needs the former store. */
+    private synchronized void stopFollowing(MoveFollower complete) {
+        if (follower == complete) {
+            replaceFollower(null).thenRun(this::closeUnlessFollowed);
+        }
+    }
+
+    private synchronized void closeUnlessFollowed() {
+        if (follower == null) {
+            close();
         }
     }
 

@@ -18,7 +18,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     larger fencing tokens.
  * @param formerElection Name of the default election before the move, if the application is being renamed.
  * @param also Names to move in addition to those in annotations: elections, locks and workloads that are created in
- *     code, or 'shedlock' for all locks of ShedLock.
+ *     code, or 'shedlock' for all locks of ShedLock. Up to 16 other names of the Elections bean move at their first
+ *     use.
  * @param aboveToken Value that all fencing tokens must exceed after the move. Set it if guards still refuse the new
  *     tokens.
  * @param timeout How long the application's start waits for the old leader's running jobs and for the stores.

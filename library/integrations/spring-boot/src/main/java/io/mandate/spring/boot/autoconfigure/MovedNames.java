@@ -6,7 +6,9 @@ import io.mandate.spring.boot.ApplicationCandidates;
 import io.mandate.spring.boot.MandateConfigurationException;
 import java.lang.reflect.Method;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
@@ -33,6 +35,7 @@ final class MovedNames {
     private final MoveProperties properties;
     private final String defaultElection;
     private final ConfigurableListableBeanFactory beans;
+    private final Set<String> inCode = ConcurrentHashMap.newKeySet();
 
     MovedNames(MoveProperties properties, String defaultElection, ConfigurableListableBeanFactory beans) {
         this.properties = properties;
@@ -40,8 +43,24 @@ final class MovedNames {
         this.beans = beans;
     }
 
-    /** Returns the names in Mandate's annotations and properties. */
+    /** Adds a name that the application has used in code. */
+    void add(String name) {
+        inCode.add(name);
+    }
+
+    void remove(String name) {
+        inCode.remove(name);
+    }
+
+    /** Returns the names in Mandate's annotations and properties, and the added ones. */
     NavigableSet<String> declared() {
+        NavigableSet<String> names = configured();
+        names.addAll(inCode);
+        return names;
+    }
+
+    /** Returns the names in Mandate's annotations and properties. */
+    NavigableSet<String> configured() {
         NavigableSet<String> names = new TreeSet<>(properties.also());
         if (isOnlyRename()) {
             names.add(defaultElection);

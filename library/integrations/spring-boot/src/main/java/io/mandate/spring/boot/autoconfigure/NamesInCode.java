@@ -1,0 +1,146 @@
+package io.mandate.spring.boot.autoconfigure;
+
+import io.mandate.election.spi.Frameworks;
+import io.mandate.election.spi.StoredElections;
+import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.spi.retry.LogText;
+import io.mandate.election.store.LeaseStore;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides what a move to another store does with a lock or election that the application builds in code. Such a name is
+ * known only at its first use, and then joins the {@link MovedNames}. Its parent is not moved in its place, because
+ * another application may have other names below that parent. A name that cannot be moved gets a warning, and no
+ * refusal, because the move's settings may have outlived the former store and the old instances. Thread-safe.
+ */
+final class NamesInCode {
+    private static final Logger LOG = LoggerFactory.getLogger(NamesInCode.class);
+
+    /** Each name takes a second to move, and leaves records that every term reads. More names are keys of one lock. */
+    private static final int MOVED_MAX = 16;
+
+    private static final int WARNINGS_MAX = 100;
+
+    private final MoveProperties properties;
+    private final MovedNames names;
+    private final Supplier<LeaseStore> target;
+    private final Function<StoreProperties, LeaseStore> stores;
+
+    /** The names that need no further look, nor do the names below them. */
+    private final Set<String> settled = ConcurrentHashMap.newKeySet();
+
+    /** The first parts of the names that got a warning. */
+    private final Set<String> omitted = ConcurrentHashMap.newKeySet();
+
+    /** @param stores opens the former store */
+    NamesInCode(
+            MoveProperties properties,
+            MovedNames names,
+            Supplier<LeaseStore> target,
+            Function<StoreProperties, LeaseStore> stores) {
+        this.properties = properties;
+        this.names = names;
+        this.target = target;
+        this.stores = stores;
+        settled.addAll(properties.except());
+    }
+
+    /** Whether the application changes its store, and the move does not know this name. Sends no request. */
+    boolean isNew(String name) {
+        if ((properties.from() == null && properties.to() == null)
+                || isSettled(name)
+                || Frameworks.behavesLike("0.0.4")) {
+            return false;
+        }
+        settled.addAll(names.configured());
+        if (!isSettled(name)) {
+            settled.addAll(names.ofIntegrations());
+        }
+        return !isSettled(name);
+    }
+
+    /** Adds a name to the move, and returns true, unless it has moved already or cannot be moved. */
+    boolean add(String name) {
+        StoredElections.requireName(name);
+        String move = properties.from() == null ? null : properties.name();
+        List<String> moved = move == null
+                ? List.of()
+                : StoredElections.namesMovedBy(target.get(), move)
+                        .toCompletableFuture()
+                        .join();
+        settled.addAll(moved);
+        if (isSettled(name)) {
+            return false;
+        }
+        Optional<String> obstacle = move != null && !moved.isEmpty() && !hasCarriedLocks(move)
+                ? Optional.of("release 0.0.4 has made the move")
+                : excess(moved).or(() -> failureOfFormerStore(name));
+        obstacle.ifPresentOrElse(cause -> omit(name, cause), () -> names.add(name));
+        return obstacle.isEmpty();
+    }
+
+    /** Notes that an added name has moved, or will move at the start. */
+    void settle(String name) {
+        settled.add(name);
+    }
+
+    boolean hasCarriedLocks(String move) {
+        return StoredElections.hasCarriedLocks(target.get(), move)
+                .toCompletableFuture()
+                .join();
+    }
+
+    private boolean isSettled(String name) {
+        for (int end = name.length(); end > 0; end = name.lastIndexOf('/', end - 1)) {
+            if (settled.contains(name.substring(0, end))) {
+                return true;
+            }
+        }
+        return omitted.contains(firstPart(name)) || omitted.size() >= WARNINGS_MAX;
+    }
+
+    private Optional<String> excess(List<String> moved) {
+        Set<String> single = new TreeSet<>(names.declared());
+        single.addAll(moved);
+        single.removeAll(names.configured());
+        single.removeAll(names.ofIntegrations());
+        return single.size() < MOVED_MAX
+                ? Optional.empty()
+                : Optional.of("at most " + MOVED_MAX + " names from code are moved one by one");
+    }
+
+    private Optional<String> failureOfFormerStore(String name) {
+        StoreProperties from = properties.from();
+        if (from == null) {
+            return Optional.empty();
+        }
+        try (LeaseStore store = stores.apply(from)) {
+            StoredElections.leader(store, name).toCompletableFuture().join();
+            return Optional.empty();
+        } catch (RuntimeException gone) {
+            return Optional.of("the former store does not answer: " + Causes.describe(Causes.unwrap(gone)));
+        }
+    }
+
+    private void omit(String name, String cause) {
+        omitted.add(firstPart(name));
+        LOG.warn(
+                "move-omits-name name={} cause=\"{}\" remedy=\"if old instances use it, it can have a holder in each"
+                        + " store: add {} to mandate.move.also\"",
+                LogText.word(name),
+                LogText.escaped(cause),
+                LogText.escaped(firstPart(name)));
+    }
+
+    private static String firstPart(String name) {
+        return name.split("/", 2)[0];
+    }
+}
