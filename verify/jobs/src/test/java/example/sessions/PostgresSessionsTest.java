@@ -1,13 +1,18 @@
 package example.sessions;
 
 import static example.sessions.Rig.as;
+import static example.sessions.Rig.frozenInTransaction;
+import static example.sessions.Rig.insert;
 import static example.sessions.Rig.run;
+import static example.sessions.Rig.term;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import example.jobs.Database;
 import io.mandate.election.job.JdbcJob;
+import io.mandate.election.job.SessionGuard;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.UUID;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,6 +61,25 @@ class PostgresSessionsTest extends ServerContract {
                         .contains(Integer.toString(session));
             }
         });
+    }
+
+    @Test
+    void aPoolThatChangesItsRoleAndUsesCursorsEndsAFrozenLeader() throws Exception {
+        String role = "r" + UUID.randomUUID().toString().substring(0, 8);
+        as(1, () -> run(old, "SELECT 1"));
+        createUser(role);
+        rig.admin("CREATE USER login_" + role + " IN ROLE " + role);
+        DataSource withRole = rig.pool(pool -> {
+            pool.setJdbcUrl(rig.url.replace("user=postgres", "user=login_" + role) + "&defaultRowFetchSize=1");
+            pool.setConnectionInitSql("SET ROLE " + role);
+            pool.setMaximumPoolSize(2);
+        });
+        Connection frozen = frozenInTransaction(2, withRole, insert(1, "old"));
+
+        assertThat(SessionGuard.on().call(term(3), () -> run(withRole, "SELECT current_user")))
+                .containsExactly(role);
+
+        assertEnded(frozen);
     }
 
     @Test
