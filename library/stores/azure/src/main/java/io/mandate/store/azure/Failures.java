@@ -18,7 +18,7 @@ final class Failures {
                     + " this host";
 
     private static final String FOR_THE_ROLE =
-            "a signature needs the permissions rcw, and an identity the role 'Storage"
+            "a signature needs the permissions rcw (and l for a quick move), and an identity the role 'Storage"
                     + " Blob Data Contributor' for the container: see 'az role assignment create --help'";
 
     private static final String FOR_BOTH_KINDS = "use another credential: the account does not accept this kind";

@@ -88,6 +88,9 @@ final class Answer {
         if (status() == UNAUTHORIZED || message.contains("system:anonymous")) {
             return ". Give a token or a certificate that is of this cluster, and has not expired";
         }
+        if (message.contains("cannot list resource")) {
+            return ". Add the verb list to that user's role";
+        }
         if (user.find()) {
             return ". It needs this role: kubectl create role mandate --namespace=" + namespace
                     + " --verb=get,create,update,watch --resource=leases.coordination.k8s.io"
