@@ -92,8 +92,7 @@
     <!-- Fixed, so that builds are reproducible. A release passes the time of its commit. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- From 1.85, a unary request is held until its stream ends, unseen by the limits of the client port. -->
-    <grpc.version>1.84.3</grpc.version>
+    <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.37.1</protobuf.version>
     <!-- Generated code needs a runtime as new as its generator, so these are the minimum for applications. -->
     <protoc.version>4.36.2</protoc.version>

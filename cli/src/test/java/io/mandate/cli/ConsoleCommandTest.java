@@ -108,6 +108,11 @@ class ConsoleCommandTest {
             assertThat(send(JOB, pause, HOST, LOGIN, "Origin: http://other.example"))
                     .contains(" 403 ");
             assertThat(shop.jobs().status("bill").get().paused()).isFalse();
+            String withoutPort = "Host: localhost";
+            String page = "Origin: http://localhost:8443";
+            assertThat(send(VIEW, "{}", withoutPort, LOGIN, page)).contains(" 403 ", "$http_host");
+            assertThat(send(VIEW, "{}", withoutPort, LOGIN, page, "Sec-Fetch-Site: same-origin"))
+                    .contains(" 200 ");
             assertThat(send(JOB, pause, HOST, LOGIN, "Origin: http://localhost:1"))
                     .contains(" 200 ");
             assertThat(send(VIEW, "{'section':'JOBS'}", HOST, LOGIN)).contains("'paused':true", "'may_steer':true");

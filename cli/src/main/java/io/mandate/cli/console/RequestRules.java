@@ -73,13 +73,25 @@ public final class RequestRules {
                             + " --allow-host");
         }
         for (String origin : headers.getOrDefault("Origin", List.of())) {
-            if (!origin.equalsIgnoreCase("http://" + host) && !origin.equalsIgnoreCase("https://" + host)) {
+            if (!isOwn(origin, host, "same-origin".equals(headers.getFirst("Sec-Fetch-Site")))) {
                 throw new Refusal(
                         Refusal.FORBIDDEN,
-                        "the request is from a page of another origin: open the console itself. A proxy must pass"
-                                + " the Host header on");
+                        "the request for " + host + " is from a page of another origin: open the console itself. A"
+                                + " proxy must pass the Host header on with its port; in nginx, that is $http_host"
+                                + " and not $host");
             }
         }
+    }
+
+    /** If a proxy has dropped the port from the Host header, only the browser can tell that the ports were the same. */
+    private static boolean isOwn(String origin, String host, boolean isSameForBrowser) {
+        String authority = origin.replaceFirst("(?i)^https?://", "");
+        return !authority.equals(origin)
+                && (authority.equalsIgnoreCase(host)
+                        || (isSameForBrowser
+                                && nameOf(authority)
+                                        .filter(host::equalsIgnoreCase)
+                                        .isPresent()));
     }
 
     private static boolean isLiteralOf(String name, InetAddress local) {

@@ -79,9 +79,12 @@ public final class PemFiles {
             throw new IllegalArgumentException(file + " is binary (DER or PKCS #12), not PEM: convert it with"
                     + " 'openssl x509 -inform der', 'openssl pkey -inform der' or 'openssl pkcs12 -noenc'");
         }
-        // A bundle that was joined from files in UTF-8 and UTF-16 is read as UTF-8, without the traces of UTF-16.
-        if (content.contains("-----BEGIN ") || content.indexOf('\0') < 0) {
-            return decoded(content.replaceAll(TRACES_OF_UTF_16, ""), StandardCharsets.UTF_8);
+        // PEM is read as UTF-8, without the traces of UTF-16. A bundle may be joined from files in both encodings, or
+        // by
+        // a single byte, which shifts all later pairs.
+        String narrow = content.replaceAll(TRACES_OF_UTF_16, "");
+        if (narrow.contains("-----BEGIN ") || content.indexOf('\0') < 0) {
+            return decoded(narrow, StandardCharsets.UTF_8);
         }
         boolean isBigEndian = content.charAt(0) == 0 || content.charAt(0) == 0xFE;
         return decoded(content, isBigEndian ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE);

@@ -1,5 +1,6 @@
 package io.mandate.server;
 
+import static io.mandate.server.raft.ReplicaOptions.OF_CLUSTER;
 import static java.util.Objects.requireNonNull;
 
 import io.mandate.server.raft.RaftSettings;
@@ -25,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * @param token the cluster token, which distinguishes clusters that use the same addresses
  */
 public record InitialCluster(String name, Map<String, URI> peerUrls, String token) {
-    private static final String OF_CLUSTER = " of cluster ";
 
     /**
      * Creates the description of a cluster.

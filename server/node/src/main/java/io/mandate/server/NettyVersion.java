@@ -17,7 +17,7 @@ final class NettyVersion {
             throw new IllegalStateException(
                     "a node needs Netty 4.2, and this application has "
                             + Channel.class.getPackage().getImplementationVersion()
-                            + ": with Spring Boot, set the Maven or Gradle property netty.version to 4.2.15.Final or"
+                            + ": with Spring Boot, set the Maven or Gradle property netty.version to 4.2.22.Final or"
                             + " later; otherwise import that version of io.netty:netty-bom",
                     old);
         }

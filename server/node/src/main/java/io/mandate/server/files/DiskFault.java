@@ -23,6 +23,21 @@ public final class DiskFault {
         return message == null ? failed.toString() : message;
     }
 
+    /**
+     * Whether a file could not be opened because the process or the system has no descriptor left. The disk is then not
+     * at fault. The JDK gives only the text of {@code EMFILE} and {@code ENFILE}.
+     */
+    public static boolean isLackOfDescriptors(Throwable failed) {
+        for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
+            String text = String.valueOf(cause.getMessage());
+            if (cause instanceof IOException
+                    && (text.contains("Too many open files") || text.contains("No file descriptors available"))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static String kind(FileSystemException fault) {
         if (fault instanceof AccessDeniedException) {
             return "permission denied";

@@ -29,6 +29,17 @@ public final class FoundDamage {
         report(failed instanceof DamagedFileException damaged ? damaged.problem() : "" + failed.getMessage());
     }
 
+    /** Whether a failed read says anything about the file. If not, this logs why, and the file stays as it is. */
+    public static boolean isOfFile(RuntimeException failed) {
+        if (!DiskFault.isLackOfDescriptors(failed)) {
+            return true;
+        }
+        LOG.warn(
+                "file-not-checked cause={} remedy=\"raise the limit of open files, or find what leaks them\"",
+                Quoted.of(failed.getMessage()));
+        return false;
+    }
+
     public synchronized void report(String problem) {
         count++;
         repairs.add(Repairs.Kind.DAMAGED_FILE);

@@ -96,7 +96,9 @@ public final class SmallFile {
         } catch (DamagedFileException damaged) {
             return Optional.of(damaged.problem());
         } catch (UncheckedIOException unreadable) {
-            return Optional.of(String.valueOf(unreadable.getMessage()));
+            return FoundDamage.isOfFile(unreadable)
+                    ? Optional.of(String.valueOf(unreadable.getMessage()))
+                    : Optional.empty();
         }
     }
 }

@@ -10,8 +10,10 @@ public final class FailedLogException extends RuntimeException {
     FailedLogException(LogDisk disk, Throwable cause) {
         super(
                 "the log in " + disk + " has failed and refuses writes: " + DiskFault.reason(cause)
-                        + ". Repair the disk, or free space if it is full, and restart the node; acknowledged writes"
-                        + " are not lost",
+                        + (DiskFault.isLackOfDescriptors(cause)
+                                ? ". The disk is not at fault: raise the limit of open files, or find what leaks them"
+                                : ". Repair the disk, or free space if it is full")
+                        + ", and restart the node; acknowledged writes are not lost",
                 cause);
     }
 }

@@ -32,6 +32,8 @@ public record ReplicaOptions(
         RaftSettings settings,
         String peerScheme,
         @Nullable PortTls security) {
+    /** What stands between the name and the cluster token in {@link #node}. */
+    public static final String OF_CLUSTER = " of cluster ";
 
     /**
      * Creates the options.

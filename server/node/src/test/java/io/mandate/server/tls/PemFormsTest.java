@@ -46,6 +46,17 @@ class PemFormsTest {
                 .containsExactly(authority.certificate(), authority.certificate());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+    void filesInUtf16MayBeJoinedByANewlineOfOneByte(String charset) throws IOException {
+        byte[] one = ("\uFEFF" + block).getBytes(Charset.forName(charset));
+        Files.write(file, one);
+        Files.writeString(file, "\n", StandardOpenOption.APPEND);
+        Files.write(file, one, StandardOpenOption.APPEND);
+
+        assertThat(PemFiles.read(file, Pem::certificates)).hasSize(2);
+    }
+
     @Test
     void noCertificateVanishesFromABundle() throws IOException {
         for (String damaged : List.of(

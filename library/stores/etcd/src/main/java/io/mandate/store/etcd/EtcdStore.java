@@ -14,6 +14,7 @@ import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.StoreGuarantees;
 import io.mandate.election.store.Watch;
+import io.mandate.etcdapi.ProtobufVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -97,6 +98,7 @@ public final class EtcdStore implements LeaseStore, RequestTimeout.Owner {
      * @param customizer is called with the channel builder of each endpoint, and must not enable gRPC's retries
      */
     public static EtcdStore connect(EtcdOptions options, Consumer<ManagedChannelBuilder<?>> customizer) {
+        ProtobufVersion.requireSupported();
         List<ManagedChannelBuilder<?>> builders =
                 options.security().channelBuilders(Endpoint.parseAll(options.endpoints()));
         builders.forEach(builder -> customizer.accept(
@@ -136,6 +138,7 @@ public final class EtcdStore implements LeaseStore, RequestTimeout.Owner {
 
     /** Opens a store like {@link #on(ManagedChannel)}, in the given group of a cluster with several Raft groups. */
     public static EtcdStore on(ManagedChannel channel, int group) {
+        ProtobufVersion.requireSupported();
         return new EtcdStore(
                 new Endpoints(List.of(channel), List.of(channel), channel.authority(), group),
                 new RequestTimeout(EtcdOptions.REQUEST_TIMEOUT_DEFAULT, true),

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.mandate.server.memory.LongAnswer;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CountedCall extends SimpleForwardingServerCall<Object, Object> {
 
+    private final MethodDescriptor<Object, Object> method;
     private final CallMemory memory;
     private final GrpcInternals grpc;
     private boolean refused;
@@ -27,10 +29,21 @@ final class CountedCall extends SimpleForwardingServerCall<Object, Object> {
     /** The sender of the last long answer. Most calls have none. */
     private volatile @Nullable PieceSender pieces;
 
-    CountedCall(ServerCall<Object, Object> call, CallMemory memory, GrpcInternals grpc) {
+    CountedCall(
+            ServerCall<Object, Object> call,
+            MethodDescriptor<Object, Object> method,
+            CallMemory memory,
+            GrpcInternals grpc) {
         super(call);
+        this.method = method;
         this.memory = memory;
         this.grpc = grpc;
+    }
+
+    /** The method as its service declares it. The transport's has a stream of requests. */
+    @Override
+    public MethodDescriptor<Object, Object> getMethodDescriptor() {
+        return method;
     }
 
     @Override

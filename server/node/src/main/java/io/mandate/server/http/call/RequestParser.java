@@ -86,10 +86,21 @@ public final class RequestParser implements MethodDescriptor.Marshaller<Object>,
             builder.addMethod(
                     parser.method.getMethodDescriptor().toBuilder()
                             .setRequestMarshaller(parser)
+                            .setType(withStreamOfRequests(method.getMethodDescriptor()))
                             .build(),
                     parser);
         }
         return builder.build();
+    }
+
+    /**
+     * From 1.85 on, grpc-java itself holds a single request until its stream ends, where no limit sees it. The messages
+     * of a stream are passed on at once. The service still sees the method's real type.
+     */
+    private static MethodDescriptor.MethodType withStreamOfRequests(MethodDescriptor<?, ?> method) {
+        return method.getType().serverSendsOneMessage()
+                ? MethodDescriptor.MethodType.CLIENT_STREAMING
+                : MethodDescriptor.MethodType.BIDI_STREAMING;
     }
 
     public static Status tooManyFields(int fieldsMax) {
@@ -186,10 +197,10 @@ public final class RequestParser implements MethodDescriptor.Marshaller<Object>,
         Requests(ServerCall<Object, Object> transport) {
             this.memory = new CallMemory(
                     port,
-                    transport.getMethodDescriptor(),
+                    method.getMethodDescriptor(),
                     Objects.requireNonNull(transport.getAttributes().get(CallConnection.ATTRIBUTE)),
                     () -> context.run(this::onReady));
-            this.call = new CountedCall(transport, memory, port.grpc());
+            this.call = new CountedCall(transport, method.getMethodDescriptor(), memory, port.grpc());
         }
 
         void start(Metadata metadata) {

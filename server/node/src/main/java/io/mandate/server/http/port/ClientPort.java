@@ -5,6 +5,8 @@ import io.grpc.DecompressorRegistry;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
+import io.mandate.server.files.AcceptGate;
+import io.mandate.server.files.DescriptorReserve;
 import io.mandate.server.http.call.GrpcMeters;
 import io.mandate.server.http.call.PortMemory;
 import io.mandate.server.http.call.RequestParser;
@@ -167,7 +169,7 @@ public final class ClientPort implements AutoCloseable {
                 HttpConnection.Site served = address.monitoring
                         ? forMonitoring(site, new JsonGateway(services, meters, content.messageBytesMax(), memory))
                         : site;
-                port.servers.add(builder(address.socket, services, content, limits, memory)
+                port.servers.add(builder(address.socket, services, content, limits, memory, connections)
                         .protocolNegotiator(new ProtocolSniffer(address, served, connections))
                         .addStreamTracerFactory(meters)
                         .bossEventLoopGroup(acceptor)
@@ -202,7 +204,8 @@ public final class ClientPort implements AutoCloseable {
             List<ServerServiceDefinition> services,
             Content content,
             PortLimits limits,
-            PortMemory memory) {
+            PortMemory memory,
+            OpenConnections connections) {
         boolean isFile = address instanceof UnixDomainSocketAddress;
         return NettyServerBuilder.forAddress(address)
                 .addServices(services.stream()
@@ -210,7 +213,13 @@ public final class ClientPort implements AutoCloseable {
                         .toList())
                 // A compressed request costs a thousand times what its client has sent.
                 .decompressorRegistry(DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
-                .channelType(isFile ? NioServerDomainSocketChannel.class : NioServerSocketChannel.class)
+                .channelFactory(() -> AcceptGate.on(
+                        isFile ? new NioServerDomainSocketChannel() : new NioServerSocketChannel(),
+                        DescriptorReserve.BEYOND_CLIENTS,
+                        (from, reason) -> {
+                            connections.countRefusal();
+                            content.refusals().add(Refusals.Kind.TOO_MANY_CONNECTIONS, from, reason);
+                        }))
                 .withChildOption(ChannelOption.TCP_NODELAY, true)
                 .directExecutor()
                 .maxConcurrentCallsPerConnection(limits.streamsPerConnectionMax())

@@ -4,6 +4,7 @@ import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.ProtocolNegotiationEvent;
+import io.mandate.etcdapi.ProtobufVersion;
 
 /**
  * Checks at the start that grpc-java has the internal API that {@link ProtocolSniffer} needs. Without it the port would
@@ -12,8 +13,12 @@ import io.grpc.netty.ProtocolNegotiationEvent;
 public final class GrpcNegotiation {
     private GrpcNegotiation() {}
 
-    /** Throws an {@link IllegalStateException} if the application's grpc-java lacks the API. */
+    /**
+     * Throws an {@link IllegalStateException} if the application's grpc-java lacks the API, or its protobuf-java is too
+     * old.
+     */
     public static void requireSupported() {
+        ProtobufVersion.requireSupported();
         try {
             Trial.run();
         } catch (LinkageError otherVersion) {

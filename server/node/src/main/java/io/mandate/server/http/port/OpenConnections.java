@@ -38,6 +38,11 @@ final class OpenConnections {
         return true;
     }
 
+    /** Counts a connection that was refused before it reached {@link #admit}. */
+    void countRefusal() {
+        refused.increment();
+    }
+
     /**
      * Closes every connection at the transport. Clients then see a lost connection, and retry on another node. gRPC's
      * own shutdown would cancel the calls, and etcd's clients do not resume a watch that ended with CANCELLED.

@@ -194,15 +194,27 @@ public final class GroupCore {
         Configuration configuration = configuration();
         Map<Long, String> urls = Members.of(configuration).peerUrls();
         Map<String, String> awaited = new TreeMap<>();
+        Map<String, List<String>> displaced = new TreeMap<>();
         int connected = 0;
         for (long member : configuration.unanimity()) {
+            List<String> laterUrls = network.laterUrlsOf(member);
+            if (!laterUrls.isEmpty()) {
+                displaced.put(Long.toHexString(member), laterUrls);
+            }
             if (member == self || network.isConnected(member)) {
                 connected += configuration.isVoter(member) ? 1 : 0;
             } else if (!givenUp.contains(member)) {
                 awaited.put(Long.toHexString(member), urls.getOrDefault(member, "its peer URL"));
             }
         }
-        return new Electorate(configuration.voters().size(), connected, awaited, possiblyTruncated);
+        return new Electorate(configuration.voters().size(), connected, awaited, displaced, ownLoss());
+    }
+
+    private Electorate.Loss ownLoss() {
+        if (get().hardState().isRecovering()) {
+            return Electorate.Loss.OLDER_DISK;
+        }
+        return possiblyTruncated ? Electorate.Loss.LAST_WRITE : Electorate.Loss.NONE;
     }
 
     /** Whether a member has all of the log but the latest entries, as far as this leader knows. */

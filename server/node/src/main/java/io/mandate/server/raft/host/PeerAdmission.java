@@ -111,6 +111,11 @@ final class PeerAdmission implements PeerRules {
     }
 
     @Override
+    public List<String> laterUrlsOf(long member) {
+        return identity.disks().laterUrlsOf(member);
+    }
+
+    @Override
     public boolean isUpToDate() {
         return directory().isUpToDate();
     }

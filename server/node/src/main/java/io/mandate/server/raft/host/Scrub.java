@@ -202,8 +202,10 @@ final class Scrub {
                 bytes = logCheck.check(bytesMax);
                 logDone = logCheck.isDone();
             } catch (DamagedFileException | UncheckedIOException failed) {
-                damage.report(failed);
-                log.abandonSegments();
+                if (FoundDamage.isOfFile(failed)) {
+                    damage.report(failed);
+                    log.abandonSegments();
+                }
                 logDone = true;
             }
             // Entries that were not applied yet keep an old segment until the next pass.

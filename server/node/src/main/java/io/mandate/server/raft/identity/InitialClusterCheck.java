@@ -32,6 +32,7 @@ final class InitialClusterCheck {
                 flags.peers().values().stream().map(flags::peerUrl).sorted().toList();
         if (identity.isFresh()
                 || stored.list().isEmpty()
+                || wasRemoved(identity, stored)
                 || named.stream().allMatch(url -> stored.at(url).isPresent())) {
             return;
         }
@@ -43,11 +44,20 @@ final class InitialClusterCheck {
                     + " start it with only its present members in --initial-cluster, and add the others with"
                     + " 'mandate member add'");
         }
+        boolean isAnyAsStored = named.stream().anyMatch(url -> stored.at(url).isPresent());
         LOG.warn(
-                "initial-cluster-differs named={} members={} remedy=\"check --initial-cluster; if all addresses have"
-                        + " changed, start one member with --force-new-cluster, and add the others again\"",
+                "initial-cluster-differs named={} members={} remedy=\"check --initial-cluster{}\"",
                 named,
-                urls);
+                urls,
+                isAnyAsStored || named.size() == 1
+                        ? ""
+                        : "; if all addresses have changed, start one member with --force-new-cluster, and add the"
+                                + " others again");
+    }
+
+    /** Such a node ends with that reason. Its flags do not matter, and its data are no basis for a cluster. */
+    private static boolean wasRemoved(Identity identity, Members stored) {
+        return stored.removed().contains(identity.options().memberId());
     }
 
     /**
@@ -58,7 +68,7 @@ final class InitialClusterCheck {
      */
     static void requireOwnDirectory(ReplicaOptions flags, Identity identity, Members stored) {
         String former = identity.formerName().orElse(null);
-        if (former == null || stored.list().isEmpty()) {
+        if (former == null || stored.list().isEmpty() || wasRemoved(identity, stored)) {
             return;
         }
         long self = identity.options().memberId();
@@ -78,7 +88,29 @@ final class InitialClusterCheck {
                     + " these data, name those members in --initial-cluster, each with its own peer URL. If the others"
                     + " are gone, or all URLs have changed, start one node with --force-new-cluster");
         }
+        if (isOfSeparateStore(flags, former, stored)) {
+            throw new IdentityException("data directory " + flags.dataDirectory() + " belongs to " + former
+                    + ", one of the members " + stored.list() + ", but the flags describe a store of one node, "
+                    + flags.node() + " at " + ownUrl + ". The node would join those members, and its writes would"
+                    + " change their data. To move the member here, name all members in --initial-cluster. To use a"
+                    + " copy of the directory as a separate store, start the copy with --force-new-cluster");
+        }
         LOG.info("node-renamed from={} to={}", Quoted.of(former), Quoted.of(flags.node()));
+    }
+
+    /**
+     * Whether a renamed node of a larger cluster names only itself, at a new peer URL. A member that has moved may do
+     * that too, if it keeps the cluster token and says that its cluster exists.
+     */
+    private static boolean isOfSeparateStore(ReplicaOptions flags, String former, Members stored) {
+        return flags.others().isEmpty()
+                && stored.list().size() > 1
+                && stored.at(flags.peerUrl(flags.ownAddress())).isEmpty()
+                && !(flags.joinExisting() && tokenOf(former).equals(tokenOf(flags.node())));
+    }
+
+    private static String tokenOf(String node) {
+        return node.substring(Math.max(0, node.lastIndexOf(ReplicaOptions.OF_CLUSTER)));
     }
 
     /** The flags of the first member that moves may already have the future URLs of the others. */

@@ -108,6 +108,12 @@ public final class KnownDisks {
                 .toList();
     }
 
+    /** The peer URLs that a member has had after the one from which it last connected. Does not block. */
+    public List<String> laterUrlsOf(long member) {
+        List<String> urls = urlsOf(member);
+        return urls.subList(urls.indexOf(values.getOrDefault(Long.toHexString(member) + URL, "")) + 1, urls.size());
+    }
+
     private static Stream<String> words(String line) {
         return Stream.of(line.split(" ", -1)).filter(word -> !word.isEmpty());
     }

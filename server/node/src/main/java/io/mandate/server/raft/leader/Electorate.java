@@ -1,5 +1,6 @@
 package io.mandate.server.raft.leader;
 
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -10,9 +11,18 @@ import java.util.stream.Collectors;
  * @param connected the number of voters that are connected, including this member
  * @param awaited the peer URLs of the disconnected voters and learners due for promotion, except those given up, by
  *     hexadecimal id. An election must wait for them if it depends on a voter whose log is possibly truncated
- * @param possiblyTruncated whether this member may have lost what it acknowledged
+ * @param displaced the peer URLs to which members had moved before their earlier hosts came back, by hexadecimal id
  */
-public record Electorate(int voters, int connected, Map<String, String> awaited, boolean possiblyTruncated) {
+public record Electorate(
+        int voters, int connected, Map<String, String> awaited, Map<String, List<String>> displaced, Loss ownLoss) {
+    /** What this member may have lost after acknowledging it. */
+    public enum Loss {
+        NONE,
+        LAST_WRITE,
+        /** Another member has seen a later state. This one cannot know where that state is. */
+        OLDER_DISK
+    }
+
     /** Why these voters have no leader, and what would give them one. */
     String whyLeaderless() {
         int majority = voters / 2 + 1;
@@ -27,15 +37,35 @@ public record Electorate(int voters, int connected, Map<String, String> awaited,
             return "a majority is connected but elects no leader: check the logs of all members for errors, and for"
                     + " 'stalled' and 'disk-is-copy'";
         }
-        String cause = possiblyTruncated
-                ? "this member may have lost a write, by a power failure or an older image of its disk, so"
-                : "a majority is connected but elects no leader. If one of them has logged log-in-doubt or"
-                        + " disk-went-back,";
-        String members = awaited.entrySet().stream()
-                .map(member -> member.getKey() + " at " + member.getValue())
-                .collect(Collectors.joining(" and "));
-        return cause + " the election waits for member " + members + ", which may have the only copy. Start it with its"
-                + " data directory. If that is lost for good, restart all other members with --give-up-members "
+        String waits = "the election waits for member "
+                + awaited.entrySet().stream()
+                        .map(member -> member.getKey() + " at " + member.getValue())
+                        .collect(Collectors.joining(" and "))
+                + ", which may have the only copy. Start it with its data directory. ";
+        return switch (ownLoss) {
+            case NONE ->
+                "a majority is connected but elects no leader. If one of them has logged log-in-doubt or"
+                        + " disk-went-back, " + waits + lastResort();
+            case LAST_WRITE ->
+                "this member may have lost a write, by a power failure or an older image of its disk, so " + waits
+                        + lastResort();
+            case OLDER_DISK ->
+                "this member's data directory is an older copy. If the member has run elsewhere since,"
+                        + " stop this process, and run that one. Otherwise " + waits
+                        + "If that is lost for good, follow"
+                        + " the no-leader line of a member that has not logged disk-went-back";
+        };
+    }
+
+    /** Giving up a member loses writes, so every directory that may have them is named first. */
+    private String lastResort() {
+        String others = displaced.entrySet().stream()
+                .map(member -> "Member " + member.getKey() + " had moved to " + String.join(" and ", member.getValue())
+                        + ", whose data directory may have a copy too: stop its process at the earlier address, and"
+                        + " run the moved one. ")
+                .collect(Collectors.joining());
+        return others + (others.isEmpty() ? "If that is" : "Only if all these directories are")
+                + " lost for good, restart all other members with --give-up-members "
                 + String.join(",", awaited.keySet());
     }
 }

@@ -264,7 +264,7 @@ public final class GroupSnapshots {
 
     /** Reports what a read of the group's snapshot has thrown, and has a new one saved. */
     public void snapshotDamaged(RuntimeException failed) {
-        if (!healing) {
+        if (!healing && FoundDamage.isOfFile(failed)) {
             damage.report(failed);
             heal();
         }

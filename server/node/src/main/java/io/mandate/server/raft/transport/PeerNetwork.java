@@ -31,6 +31,14 @@ public interface PeerNetwork {
 
     boolean isConnected(long member);
 
+    /**
+     * Returns the peer URLs to which a member had moved, if it has since connected from an earlier one. A data
+     * directory there may be newer than the connected one.
+     */
+    default List<String> laterUrlsOf(long member) {
+        return List.of();
+    }
+
     /** The number of other members that are connected now. */
     int connected();
 

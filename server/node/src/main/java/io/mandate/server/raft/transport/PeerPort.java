@@ -2,6 +2,8 @@ package io.mandate.server.raft.transport;
 
 import static java.util.Objects.requireNonNull;
 
+import io.mandate.server.files.AcceptGate;
+import io.mandate.server.files.DescriptorReserve;
 import io.mandate.server.meter.Quoted;
 import io.mandate.server.meter.TransportMeters;
 import io.mandate.server.raft.transport.PeerHello.VersionsApartException;
@@ -11,11 +13,13 @@ import io.mandate.server.tls.PortTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -71,10 +75,14 @@ final class PeerPort {
     }
 
     void listen(InetSocketAddress address) throws IOException {
+        ChannelFactory<ServerChannel> gated = () -> AcceptGate.on(
+                new NioServerSocketChannel(),
+                DescriptorReserve.BEYOND_PEERS,
+                (from, reason) -> endpoint.rejected(from, new TransportException(reason)));
         try {
             listening = new ServerBootstrap()
                     .group(endpoint.eventLoop())
-                    .channel(NioServerSocketChannel.class)
+                    .channelFactory(gated)
                     .option(ChannelOption.SO_REUSEADDR, true)
                     .childOption(ChannelOption.TCP_NODELAY, true)
                     // Ends the connections that the other side gave up while it was cut off.

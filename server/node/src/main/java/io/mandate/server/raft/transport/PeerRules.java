@@ -1,5 +1,6 @@
 package io.mandate.server.raft.transport;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,11 @@ public interface PeerRules {
     /** Of two processes with one member's disk, the one with the lower rank is the member. Must not block. */
     default int rankOfUrl(PeerHello process) {
         return 0;
+    }
+
+    /** As {@link PeerNetwork#laterUrlsOf}. Must not block. */
+    default List<String> laterUrlsOf(long member) {
+        return List.of();
     }
 
     /** Whether this node follows a leader, and knows the latest members. Must not block. */

@@ -118,6 +118,11 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     }
 
     @Override
+    public List<String> laterUrlsOf(long member) {
+        return endpoint.rules().laterUrlsOf(member);
+    }
+
+    @Override
     public int connected() {
         return (int) links.values().stream().filter(PeerLink::isConnected).count();
     }

@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.ReplicaOptions;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster has stopped, and a later one with another token uses the same addresses. */
 @Tag("integration")
@@ -33,6 +37,36 @@ class RenamedNodeTest {
             List.of(1L, 2L, 3L).forEach(id -> cluster.start(id, ofLaterCluster(cluster.options(id, false))));
             cluster.put(0, "other", "later");
             assertThat(TestCluster.readWhileLeadersMove(cluster.get(1), "k")).isEqualTo("earlier");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCopyWhoseFlagsDescribeAStoreOfItsOwnDoesNotJoinTheCluster(boolean joinExisting) {
+        try (TestCluster cluster = new TestCluster(directory, 3, 200).startAll()) {
+            cluster.put(0, "k", "real");
+            cluster.stop(3);
+            ReplicaOptions member = cluster.options(3, false);
+            InetSocketAddress elsewhere =
+                    new InetSocketAddress(member.listenAddress().getAddress(), 0);
+            ReplicaOptions test = new ReplicaOptions(
+                    "test of cluster test",
+                    5,
+                    6,
+                    Map.of(6L, InetSocketAddress.createUnresolved("localhost", 1)),
+                    elsewhere,
+                    member.dataDirectory(),
+                    joinExisting,
+                    member.settings(),
+                    "http",
+                    null);
+
+            assertThatThrownBy(() -> cluster.start(3, test))
+                    .isInstanceOf(IdentityException.class)
+                    .hasMessageContaining("describe a store of one node");
+
+            cluster.start(3, false);
+            assertThat(TestCluster.readWhileLeadersMove(cluster.get(3), "k")).isEqualTo("real");
         }
     }
 

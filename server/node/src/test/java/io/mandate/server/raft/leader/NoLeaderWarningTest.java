@@ -17,11 +17,12 @@ class NoLeaderWarningTest {
     private final KnownLeader leadership = new KnownLeader(SELF);
     private int connected = 1;
     private Map<String, String> awaited = Map.of();
-    private boolean possiblyTruncated;
+    private Map<String, List<String>> displaced = Map.of();
+    private Electorate.Loss loss = Electorate.Loss.NONE;
 
     private NoLeaderWarning warning(long electionTimeoutMillis) {
         return new NoLeaderWarning(
-                3, leadership, () -> new Electorate(3, connected, awaited, possiblyTruncated), electionTimeoutMillis);
+                3, leadership, () -> new Electorate(3, connected, awaited, displaced, loss), electionTimeoutMillis);
     }
 
     private static void tickUntil(NoLeaderWarning warning, int fromSecond, int toSecond) {
@@ -81,7 +82,7 @@ class NoLeaderWarningTest {
         tickUntil(warning, 0, 15);
         connected = 2;
         awaited = Map.of("c0ffee", "http://c:2380");
-        possiblyTruncated = ownTruncation;
+        loss = ownTruncation ? Electorate.Loss.LAST_WRITE : Electorate.Loss.NONE;
         assertThat(linesOf(() -> tickUntil(warning, 16, 60)))
                 .singleElement()
                 .asString()
@@ -96,5 +97,24 @@ class NoLeaderWarningTest {
         NoLeaderWarning warning = warning(20_000);
         assertThat(linesOf(() -> tickUntil(warning, 0, 79))).isEmpty();
         assertThat(linesOf(() -> tickUntil(warning, 80, 90))).hasSize(1);
+    }
+
+    @Test
+    void aDirectoryThatMayHaveTheWriteIsNamedBeforeAnyMemberIsGivenUp() {
+        connected = 2;
+        awaited = Map.of("c0ffee", "http://c:2380");
+        displaced = Map.of("b", List.of("http://moved:2380"));
+        assertThat(linesOf(() -> tickUntil(warning(1_000), 0, 10)))
+                .singleElement()
+                .asString()
+                .containsSubsequence("Member b had moved to http://moved:2380", "Only if all", "--give-up-members");
+
+        displaced = Map.of();
+        loss = Electorate.Loss.OLDER_DISK;
+        assertThat(linesOf(() -> tickUntil(warning(1_000), 0, 10)))
+                .singleElement()
+                .asString()
+                .contains("stop this process")
+                .doesNotContain("--give-up-members");
     }
 }

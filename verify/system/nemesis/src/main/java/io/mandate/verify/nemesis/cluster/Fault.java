@@ -25,6 +25,7 @@ enum Fault {
 
     MEMBER_REPLACED(Layer.OPERATOR, Strikes.VICTIM, Operator::replace),
     ROLLING_UPGRADE(Layer.OPERATOR, Strikes.NO_NODE, Operator::upgrade),
+    DESCRIPTORS_EXHAUSTED(Layer.OPERATOR, Strikes.VICTIM, ProcessFaults::leakConnections),
 
     // Only large plans have the faults from here on.
     LINKS_SLOW(Layer.AROUND, Strikes.NO_NODE, NetworkFaults::throttle),

@@ -1,15 +1,28 @@
 package io.mandate.verify.nemesis.cluster;
 
 import io.mandate.verify.nemesis.cluster.Fault.Injected;
+import io.mandate.verify.nemesis.rig.Programs;
 import io.mandate.verify.process.ClusterNode;
 import io.mandate.verify.process.Pause;
 import io.mandate.verify.process.ServerProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Faults of a node's process. */
 final class ProcessFaults {
     private static final Duration STARVED = Duration.ofMillis(270);
     private static final Duration RUNNING = Duration.ofMillis(30);
+
+    private static final int DESCRIPTORS_MAX = 400;
+    private static final byte[] REQUEST =
+            "GET /version HTTP/1.1\r\nHost: node\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
     private ProcessFaults() {}
 
@@ -47,6 +60,47 @@ final class ProcessFaults {
             Pause.of(RUNNING);
             return true;
         });
+    }
+
+    /** A client leaks more connections than the node may have files. The node must outlive that. */
+    static Injected leakConnections(Testbed unused, Machine victim) {
+        long pid = victim.process().pid();
+        String limit = Programs.run("prlimit", "--pid", pid, "--nofile", "--noheadings", "--output", "SOFT")
+                .strip();
+        Programs.run("prlimit", "--pid", pid, "--nofile=" + DESCRIPTORS_MAX + ":");
+        List<Socket> leaked = new ArrayList<>();
+        while (leaked.size() < 2 * DESCRIPTORS_MAX) {
+            leaked.add(leak(victim));
+        }
+        return () -> {
+            leaked.forEach(ProcessFaults::close);
+            if (!victim.node().isRunning() || victim.hasLogged("too many open files")) {
+                throw new AssertionError(victim + " has run out of descriptors"
+                        + victim.process().logTail());
+            }
+            Programs.run("prlimit", "--pid", pid, "--nofile=" + limit + ":");
+            return victim.hasLogged("limit of open files");
+        };
+    }
+
+    private static Socket leak(Machine victim) {
+        int port = URI.create(victim.node().clientUrl()).getPort();
+        Socket socket = new Socket();
+        try {
+            socket.connect(new InetSocketAddress(Network.host(victim.index()), port), 1_000);
+            socket.getOutputStream().write(REQUEST);
+        } catch (IOException refused) {
+            close(socket);
+        }
+        return socket;
+    }
+
+    private static void close(Socket socket) {
+        try {
+            socket.close();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 
     static Injected jumpClock(Testbed testbed, Machine victim) {

@@ -11,11 +11,16 @@ import java.util.SplittableRandom;
  * @param rounds each with the faults that last at the same time, in the order in which they begin and end
  */
 record Scenario(long seed, Size size, int nodes, int groups, List<List<Fault>> rounds) {
-    static final List<Fault> SMALL_FAULTS = List.copyOf(EnumSet.range(Fault.MINORITY_CUT_OFF, Fault.ROLLING_UPGRADE));
+    static final List<Fault> SMALL_FAULTS =
+            List.copyOf(EnumSet.range(Fault.MINORITY_CUT_OFF, Fault.DESCRIPTORS_EXHAUSTED));
 
-    /** Without those that etcd cannot have, or does not meet in its preallocated files. */
-    static final List<Fault> LARGE_FAULTS = List.copyOf(EnumSet.complementOf(
-            EnumSet.of(Fault.CLOCK_JUMPS, Fault.DISK_FULL, Fault.MEMBER_REPLACED, Fault.ROLLING_UPGRADE)));
+    /** Without those that etcd cannot have or does not meet in its preallocated files, and those that come alone. */
+    static final List<Fault> LARGE_FAULTS = List.copyOf(EnumSet.complementOf(EnumSet.of(
+            Fault.CLOCK_JUMPS,
+            Fault.DISK_FULL,
+            Fault.MEMBER_REPLACED,
+            Fault.ROLLING_UPGRADE,
+            Fault.DESCRIPTORS_EXHAUSTED)));
 
     private static final int PAIRS = 2;
     private static final int SEVERAL_GROUPS = 4;

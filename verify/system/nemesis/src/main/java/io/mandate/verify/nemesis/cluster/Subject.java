@@ -34,7 +34,7 @@ enum Subject {
     /** Only this build is an upgrade, and a program in Go does not ask the C library for the time. */
     boolean canSuffer(Fault fault) {
         return switch (fault) {
-            case ROLLING_UPGRADE -> this == MANDATE;
+            case ROLLING_UPGRADE, DESCRIPTORS_EXHAUSTED -> this == MANDATE;
             case CLOCK_JUMPS -> this != ETCD;
             default -> true;
         };
