@@ -37,7 +37,8 @@ record Exchange(
             throw new Refusal(
                     Refusal.FORBIDDEN,
                     "the request is from a page of another origin: open the console itself. Behind a proxy, pass the"
-                            + " Host header on with its port ($http_host in nginx), or set server.forward-headers-strategy");
+                            + " Host header on with its port ($http_host in nginx), or set"
+                            + " server.forward-headers-strategy");
         }
     }
 
