@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -153,6 +154,16 @@ class BrokenRecords implements CasStore {
             public CompletionStage<VersionedRecord> read(String name) {
                 return inner.read(name)
                         .thenApply(found -> found.isAbsent() ? new VersionedRecord("null", found.version()) : found);
+            }
+        };
+    }
+
+    /** As a store whose lists lag behind its writes. */
+    static CasStore listsNothing(InMemoryCasStore right) {
+        return new BrokenRecords(right) {
+            @Override
+            public CompletionStage<Set<String>> existing(String prefix) {
+                return CompletableFuture.completedStage(Set.of());
             }
         };
     }

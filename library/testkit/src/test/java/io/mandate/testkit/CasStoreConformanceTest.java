@@ -65,6 +65,10 @@ class CasStoreConformanceTest {
                         "aSummaryOfTheMaximumLengthIsAccepted"),
                 of("has no absent records", BrokenRecords::hasNoAbsentRecords, "aRecordThatWasNeverWrittenIsAbsent"),
                 of("shuffles batches", BrokenRecords::shufflesBatches, "readsOfSeveralRecordsAreAnsweredInOrder"),
+                of(
+                        "lists nothing",
+                        BrokenRecords::listsNothing,
+                        "aListOfTheExistingRecordsHasEachAcknowledgedOneOfItsPrefix"),
                 of("never calls", BrokenRecords::neverCalls, "aWatchReportsItsBeginningAndChanges"),
                 of("answers when closed", BrokenRecords::answersWhenClosed, "requestsAfterClosingFailTheStage"),
                 of("changes its guarantees", BrokenRecords::changesItsGuarantees, "theGuaranteesDoNotChange"),
