@@ -159,6 +159,7 @@ public abstract class CasStoreConformance implements ConformanceSuite {
     void readsAfterAnAcknowledgedWriteSeeIt() {
         String name = freshName();
         String version = create(name, "first");
+        assertListedIfTheStoreLists(name);
         for (int i = 0; i < ROUNDS; i++) {
             version = written(store.compareAndSet(name, version, "content " + i, "a test"));
             assertThat(get(other.read(name)))
@@ -167,19 +168,16 @@ public abstract class CasStoreConformance implements ConformanceSuite {
         }
     }
 
-    @Test
-    void aListOfTheExistingRecordsHasEachAcknowledgedOneOfItsPrefix() {
-        boolean isUnsupported = get(store.existing("test/")
+    /** {@link CasStore#existing} is optional. */
+    private void assertListedIfTheStoreLists(String name) {
+        boolean isUnsupported = get(store.existing("unused/")
                 .handle((names, failure) ->
                         failure != null && Causes.unwrap(failure) instanceof UnsupportedOperationException));
-        Assumptions.assumeFalse(isUnsupported, "the store does not list its records");
-        String name = freshName();
-        String ofOtherKind = freshName().replace("test/", "tests/");
-        create(ofOtherKind, "first");
-        create(name, "first");
-
-        assertThat(get(other.existing("test/"))).contains(name).allMatch(found -> found.matches("test/\\d+"));
-        assertThat(get(other.existing("unused/"))).isEmpty();
+        if (!isUnsupported) {
+            create(name.replace("test/", "tests/"), "of another kind");
+            assertThat(get(other.existing("test/"))).contains(name).allMatch(found -> found.matches("test/\\d+"));
+            assertThat(get(other.existing("unused/"))).isEmpty();
+        }
     }
 
     @Test

@@ -65,10 +65,7 @@ class CasStoreConformanceTest {
                         "aSummaryOfTheMaximumLengthIsAccepted"),
                 of("has no absent records", BrokenRecords::hasNoAbsentRecords, "aRecordThatWasNeverWrittenIsAbsent"),
                 of("shuffles batches", BrokenRecords::shufflesBatches, "readsOfSeveralRecordsAreAnsweredInOrder"),
-                of(
-                        "lists nothing",
-                        BrokenRecords::listsNothing,
-                        "aListOfTheExistingRecordsHasEachAcknowledgedOneOfItsPrefix"),
+                of("lists nothing", BrokenRecords::listsNothing, "readsAfterAnAcknowledgedWriteSeeIt"),
                 of("never calls", BrokenRecords::neverCalls, "aWatchReportsItsBeginningAndChanges"),
                 of("answers when closed", BrokenRecords::answersWhenClosed, "requestsAfterClosingFailTheStage"),
                 of("changes its guarantees", BrokenRecords::changesItsGuarantees, "theGuaranteesDoNotChange"),

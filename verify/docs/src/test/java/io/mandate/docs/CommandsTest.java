@@ -28,7 +28,7 @@ class CommandsTest {
     private static final Set<String> SHELLS = Set.of("sh", "bash", "console", "");
 
     /** Flags of other programs that the manual names outside of their command. */
-    private static final Set<String> FOREIGN_FLAGS = Set.of("--build-arg", "--no-block");
+    private static final Set<String> FOREIGN_FLAGS = Set.of("--build-arg", "--no-block", "--ulimit");
 
     @Test
     void everyCallNamesACommandAndFlagsOfThatCommand() {

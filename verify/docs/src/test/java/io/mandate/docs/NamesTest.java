@@ -76,8 +76,8 @@ class NamesTest {
         DOTTED_NAMES.addAll(library);
         // The keys of a run's MDC, and a system property.
         DOTTED_NAMES.addAll(List.of("mandate.job", "mandate.slot", "mandate.token", "mandate.behave-like"));
-        // A setting in PostgreSQL.
-        DOTTED_NAMES.add("mandate.unguarded");
+        // Settings in PostgreSQL.
+        DOTTED_NAMES.addAll(List.of("mandate.unguarded", "mandate.pgpool"));
         Stream.concat(library.stream(), Meters.ofANode().stream()).forEach(name -> METRICS.add(name.replace('.', '_')));
     }
 
