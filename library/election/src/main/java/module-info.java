@@ -38,17 +38,17 @@ module io.mandate.election {
     exports io.mandate.election.schedule;
     exports io.mandate.election.internal to
             io.mandate.testkit;
-    exports io.mandate.election.internal.loop to
+    exports io.mandate.election.internal.elections.loop to
             io.mandate.testkit;
-    exports io.mandate.election.internal.origin to
+    exports io.mandate.election.internal.elections.origin to
             io.mandate.testkit;
-    exports io.mandate.election.internal.records to
+    exports io.mandate.election.internal.stores.emulation to
             io.mandate.testkit;
-    exports io.mandate.election.internal.runtime to
+    exports io.mandate.election.internal.elections.runtime to
             io.mandate.testkit;
-    exports io.mandate.election.internal.sql to
+    exports io.mandate.election.internal.jdbc.sql to
             io.mandate.testkit;
-    exports io.mandate.election.internal.store to
+    exports io.mandate.election.internal.stores.requests to
             io.mandate.testkit;
     exports io.mandate.election.internal.time to
             io.mandate.testkit;

@@ -3,7 +3,7 @@ package example.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import io.mandate.election.internal.loan.SqlText;
+import io.mandate.election.internal.jdbc.loan.SqlText;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;

@@ -60,7 +60,7 @@ final class Wire {
     private void step(String statement) {
         boolean isOfGuard = StackWalker.getInstance()
                 .walk(frames -> frames.anyMatch(
-                        frame -> frame.getClassName().startsWith("io.mandate.election.internal.fence.")));
+                        frame -> frame.getClassName().startsWith("io.mandate.election.internal.jdbc.fence.")));
         if (!isOfGuard) {
             statements.add(statement);
         }

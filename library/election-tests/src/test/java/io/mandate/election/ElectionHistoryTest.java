@@ -2,7 +2,7 @@ package io.mandate.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.election.internal.history.TermHistory;
+import io.mandate.election.internal.elections.history.TermHistory;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;

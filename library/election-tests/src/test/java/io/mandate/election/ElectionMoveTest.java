@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.WrongElectionException;
-import io.mandate.election.internal.job.JobKeys;
-import io.mandate.election.internal.schedule.JobRecordText;
+import io.mandate.election.internal.jobs.driver.JobKeys;
+import io.mandate.election.internal.jobs.stored.JobRecordText;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;

@@ -3,7 +3,7 @@ package io.mandate.election;
 import static io.mandate.election.VirtualFleet.HOURLY;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.election.internal.candidate.ElectionDriver;
+import io.mandate.election.internal.elections.candidate.ElectionDriver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

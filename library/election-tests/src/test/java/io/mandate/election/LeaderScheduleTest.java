@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.ScheduleHealth.State;
-import io.mandate.election.internal.job.JobReports;
-import io.mandate.election.internal.schedule.SlotRecord;
+import io.mandate.election.internal.jobs.driver.JobReports;
+import io.mandate.election.internal.jobs.stored.SlotRecord;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;

@@ -3,7 +3,7 @@ package io.mandate.election;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mandate.election.internal.move.Mover;
+import io.mandate.election.internal.moves.Mover;
 import io.mandate.election.spi.Frameworks;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;

@@ -55,7 +55,8 @@ class RefusedLeaderTest {
     void aStoreThatTakesAResourceByItsLargerTokensSaysSo() throws Exception {
         ledger.fence = new Fence("shop", 1, TermOrigin.writer(6, 0));
         fleet.store.operatorWrites("other", "");
-        try (LoggedLines log = LoggedLines.of(Class.forName("io.mandate.election.internal.candidate.Refusals"))) {
+        try (LoggedLines log =
+                LoggedLines.of(Class.forName("io.mandate.election.internal.elections.candidate.Refusals"))) {
             fleet.join("a").schedule(SECONDLY).start(ledger::write);
             fleet.runUntil(100);
 
@@ -89,7 +90,8 @@ class RefusedLeaderTest {
     void aLeaderThatIsRefusedAgainAndAgainBacksOffAndSaysWhy() throws Exception {
         ledger.fence = new Fence("shop", FAR);
         Election election = fleet.join("a");
-        try (LoggedLines log = LoggedLines.of(Class.forName("io.mandate.election.internal.candidate.Refusals"))) {
+        try (LoggedLines log =
+                LoggedLines.of(Class.forName("io.mandate.election.internal.elections.candidate.Refusals"))) {
             writeOnce(election);
             fleet.runUntil(60);
 

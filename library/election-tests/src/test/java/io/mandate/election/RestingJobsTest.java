@@ -2,9 +2,9 @@ package io.mandate.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.election.internal.job.JobKeys;
-import io.mandate.election.internal.schedule.JobRecord;
-import io.mandate.election.internal.schedule.JobRecordText;
+import io.mandate.election.internal.jobs.driver.JobKeys;
+import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.internal.jobs.stored.JobRecordText;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.testkit.time.VirtualExecutor;
 import io.mandate.testkit.time.VirtualScheduler;

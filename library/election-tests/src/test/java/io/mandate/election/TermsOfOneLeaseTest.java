@@ -3,8 +3,8 @@ package io.mandate.election;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mandate.election.internal.loop.RuntimeDriver;
-import io.mandate.election.internal.runtime.RuntimeAccess;
+import io.mandate.election.internal.elections.loop.RuntimeDriver;
+import io.mandate.election.internal.elections.runtime.RuntimeAccess;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.store.CasResult;

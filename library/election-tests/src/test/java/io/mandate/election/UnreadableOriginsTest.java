@@ -4,7 +4,7 @@ import static io.mandate.election.VirtualFleet.SECONDLY;
 import static io.mandate.election.VirtualFleet.seconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.election.internal.origin.OriginReader;
+import io.mandate.election.internal.elections.origin.OriginReader;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.testkit.time.VirtualExecutor;

@@ -2,9 +2,9 @@ package io.mandate.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.election.internal.history.TermHistory;
-import io.mandate.election.internal.store.CheckedStore;
-import io.mandate.election.internal.store.Lanes;
+import io.mandate.election.internal.elections.history.TermHistory;
+import io.mandate.election.internal.stores.requests.CheckedStore;
+import io.mandate.election.internal.stores.requests.Lanes;
 import io.mandate.election.partition.PartitionAdmin;
 import io.mandate.election.partition.PartitionMembership;
 import io.mandate.election.partition.PartitionRouter;

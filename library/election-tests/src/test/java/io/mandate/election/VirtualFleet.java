@@ -2,7 +2,7 @@ package io.mandate.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.election.internal.job.JobReports;
+import io.mandate.election.internal.jobs.driver.JobReports;
 import io.mandate.testkit.SimulatedStore;
 import io.mandate.testkit.time.VirtualExecutor;
 import io.mandate.testkit.time.VirtualScheduler;

@@ -1,8 +1,8 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.candidate.ElectionSettings;
-import io.mandate.election.internal.lock.LockDriver;
-import io.mandate.election.internal.lock.ThreadHoldings;
+import io.mandate.election.internal.elections.candidate.ElectionSettings;
+import io.mandate.election.internal.elections.lock.LockDriver;
+import io.mandate.election.internal.elections.lock.ThreadHoldings;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.candidate.ElectionDriver;
-import io.mandate.election.internal.candidate.ElectionSettings;
-import io.mandate.election.internal.candidate.WorkCampaign;
-import io.mandate.election.internal.job.Schedules;
+import io.mandate.election.internal.elections.candidate.ElectionDriver;
+import io.mandate.election.internal.elections.candidate.ElectionSettings;
+import io.mandate.election.internal.elections.candidate.WorkCampaign;
+import io.mandate.election.internal.jobs.driver.Schedules;
 import io.mandate.election.store.LeaseStore;
 import java.util.List;
 import java.util.Objects;

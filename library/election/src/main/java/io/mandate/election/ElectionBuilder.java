@@ -1,12 +1,12 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.candidacy.CandidacyOptions;
-import io.mandate.election.internal.candidate.ElectionOptions;
-import io.mandate.election.internal.candidate.ElectionSettings;
-import io.mandate.election.internal.loop.RuntimeDriver;
-import io.mandate.election.internal.runtime.RuntimeAccess;
-import io.mandate.election.internal.session.SessionOptions;
-import io.mandate.election.internal.work.UserCodeExecutor;
+import io.mandate.election.internal.elections.candidacy.CandidacyOptions;
+import io.mandate.election.internal.elections.candidate.ElectionOptions;
+import io.mandate.election.internal.elections.candidate.ElectionSettings;
+import io.mandate.election.internal.elections.loop.RuntimeDriver;
+import io.mandate.election.internal.elections.runtime.RuntimeAccess;
+import io.mandate.election.internal.elections.session.SessionOptions;
+import io.mandate.election.internal.threads.UserCodeExecutor;
 import io.mandate.election.store.LeaseStore;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

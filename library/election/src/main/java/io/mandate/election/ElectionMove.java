@@ -1,11 +1,11 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.candidate.ElectionSettings;
-import io.mandate.election.internal.move.FollowerDriver;
-import io.mandate.election.internal.move.MoveSettings;
-import io.mandate.election.internal.move.Mover;
-import io.mandate.election.internal.origin.Origins;
-import io.mandate.election.internal.store.CheckedStore;
+import io.mandate.election.internal.elections.candidate.ElectionSettings;
+import io.mandate.election.internal.elections.origin.Origins;
+import io.mandate.election.internal.moves.FollowerDriver;
+import io.mandate.election.internal.moves.MoveSettings;
+import io.mandate.election.internal.moves.Mover;
+import io.mandate.election.internal.stores.requests.CheckedStore;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import java.time.Duration;

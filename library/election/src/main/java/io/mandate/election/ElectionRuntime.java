@@ -1,7 +1,7 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.loop.RuntimeDriver;
-import io.mandate.election.internal.runtime.RuntimeAccess;
+import io.mandate.election.internal.elections.loop.RuntimeDriver;
+import io.mandate.election.internal.elections.runtime.RuntimeAccess;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,7 +1,7 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.job.JobAdmin;
-import io.mandate.election.internal.job.WholeJobs;
+import io.mandate.election.internal.jobs.driver.JobAdmin;
+import io.mandate.election.internal.jobs.driver.WholeJobs;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import java.time.Instant;

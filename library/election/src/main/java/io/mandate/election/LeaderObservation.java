@@ -1,6 +1,6 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.candidate.Observer;
+import io.mandate.election.internal.elections.candidate.Observer;
 
 /**
  * The registration of an observer by {@link Election#observe}. Close it to stop the calls. This class is thread-safe.

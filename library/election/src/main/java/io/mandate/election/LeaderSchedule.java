@@ -1,6 +1,6 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.job.StartedSchedule;
+import io.mandate.election.internal.jobs.driver.StartedSchedule;
 import java.util.concurrent.CompletableFuture;
 
 /**

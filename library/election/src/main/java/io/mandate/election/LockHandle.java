@@ -1,6 +1,6 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.candidate.Holding;
+import io.mandate.election.internal.elections.candidate.Holding;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -1,6 +1,6 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.schedule.Slots;
+import io.mandate.election.internal.jobs.rules.Slots;
 
 /**
  * The policy for slots that passed while no candidate ran the job, and for slots whose run was cut off before it

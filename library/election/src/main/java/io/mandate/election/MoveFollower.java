@@ -1,6 +1,6 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.move.FollowerDriver;
+import io.mandate.election.internal.moves.FollowerDriver;
 import io.mandate.election.store.LeaseStore;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

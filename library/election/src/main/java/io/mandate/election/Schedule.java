@@ -1,6 +1,6 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.cron.Cron;
+import io.mandate.election.internal.time.cron.Cron;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;

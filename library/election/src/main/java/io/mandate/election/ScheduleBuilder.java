@@ -1,11 +1,11 @@
 package io.mandate.election;
 
 import io.mandate.election.internal.Compatibility;
-import io.mandate.election.internal.job.JobKeys;
-import io.mandate.election.internal.job.ScheduleSettings;
-import io.mandate.election.internal.job.Schedules;
-import io.mandate.election.internal.runtime.ScheduleAccess;
-import io.mandate.election.internal.schedule.JobPolicy;
+import io.mandate.election.internal.elections.runtime.ScheduleAccess;
+import io.mandate.election.internal.jobs.driver.JobKeys;
+import io.mandate.election.internal.jobs.driver.ScheduleSettings;
+import io.mandate.election.internal.jobs.driver.Schedules;
+import io.mandate.election.internal.jobs.rules.JobPolicy;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

@@ -6,17 +6,22 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.constructors;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.mandate.election.internal.TermState;
-import io.mandate.election.internal.runtime.RuntimeAccess;
+import io.mandate.election.internal.elections.runtime.RuntimeAccess;
 import java.time.Clock;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Which packages may use which. No arrow runs back, so there are no cycles. */
 @AnalyzeClasses(packages = "io.mandate.election", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -40,277 +45,81 @@ class ArchitectureTest {
             ScheduleBuilder.class,
             RuntimeAccess.class);
 
-    /** The other public types, which the drivers take and return, with what is behind {@link Term}. */
-    private static final DescribedPredicate<JavaClass> VALUES = resideInAnyPackage(
-                    "io.mandate.election", "io.mandate.election.internal")
-            .and(DescribedPredicate.not(FACADES));
+    /** The other public types of the root package, which the drivers take and return, and what is behind a term. */
+    private static final DescribedPredicate<JavaClass> VALUES =
+            in("", ".internal").and(DescribedPredicate.not(FACADES));
+
+    private static DescribedPredicate<JavaClass> in(String... packages) {
+        return resideInAnyPackage(
+                Stream.of(packages).map("io.mandate.election"::concat).toArray(String[]::new));
+    }
 
     @ArchTest
     static final ArchRule arrowsPointDown = layeredArchitecture()
             .consideringOnlyDependenciesInLayers()
-            .layer("spi")
-            .definedBy("io.mandate.election.spi")
-            .layer("partition")
-            .definedBy("io.mandate.election.partition")
-            .layer("facades")
-            .definedBy(FACADES)
-            .layer("guard")
-            .definedBy("io.mandate.election.guard.*..")
-            .layer("fence")
-            .definedBy("io.mandate.election.internal.fence")
-            .layer("writes")
-            .definedBy("io.mandate.election.internal.writes")
-            .layer("loan")
-            .definedBy("io.mandate.election.internal.loan")
-            .layer("sql")
-            .definedBy("io.mandate.election.internal.sql")
-            .layer("guard types")
-            .definedBy("io.mandate.election.guard")
-            .layer("move")
-            .definedBy("io.mandate.election.internal.move")
-            .layer("origin")
-            .definedBy("io.mandate.election.internal.origin")
-            .layer("lock")
-            .definedBy("io.mandate.election.internal.lock")
-            .layer("candidate")
-            .definedBy("io.mandate.election.internal.candidate")
-            .layer("loop")
-            .definedBy("io.mandate.election.internal.loop")
-            .layer("jobmachine")
-            .definedBy("io.mandate.election.internal.jobmachine")
-            .layer("cron")
-            .definedBy("io.mandate.election.internal.cron")
-            .layer("job")
-            .definedBy("io.mandate.election.internal.job")
-            .layer("history")
-            .definedBy("io.mandate.election.internal.history")
-            .layer("candidacy")
-            .definedBy("io.mandate.election.internal.candidacy")
-            .layer("session")
-            .definedBy("io.mandate.election.internal.session")
-            .layer("schedule")
-            .definedBy("io.mandate.election.internal.schedule")
-            .layer("membership")
-            .definedBy("io.mandate.election.internal.membership")
-            .layer("plan")
-            .definedBy("io.mandate.election.internal.plan")
-            .layer("queue")
-            .definedBy("io.mandate.election.internal.queue")
-            .layer("records")
-            .definedBy("io.mandate.election.store.records", "io.mandate.election.internal.records")
-            .layer("checked stores")
-            .definedBy("io.mandate.election.internal.store")
-            .layer("store")
-            .definedBy("io.mandate.election.store")
-            .layer("process")
-            .definedBy("io.mandate.election.internal.process")
-            .layer("work")
-            .definedBy("io.mandate.election.internal.work")
-            .layer("time")
-            .definedBy("io.mandate.election.internal.time")
-            .layer("retry")
-            .definedBy("io.mandate.election.spi.retry")
-            .layer("drivers' answers")
-            .definedBy("io.mandate.election.spi.jdbc")
-            .layer("values")
-            .definedBy(VALUES)
-            .layer("guarded jobs")
-            .definedBy("io.mandate.election.job")
-            .whereLayer("guarded jobs")
-            .mayOnlyAccessLayers(
-                    "plan",
-                    "store",
-                    "job",
-                    "facades",
-                    "guard",
-                    "writes",
-                    "fence",
-                    "loan",
-                    "sql",
-                    "work",
-                    "guard types",
-                    "retry",
-                    "drivers' answers",
-                    "values")
-            .whereLayer("spi")
-            .mayOnlyAccessLayers(
-                    "schedule",
-                    "facades",
-                    "sql",
-                    "guard types",
-                    "job",
-                    "loop",
-                    "history",
-                    "origin",
-                    "plan",
-                    "queue",
-                    "checked stores",
-                    "store",
-                    "retry",
-                    "values")
-            .whereLayer("partition")
-            .mayOnlyAccessLayers(
-                    "facades",
-                    "loop",
-                    "history",
-                    "origin",
-                    "membership",
-                    "plan",
-                    "queue",
-                    "checked stores",
-                    "store",
-                    "work",
-                    "time",
-                    "retry",
-                    "values")
-            .layer("deprecated schedules")
-            .definedBy("io.mandate.election.schedule")
-            .whereLayer("deprecated schedules")
-            .mayOnlyAccessLayers("facades", "store", "values")
-            .whereLayer("facades")
-            .mayOnlyAccessLayers(
-                    "move",
-                    "origin",
-                    "checked stores",
-                    "job",
-                    "lock",
-                    "candidate",
-                    "loop",
-                    "schedule",
-                    "session",
-                    "store",
-                    "work",
-                    "values")
-            .whereLayer("guard")
-            .mayOnlyAccessLayers("fence", "loan", "sql", "guard types", "work", "retry", "drivers' answers", "values")
-            .whereLayer("fence")
-            .mayOnlyAccessLayers("sql", "guard types", "retry", "values")
-            .whereLayer("writes")
-            .mayOnlyAccessLayers("fence", "sql")
-            .whereLayer("loan")
-            .mayOnlyAccessLayers("sql")
-            .whereLayer("sql")
-            .mayOnlyAccessLayers("retry", "drivers' answers")
-            .whereLayer("guard types")
-            .mayOnlyAccessLayers("work", "retry", "values")
-            .whereLayer("drivers' answers")
-            .mayNotAccessAnyLayer()
-            .whereLayer("move")
-            .mayOnlyAccessLayers(
-                    "candidacy",
-                    "history",
-                    "session",
-                    "job",
-                    "candidate",
-                    "loop",
-                    "origin",
-                    "schedule",
-                    "plan",
-                    "queue",
-                    "checked stores",
-                    "store",
-                    "work",
-                    "time",
-                    "retry",
-                    "values")
-            .whereLayer("origin")
-            .mayOnlyAccessLayers("candidacy", "queue", "checked stores", "time", "store", "retry", "values")
-            .whereLayer("job")
-            .mayOnlyAccessLayers(
-                    "plan",
-                    "guard types",
-                    "origin",
-                    "candidate",
-                    "loop",
-                    "jobmachine",
-                    "history",
-                    "schedule",
-                    "queue",
-                    "checked stores",
-                    "store",
-                    "work",
-                    "time",
-                    "retry",
-                    "values")
-            .whereLayer("lock")
-            .mayOnlyAccessLayers(
-                    "origin",
-                    "candidate",
-                    "loop",
-                    "queue",
-                    "checked stores",
-                    "store",
-                    "work",
-                    "time",
-                    "retry",
-                    "values")
-            .whereLayer("candidate")
-            .mayOnlyAccessLayers(
-                    "origin",
-                    "loop",
-                    "history",
-                    "candidacy",
-                    "session",
-                    "queue",
-                    "checked stores",
-                    "store",
-                    "work",
-                    "time",
-                    "retry",
-                    "values")
-            .whereLayer("loop")
-            .mayOnlyAccessLayers(
-                    "origin",
-                    "history",
-                    "process",
-                    "session",
-                    "queue",
-                    "checked stores",
-                    "store",
-                    "work",
-                    "time",
-                    "retry",
-                    "values")
-            .whereLayer("jobmachine")
-            .mayOnlyAccessLayers("schedule", "store", "time", "retry", "values")
-            .whereLayer("cron")
-            .mayNotAccessAnyLayer()
-            .whereLayer("history")
-            .mayOnlyAccessLayers("queue", "checked stores", "store", "work", "time", "retry", "values")
-            .whereLayer("candidacy")
-            .mayOnlyAccessLayers("session", "queue", "store", "time", "retry", "values")
-            .whereLayer("session")
-            .mayOnlyAccessLayers("time", "retry", "values")
-            .whereLayer("schedule")
-            .mayOnlyAccessLayers("cron", "values", "retry")
-            .whereLayer("membership")
-            .mayOnlyAccessLayers("plan", "time", "retry")
-            .whereLayer("plan")
-            .mayOnlyAccessLayers("store")
-            .whereLayer("queue")
-            .mayOnlyAccessLayers("store")
-            .whereLayer("records")
-            .mayOnlyAccessLayers("checked stores", "store", "work", "time", "retry", "values")
-            .whereLayer("checked stores")
-            .mayOnlyAccessLayers("store", "work", "time", "retry")
-            .whereLayer("store")
-            .mayNotAccessAnyLayer()
-            .whereLayer("process")
-            .mayOnlyAccessLayers("retry")
-            .whereLayer("work")
-            .mayOnlyAccessLayers("retry")
-            .whereLayer("time")
-            .mayNotAccessAnyLayer()
-            .whereLayer("retry")
-            .mayNotAccessAnyLayer()
-            .whereLayer("values")
-            .mayOnlyAccessLayers("cron");
+            .ensureAllClassesAreContainedInArchitecture()
+            .layer("API")
+            .definedBy(FACADES.or(
+                    in(".job", ".partition", ".guard.*..", ".spi", ".schedule", ".internal.elections.runtime")))
+            .layer("moves")
+            .definedBy(in(".internal.moves"))
+            .layer("jobs")
+            .definedBy(in(".internal.jobs.."))
+            .layer("JDBC guard")
+            .definedBy(in(".internal.jdbc.."))
+            .layer("elections")
+            .definedBy(in(".internal.elections..").and(DescribedPredicate.not(in(".internal.elections.runtime"))))
+            .layer("partitions")
+            .definedBy(in(".internal.partitions.."))
+            .layer("stores")
+            .definedBy(in(".store..", ".internal.stores.."))
+            .layer("base")
+            .definedBy(VALUES.or(in(".guard", ".spi.*", ".internal.threads", ".internal.time..")))
+            .whereLayer("API")
+            .mayNotBeAccessedByAnyLayer()
+            .whereLayer("moves")
+            .mayOnlyAccessLayers("jobs", "elections", "partitions", "stores", "base")
+            .whereLayer("jobs")
+            .mayOnlyAccessLayers("elections", "partitions", "stores", "base")
+            .whereLayer("JDBC guard")
+            .mayOnlyAccessLayers("base")
+            .whereLayer("elections")
+            .mayOnlyAccessLayers("stores", "base")
+            .whereLayer("partitions")
+            .mayOnlyAccessLayers("stores", "base")
+            .whereLayer("stores")
+            .mayOnlyAccessLayers("base")
+            .whereLayer("base")
+            .mayNotAccessAnyLayer();
+
+    /** A guard works with a term from any store. */
+    @ArchTest
+    static final ArchRule guardsKnowNeitherStoresNorElections = noClasses()
+            .that(in(".guard.."))
+            .should()
+            .dependOnClassesThat(FACADES.or(in(".store..", ".internal.stores..", ".internal.elections..")));
+
+    @ArchTest
+    static final ArchRule theDatabasesDoNotKnowEachOther = slices().matching("..internal.jdbc.fence.(*)")
+            .that(DescribedPredicate.describe(
+                    "are of one database", slice -> slice.getNamePart(1).matches("postgres|mysql")))
+            .should()
+            .notDependOnEachOther();
+
+    @ArchTest
+    static void noInternalPackageHasMoreThan20Classes(JavaClasses classes) {
+        assertThat(classes.that(in(".internal..")).stream()
+                        .filter(type ->
+                                type.isTopLevelClass() && !type.getSimpleName().equals("package-info"))
+                        .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting())))
+                .allSatisfy((name, count) -> assertThat(count).as(name).isLessThanOrEqualTo(20));
+    }
 
     /** The packages that {@link PurityTest} checks are stricter: they send no requests either. */
     @ArchTest
     static final ArchRule theQueueOnlySendsRequests = noClasses()
             .that()
-            .resideInAPackage("io.mandate.election.internal.queue")
+            .resideInAPackage("io.mandate.election.internal.elections.queue")
             .should()
             .dependOnClassesThat()
             .areAssignableTo(Thread.class)

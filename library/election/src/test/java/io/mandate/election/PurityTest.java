@@ -11,13 +11,14 @@ import java.time.Clock;
 /** The state machines are functions of their events and the time, so a simulation can run them in any order. */
 @AnalyzeClasses(
         packages = {
-            "io.mandate.election.internal.session",
-            "io.mandate.election.internal.candidacy",
-            "io.mandate.election.internal.schedule",
-            "io.mandate.election.internal.jobmachine",
-            "io.mandate.election.internal.cron",
-            "io.mandate.election.internal.membership",
-            "io.mandate.election.internal.plan"
+            "io.mandate.election.internal.elections.session",
+            "io.mandate.election.internal.elections.candidacy",
+            "io.mandate.election.internal.jobs.rules",
+            "io.mandate.election.internal.jobs.stored",
+            "io.mandate.election.internal.jobs.machine",
+            "io.mandate.election.internal.time.cron",
+            "io.mandate.election.internal.partitions.membership",
+            "io.mandate.election.internal.partitions.plan"
         },
         importOptions = ImportOption.DoNotIncludeTests.class)
 class PurityTest {

@@ -1,6 +1,6 @@
 package io.mandate.testkit;
 
-import io.mandate.election.internal.store.CheckedStore;
+import io.mandate.election.internal.stores.requests.CheckedStore;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseGrant;

@@ -1,6 +1,6 @@
 package io.mandate.testkit;
 
-import io.mandate.election.internal.origin.Origins;
+import io.mandate.election.internal.elections.origin.Origins;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.LeaseGrant;
 import java.util.Set;

@@ -23,7 +23,8 @@ final class Structure {
 
     private static final String ELECTION_TYPES = "election.types";
 
-    private static final String DRIVERS = "io\\.mandate\\.election\\.internal\\.(job|lock|move|candidate|loop)";
+    private static final String DRIVERS =
+            "io\\.mandate\\.election\\.internal\\.(jobs\\.driver|moves|elections\\.(lock|candidate|loop))";
 
     private final Dependencies modules = new Dependencies();
     private final SortedMap<String, Dependencies> packagesByModule = new TreeMap<>();
@@ -104,8 +105,8 @@ final class Structure {
         String name = packageName(type);
         return switch (name) {
             case "election" -> createsWhatIsBelow(type) ? name : ELECTION_TYPES;
-            case "election.internal.runtime" -> "election";
-            case "election.internal.records" -> "election.store.records";
+            case "election.internal.elections.runtime" -> "election";
+            case "election.internal.stores.emulation" -> "election.store.records";
             case "election.internal" -> ELECTION_TYPES;
             default -> name;
         };

@@ -48,7 +48,7 @@ class StructureTest {
     @Test
     void noCycleWithinAPackageOfTheLibraryHasMoreThanThreeClasses() {
         assertThat(structure.classesOfLibrary())
-                .containsKeys("election.internal.job", "election.guard.jdbc", "store.kubernetes", "spring.boot")
+                .containsKeys("election.internal.jobs.driver", "election.guard.jdbc", "store.kubernetes", "spring.boot")
                 .allSatisfy((name, classes) -> {
                     System.out.println(name + ": " + classes.parts().size() + " classes, cycles " + classes.cycles());
                     assertThat(classes.cycles())

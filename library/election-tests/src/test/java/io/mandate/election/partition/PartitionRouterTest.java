@@ -3,7 +3,7 @@ package io.mandate.election.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mandate.election.internal.plan.PartitionHash;
+import io.mandate.election.internal.partitions.plan.PartitionHash;
 import io.mandate.testkit.SimulatedConnection;
 import io.mandate.testkit.time.VirtualScheduler;
 import java.time.Duration;

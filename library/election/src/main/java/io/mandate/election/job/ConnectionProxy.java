@@ -1,7 +1,7 @@
 package io.mandate.election.job;
 
 import io.mandate.election.internal.Proxies;
-import io.mandate.election.internal.sql.SnapshotReads;
+import io.mandate.election.internal.jdbc.sql.SnapshotReads;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.ResultSet;

@@ -1,8 +1,8 @@
 package io.mandate.election.job;
 
 import io.mandate.election.internal.Proxies;
-import io.mandate.election.internal.fence.SessionFence;
-import io.mandate.election.internal.sql.DriverInternals;
+import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
+import io.mandate.election.internal.jdbc.sql.DriverInternals;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,7 +1,7 @@
 package io.mandate.election.job;
 
-import io.mandate.election.internal.fence.Lanes;
-import io.mandate.election.internal.sql.Recent;
+import io.mandate.election.internal.jdbc.fence.transaction.Lanes;
+import io.mandate.election.internal.jdbc.sql.Recent;
 import io.mandate.election.spi.jdbc.Callers;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.util.function.Supplier;

@@ -2,8 +2,8 @@ package io.mandate.election.job;
 
 import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.jdbc.JdbcGuard;
-import io.mandate.election.internal.fence.GuardAccess;
-import io.mandate.election.internal.job.ElectionCheck;
+import io.mandate.election.internal.jdbc.fence.transaction.GuardAccess;
+import io.mandate.election.internal.jobs.driver.ElectionCheck;
 import io.mandate.election.store.LeaseStore;
 import java.sql.SQLException;
 import java.util.Set;

@@ -2,7 +2,7 @@ package io.mandate.election.job;
 
 import io.mandate.election.Run;
 import io.mandate.election.internal.PartitionName;
-import io.mandate.election.internal.plan.PartitionHash;
+import io.mandate.election.internal.partitions.plan.PartitionHash;
 import java.util.Objects;
 
 /**

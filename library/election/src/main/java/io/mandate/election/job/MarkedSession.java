@@ -1,10 +1,10 @@
 package io.mandate.election.job;
 
 import io.mandate.election.Term;
-import io.mandate.election.internal.fence.SessionFence;
-import io.mandate.election.internal.fence.SessionMark;
-import io.mandate.election.internal.sql.DriverInternals;
-import io.mandate.election.internal.sql.SqlFailures;
+import io.mandate.election.internal.jdbc.fence.SessionMark;
+import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
+import io.mandate.election.internal.jdbc.sql.DriverInternals;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.election.spi.retry.LogText;
 import java.sql.Connection;

@@ -1,11 +1,11 @@
 package io.mandate.election.job;
 
-import io.mandate.election.internal.fence.Lanes;
-import io.mandate.election.internal.loan.SqlText;
-import io.mandate.election.internal.sql.Dialect;
-import io.mandate.election.internal.sql.SqlFailures;
-import io.mandate.election.internal.writes.CommitTrap;
-import io.mandate.election.internal.writes.WriteProbe;
+import io.mandate.election.internal.jdbc.fence.transaction.Lanes;
+import io.mandate.election.internal.jdbc.loan.SqlText;
+import io.mandate.election.internal.jdbc.sql.Dialect;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import io.mandate.election.internal.jdbc.writes.CommitTrap;
+import io.mandate.election.internal.jdbc.writes.WriteProbe;
 import io.mandate.election.job.RunConnection.Fenced;
 import io.mandate.election.job.RunConnection.Fresh;
 import io.mandate.election.job.RunConnection.Watched;

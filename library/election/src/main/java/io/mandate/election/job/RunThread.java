@@ -1,6 +1,6 @@
 package io.mandate.election.job;
 
-import io.mandate.election.internal.work.RunPool;
+import io.mandate.election.internal.threads.RunPool;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 

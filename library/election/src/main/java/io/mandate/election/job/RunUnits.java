@@ -2,7 +2,7 @@ package io.mandate.election.job;
 
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.RunSignals;
-import io.mandate.election.internal.sql.SqlFailures;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import java.sql.Connection;
 import java.util.Objects;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.mandate.election.job;
 
 import io.mandate.election.Term;
 import io.mandate.election.guard.GuardException;
-import io.mandate.election.internal.fence.SessionFence;
-import io.mandate.election.internal.sql.DriverInternals;
+import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
+import io.mandate.election.internal.jdbc.sql.DriverInternals;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;

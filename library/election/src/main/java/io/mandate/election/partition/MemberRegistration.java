@@ -3,7 +3,7 @@ package io.mandate.election.partition;
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.election.internal.TermAccess;
-import io.mandate.election.internal.queue.ElectionQueue;
+import io.mandate.election.internal.elections.queue.ElectionQueue;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.spi.retry.Backoff;
 import io.mandate.election.store.CasResult;

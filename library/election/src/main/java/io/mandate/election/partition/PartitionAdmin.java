@@ -2,11 +2,11 @@ package io.mandate.election.partition;
 
 import io.mandate.election.Leader;
 import io.mandate.election.TermRecord;
-import io.mandate.election.internal.history.TermHistory;
-import io.mandate.election.internal.origin.Origin;
-import io.mandate.election.internal.origin.Origins;
-import io.mandate.election.internal.plan.Plan;
-import io.mandate.election.internal.queue.ElectionQueue;
+import io.mandate.election.internal.elections.history.TermHistory;
+import io.mandate.election.internal.elections.origin.Origin;
+import io.mandate.election.internal.elections.origin.Origins;
+import io.mandate.election.internal.elections.queue.ElectionQueue;
+import io.mandate.election.internal.partitions.plan.Plan;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;

@@ -1,11 +1,11 @@
 package io.mandate.election.partition;
 
-import io.mandate.election.internal.loop.Participant;
-import io.mandate.election.internal.loop.RuntimeDriver;
-import io.mandate.election.internal.origin.OriginReader;
-import io.mandate.election.internal.plan.PartitionHash;
-import io.mandate.election.internal.plan.Plan;
-import io.mandate.election.internal.queue.ElectionQueue;
+import io.mandate.election.internal.elections.loop.Participant;
+import io.mandate.election.internal.elections.loop.RuntimeDriver;
+import io.mandate.election.internal.elections.origin.OriginReader;
+import io.mandate.election.internal.elections.queue.ElectionQueue;
+import io.mandate.election.internal.partitions.plan.PartitionHash;
+import io.mandate.election.internal.partitions.plan.Plan;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.spi.retry.Backoff;
 import io.mandate.election.spi.retry.LogText;

@@ -1,11 +1,11 @@
 package io.mandate.election.partition;
 
 import io.mandate.election.ElectionRuntime;
-import io.mandate.election.internal.loop.RuntimeDriver;
-import io.mandate.election.internal.plan.PartitionHash;
-import io.mandate.election.internal.plan.Plan;
-import io.mandate.election.internal.runtime.RuntimeAccess;
-import io.mandate.election.internal.store.CheckedStore;
+import io.mandate.election.internal.elections.loop.RuntimeDriver;
+import io.mandate.election.internal.elections.runtime.RuntimeAccess;
+import io.mandate.election.internal.partitions.plan.PartitionHash;
+import io.mandate.election.internal.partitions.plan.Plan;
+import io.mandate.election.internal.stores.requests.CheckedStore;
 import io.mandate.election.store.LeaseStore;
 import java.time.Duration;
 import java.util.Objects;

@@ -3,7 +3,7 @@ package io.mandate.election.partition;
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.election.Term;
-import io.mandate.election.internal.work.WorkThreads;
+import io.mandate.election.internal.threads.WorkThreads;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

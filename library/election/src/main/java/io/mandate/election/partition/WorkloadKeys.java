@@ -1,8 +1,8 @@
 package io.mandate.election.partition;
 
-import io.mandate.election.internal.plan.PlanKeys;
-import io.mandate.election.internal.queue.CandidateKeys;
-import io.mandate.election.internal.queue.Names;
+import io.mandate.election.internal.elections.queue.CandidateKeys;
+import io.mandate.election.internal.elections.queue.Names;
+import io.mandate.election.internal.partitions.plan.PlanKeys;
 import io.mandate.election.store.Entry;
 
 /**

@@ -1,9 +1,9 @@
 package io.mandate.election.partition;
 
-import io.mandate.election.internal.membership.WorkloadView;
-import io.mandate.election.internal.plan.Members;
-import io.mandate.election.internal.plan.Plan;
-import io.mandate.election.internal.plan.PlanMember;
+import io.mandate.election.internal.partitions.membership.WorkloadView;
+import io.mandate.election.internal.partitions.plan.Members;
+import io.mandate.election.internal.partitions.plan.Plan;
+import io.mandate.election.internal.partitions.plan.PlanMember;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import java.util.ArrayList;

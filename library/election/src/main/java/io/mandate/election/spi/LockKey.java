@@ -1,7 +1,7 @@
 package io.mandate.election.spi;
 
 import io.mandate.election.guard.Guard;
-import io.mandate.election.internal.queue.TimedKeys;
+import io.mandate.election.internal.elections.queue.TimedKeys;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;

@@ -1,8 +1,8 @@
 package io.mandate.election.spi;
 
-import io.mandate.election.internal.sql.Dialect;
-import io.mandate.election.internal.sql.DriverInternals;
-import io.mandate.election.internal.sql.SnapshotReads;
+import io.mandate.election.internal.jdbc.sql.Dialect;
+import io.mandate.election.internal.jdbc.sql.DriverInternals;
+import io.mandate.election.internal.jdbc.sql.SnapshotReads;
 import java.sql.Connection;
 import java.sql.SQLException;
 

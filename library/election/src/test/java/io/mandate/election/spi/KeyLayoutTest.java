@@ -2,7 +2,7 @@ package io.mandate.election.spi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.election.internal.plan.Plan;
+import io.mandate.election.internal.partitions.plan.Plan;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -1,14 +1,14 @@
 package io.mandate.election.transcript;
 
-import io.mandate.election.internal.candidacy.Candidacy;
-import io.mandate.election.internal.candidacy.CandidacyEffect;
-import io.mandate.election.internal.candidacy.CandidacyEvent;
-import io.mandate.election.internal.candidacy.CandidacyOptions;
-import io.mandate.election.internal.session.HeldLease;
-import io.mandate.election.internal.session.Session;
-import io.mandate.election.internal.session.SessionEffect;
-import io.mandate.election.internal.session.SessionEvent;
-import io.mandate.election.internal.session.SessionOptions;
+import io.mandate.election.internal.elections.candidacy.Candidacy;
+import io.mandate.election.internal.elections.candidacy.CandidacyEffect;
+import io.mandate.election.internal.elections.candidacy.CandidacyEvent;
+import io.mandate.election.internal.elections.candidacy.CandidacyOptions;
+import io.mandate.election.internal.elections.session.HeldLease;
+import io.mandate.election.internal.elections.session.Session;
+import io.mandate.election.internal.elections.session.SessionEffect;
+import io.mandate.election.internal.elections.session.SessionEvent;
+import io.mandate.election.internal.elections.session.SessionOptions;
 import io.mandate.election.internal.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;

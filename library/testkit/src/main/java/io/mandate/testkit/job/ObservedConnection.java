@@ -1,7 +1,7 @@
 package io.mandate.testkit.job;
 
 import io.mandate.election.internal.Proxies;
-import io.mandate.election.internal.sql.SnapshotReads;
+import io.mandate.election.internal.jdbc.sql.SnapshotReads;
 import io.mandate.election.job.Unguarded;
 import io.mandate.election.spi.Snapshots;
 import io.mandate.election.spi.jdbc.Callers;

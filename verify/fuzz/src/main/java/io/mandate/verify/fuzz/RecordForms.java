@@ -2,9 +2,9 @@ package io.mandate.verify.fuzz;
 
 import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.file.FileDamagedException;
-import io.mandate.election.internal.plan.Plan;
-import io.mandate.election.internal.schedule.JobRecordText;
-import io.mandate.election.internal.schedule.SlotRecord;
+import io.mandate.election.internal.jobs.stored.JobRecordText;
+import io.mandate.election.internal.jobs.stored.SlotRecord;
+import io.mandate.election.internal.partitions.plan.Plan;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -61,16 +61,22 @@ final class RecordForms {
                                 JobRecordText.read(text),
                                 JobRecordText.read(JobRecordText.write(JobRecordText.read(text)))),
                         JOB),
-                lenient("internal.history.TermHistoryText", "read", "2\thost-1\t2026-01-01T00:00:00Z\t-\tRESIGNED"),
+                lenient(
+                        "internal.elections.history.TermHistoryText",
+                        "read",
+                        "2\thost-1\t2026-01-01T00:00:00Z\t-\tRESIGNED"),
                 lenient("partition.MemberRecord", "parse", "mandate-member-1\tweight=2\tzone=a\tlabel.url=b"),
                 lenient("partition.WorkloadSettings", "parse", "paused\npin\t3\thost-1\ndrain\thost-2"),
                 lenient(
-                        "internal.origin.MoveRecord",
+                        "internal.elections.origin.MoveRecord",
                         "parse",
                         "mandate-move-1\nmove\tshop\t9\tb\nearlier\ta\narrival\t3\t9\t2\tspread\nformer\tstore"),
-                lenient("internal.origin.MoveRecord", "parse", "mandate-move-1\nmove\tshop\t9\tb\ndeparture\t4\ta%09b"),
                 lenient(
-                        "internal.origin.TransitRecord",
+                        "internal.elections.origin.MoveRecord",
+                        "parse",
+                        "mandate-move-1\nmove\tshop\t9\tb\ndeparture\t4\ta%09b"),
+                lenient(
+                        "internal.elections.origin.TransitRecord",
                         "parse",
                         "mandate-transit-1\ntransit\ta\tb\tm\t4\tspread\t0\t\nheld\tb%2F1\t2027-01-01T00:00:00Z"),
                 lenient("guard.http.Lineage", "parse", "abc.d-e_f"),

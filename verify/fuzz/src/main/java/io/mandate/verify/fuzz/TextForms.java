@@ -68,7 +68,7 @@ final class TextForms {
         Form stored = Form.ofText(
                 "the schedule in a job's record",
                 Form.NeverRefused.class,
-                Hidden.method("election.internal.schedule.ScheduleText", "slotsOf", 1)::call,
+                Hidden.method("election.internal.jobs.rules.ScheduleText", "slotsOf", 1)::call,
                 "every PT1.5S",
                 "at 2026-01-01T00:00:00Z",
                 "cron 0 3 * * mon Europe/Berlin");
@@ -76,8 +76,8 @@ final class TextForms {
     }
 
     static List<Form> names() {
-        Hidden name = Hidden.method("election.internal.sql.SqlName", "parse", 2);
-        Hidden path = Hidden.method("election.internal.sql.SqlName", "parsePath", 2);
+        Hidden name = Hidden.method("election.internal.jdbc.sql.SqlName", "parse", 2);
+        Hidden path = Hidden.method("election.internal.jdbc.sql.SqlName", "parsePath", 2);
         return List.of(
                 Form.ofText(
                         "a term",

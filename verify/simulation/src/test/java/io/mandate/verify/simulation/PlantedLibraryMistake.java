@@ -20,9 +20,14 @@ import net.bytebuddy.asm.Advice;
 public enum PlantedLibraryMistake {
     /** A candidate that is told of a lease checks the clock, which may end the lease before the others are told. */
     SESSION_ENTERED_DURING_ITS_EFFECTS(
-            ElectionSimulation.class, "internal.candidate.Candidate", "leaseBegan", ChecksTheClock.class, "Exception"),
+            ElectionSimulation.class,
+            "internal.elections.candidate.Candidate",
+            "leaseBegan",
+            ChecksTheClock.class,
+            "Exception"),
     /** All campaigns are sent at once, and renewals wait behind them. */
-    CAMPAIGNS_WITHOUT_A_BOUND(LoadSimulation.class, "internal.store.SendWindow", "room", Unbounded.class, "E11"),
+    CAMPAIGNS_WITHOUT_A_BOUND(
+            LoadSimulation.class, "internal.stores.requests.SendWindow", "room", Unbounded.class, "E11"),
     /** A caller that does not wait takes every lease for alive. */
     ABANDONED_LEASE_SEEMS_ALIVE(
             LockSimulation.class,
@@ -33,55 +38,63 @@ public enum PlantedLibraryMistake {
     /** A candidate whose job the leader does not have waits in silence. */
     NO_TURN_IS_ASKED_FOR(
             ScheduleSimulation.class,
-            "internal.jobmachine.JobState$Overdue",
+            "internal.jobs.machine.JobState$Overdue",
             "requestsHandOver",
             Mistakes.AlwaysFalse.class,
             "J2"),
     SLOTS_ARE_SKIPPED_IN_SILENCE(
-            ScheduleSimulation.class, "internal.job.JobReports", "skipped", Mistakes.Nothing.class, "J2"),
+            ScheduleSimulation.class, "internal.jobs.driver.JobReports", "skipped", Mistakes.Nothing.class, "J2"),
     /** A time of day follows the clocks as an interval does. */
     NIGHTLY_JOB_TWICE_IN_AUTUMN(
-            ScheduleSimulation.class, "internal.cron.CronFields", "isInterval", Mistakes.AlwaysTrue.class, "J3"),
+            ScheduleSimulation.class, "internal.time.cron.CronFields", "isInterval", Mistakes.AlwaysTrue.class, "J3"),
     INTERVAL_PAUSES_IN_AUTUMN(
-            ScheduleSimulation.class, "internal.cron.CronFields", "isInterval", Mistakes.AlwaysFalse.class, "J2"),
+            ScheduleSimulation.class, "internal.time.cron.CronFields", "isInterval", Mistakes.AlwaysFalse.class, "J2"),
     /** No other term begins before every run of the last one has returned. */
     STUCK_RUN_STOPS_ALL_JOBS(
-            ScheduleSimulation.class, "internal.jobmachine.JobState$Late", "isStuck", Mistakes.AlwaysFalse.class, "J2"),
+            ScheduleSimulation.class,
+            "internal.jobs.machine.JobState$Late",
+            "isStuck",
+            Mistakes.AlwaysFalse.class,
+            "J2"),
     /** A term is released while a run is being claimed or recorded. */
     HAND_OVER_CUTS_OFF_A_RUN(
-            RolloutSimulation.class, "internal.jobmachine.Activity", "runsInTerm", Mistakes.AlwaysFalse.class, "Drain"),
+            RolloutSimulation.class,
+            "internal.jobs.machine.Activity",
+            "runsInTerm",
+            Mistakes.AlwaysFalse.class,
+            "Drain"),
     NEW_SCHEDULE_APPLIES_TO_THE_PAST(
-            RolloutSimulation.class, "internal.schedule.OwnSchedule", "isInForce", Mistakes.AlwaysTrue.class, "Past"),
+            RolloutSimulation.class, "internal.jobs.rules.OwnSchedule", "isInForce", Mistakes.AlwaysTrue.class, "Past"),
     /** Work that returns early at its interruption counts as done. */
     INTERRUPTED_RUN_HAS_SUCCEEDED(
             RolloutSimulation.class,
-            "internal.work.InterruptibleRun",
+            "internal.threads.InterruptibleRun",
             "hasHeededInterruption",
             Mistakes.AlwaysFalse.class,
             "Lost"),
     /** Work that commits in spite of its interruption counts as failed. */
     COMMITTED_RUN_HAS_FAILED(
             RolloutSimulation.class,
-            "internal.work.InterruptibleRun",
+            "internal.threads.InterruptibleRun",
             "hasHeededInterruption",
             Mistakes.AlwaysTrue.class,
             "Twice"),
     /** A failing slot keeps its attempts long after the next slot was due. */
     SLOT_IS_NEVER_GIVEN_UP(
-            AttemptSimulation.class, "internal.schedule.Attempts", "following", Mistakes.DayLater.class, "J8"),
+            AttemptSimulation.class, "internal.jobs.rules.Attempts", "following", Mistakes.DayLater.class, "J8"),
     SLOT_IS_GIVEN_UP_IN_SILENCE(
-            AttemptSimulation.class, "internal.job.JobReports", "givenUp", Mistakes.Nothing.class, "Silent"),
+            AttemptSimulation.class, "internal.jobs.driver.JobReports", "givenUp", Mistakes.Nothing.class, "Silent"),
     /** A long job is given up after some crashes, though each attempt commits a piece. */
     NEW_PIECES_DO_NOT_COUNT(
-            AttemptSimulation.class, "internal.job.RunClock", "advanced", Mistakes.Nothing.class, "Lost"),
+            AttemptSimulation.class, "internal.jobs.driver.RunClock", "advanced", Mistakes.Nothing.class, "Lost"),
     COUNT_CHANGES_WITHIN_A_SLOT(
-            ShareSimulation.class, "internal.schedule.PartitionRecords", "unfinishedWork", Empty.class, "Lost"),
+            ShareSimulation.class, "internal.jobs.rules.PartitionRecords", "unfinishedWork", Empty.class, "Lost"),
     /** A resume takes the keys of a dead instance for the deployment. */
     NO_INSTANCE_HAS_TO_ANSWER(
-            ShareSimulation.class, "internal.schedule.Control", "hasProbe", Mistakes.AlwaysFalse.class, "Lost"),
+            ShareSimulation.class, "internal.jobs.stored.Control", "hasProbe", Mistakes.AlwaysFalse.class, "Lost"),
     /** A pause reaches some partitions before a slot, and the others within it. */
     PAUSE_SPLITS_A_SLOT(
-            ShareSimulation.class, "internal.schedule.PartitionRecords", "lastCommonSlot", Empty.class, "Partial"),
+            ShareSimulation.class, "internal.jobs.rules.PartitionRecords", "lastCommonSlot", Empty.class, "Partial"),
     /** An observer ends a lease as soon as it has seen its connection closed twice. */
     NO_GRACE(
             EarlyTakeOverSimulationTest.Emulated.class,
@@ -92,7 +105,7 @@ public enum PlantedLibraryMistake {
     /** A holder whose connection was reset waits for its next regular renewal. */
     NO_RENEWAL_AFTER_A_RESET(
             EarlyTakeOverSimulationTest.Emulated.class,
-            "internal.loop.EarlyTakeOver",
+            "internal.elections.loop.EarlyTakeOver",
             "renewNow",
             Mistakes.Nothing.class,
             "E3"),
@@ -102,19 +115,24 @@ public enum PlantedLibraryMistake {
     ANY_COUNTER_COUNTS_UP(
             ChangeSimulation.class, "internal.TermOrigin", "isForeignTo", Mistakes.AlwaysFalse.class, "Flapping"),
     /** A refused candidate campaigns again at once, as in 0.0.3. */
-    REFUSED_LEADER_SPINS(ChangeSimulation.class, "internal.candidate.Refusals", "pauseNanos", Zero.class, "Back-off"),
+    REFUSED_LEADER_SPINS(
+            ChangeSimulation.class, "internal.elections.candidate.Refusals", "pauseNanos", Zero.class, "Back-off"),
     /** A leader believes a record that was rolled back, as in 0.0.3. */
-    LEADER_FORGETS_ITS_RUN(ChangeSimulation.class, "internal.jobmachine.OwnRun", "lostFrom", Empty.class, "Own slot"),
-    MOVE_LEAVES_THE_JOBS(ChangeSimulation.class, "internal.move.NameMove", "copy", Done.class, "Slot lost"),
+    LEADER_FORGETS_ITS_RUN(ChangeSimulation.class, "internal.jobs.machine.OwnRun", "lostFrom", Empty.class, "Own slot"),
+    MOVE_LEAVES_THE_JOBS(ChangeSimulation.class, "internal.moves.NameMove", "copy", Done.class, "Slot lost"),
     /** Without a departure the source never counts as drained, so no term begins in the target. */
     MOVE_LEAVES_THE_SOURCE_OPEN(
-            ChangeSimulation.class, "internal.move.NameMove", "closeSource", Done.class, "Progress"),
+            ChangeSimulation.class, "internal.moves.NameMove", "closeSource", Done.class, "Progress"),
     /** The jobs in the source are not marked as departed, so they can still run there. */
     MOVE_LEAVES_THE_JOBS_UNMARKED(
-            ChangeSimulation.class, "internal.move.NameMove", "clearSource", Done.class, "Slot twice"),
+            ChangeSimulation.class, "internal.moves.NameMove", "clearSource", Done.class, "Slot twice"),
     /** An instance of an earlier deployment undoes a later move. */
     MOVE_IS_MADE_AT_EVERY_START(
-            ChangeSimulation.class, "internal.origin.Origins", "wasMade", Mistakes.AlwaysFalse.class, "Flapping");
+            ChangeSimulation.class,
+            "internal.elections.origin.Origins",
+            "wasMade",
+            Mistakes.AlwaysFalse.class,
+            "Flapping");
 
     final String violated;
     private final Class<?> simulation;

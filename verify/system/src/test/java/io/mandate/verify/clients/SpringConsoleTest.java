@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.Election;
 import io.mandate.election.Schedule;
-import io.mandate.election.internal.schedule.JobRecordText;
+import io.mandate.election.internal.jobs.stored.JobRecordText;
 import io.mandate.election.spi.KeyLayout;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.Stores;

@@ -2,7 +2,7 @@ package io.mandate.election.store.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.election.internal.records.EmulationAccess;
+import io.mandate.election.internal.stores.emulation.EmulationAccess;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.Leadership;
 import io.mandate.election.Term;
-import io.mandate.election.internal.store.Lanes;
+import io.mandate.election.internal.stores.requests.Lanes;
 import io.mandate.election.store.CasResult;
 import io.mandate.testkit.InMemoryCasStore;
 import io.mandate.testkit.time.VirtualExecutor;

@@ -1,10 +1,10 @@
 package io.mandate.election.guard.jdbc;
 
-import static io.mandate.election.internal.sql.PlPgSql.array;
-import static io.mandate.election.internal.sql.PlPgSql.spellings;
+import static io.mandate.election.internal.jdbc.sql.PlPgSql.array;
+import static io.mandate.election.internal.jdbc.sql.PlPgSql.spellings;
 
-import io.mandate.election.internal.fence.PostgresHome;
-import io.mandate.election.internal.sql.SqlName;
+import io.mandate.election.internal.jdbc.fence.tables.PostgresHome;
+import io.mandate.election.internal.jdbc.sql.SqlName;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

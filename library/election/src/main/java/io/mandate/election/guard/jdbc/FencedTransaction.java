@@ -5,7 +5,7 @@ import io.mandate.election.guard.Guard;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.OutcomeUnknownException;
-import io.mandate.election.internal.fence.GuardedTransaction;
+import io.mandate.election.internal.jdbc.fence.transaction.GuardedTransaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 

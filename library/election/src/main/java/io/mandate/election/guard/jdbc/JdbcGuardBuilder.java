@@ -1,7 +1,7 @@
 package io.mandate.election.guard.jdbc;
 
-import io.mandate.election.internal.fence.JdbcGuardOptions;
-import io.mandate.election.internal.sql.SqlName;
+import io.mandate.election.internal.jdbc.fence.JdbcGuardOptions;
+import io.mandate.election.internal.jdbc.sql.SqlName;
 import java.time.Duration;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;

@@ -6,7 +6,7 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.guard.WrongElectionException;
-import io.mandate.election.internal.sql.SqlFailures;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;

@@ -1,6 +1,6 @@
 package io.mandate.election.guard.jdbc;
 
-import io.mandate.election.internal.fence.ReadPoint;
+import io.mandate.election.internal.jdbc.fence.ReadPoint;
 
 /**
  * A moment before an application has read data that it keeps, as JPA keeps entities. With it,

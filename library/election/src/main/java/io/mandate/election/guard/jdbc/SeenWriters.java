@@ -2,7 +2,7 @@ package io.mandate.election.guard.jdbc;
 
 import io.mandate.election.Term;
 import io.mandate.election.guard.Fence;
-import io.mandate.election.internal.sql.Recent;
+import io.mandate.election.internal.jdbc.sql.Recent;
 import java.util.Objects;
 
 /**

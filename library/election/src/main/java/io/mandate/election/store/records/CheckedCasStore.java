@@ -1,6 +1,6 @@
 package io.mandate.election.store.records;
 
-import io.mandate.election.internal.store.AdapterCall;
+import io.mandate.election.internal.stores.requests.AdapterCall;
 import io.mandate.election.store.LeaseBinding;
 import io.mandate.election.store.Watch;
 import java.util.List;

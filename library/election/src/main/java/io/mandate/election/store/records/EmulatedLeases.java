@@ -1,11 +1,11 @@
 package io.mandate.election.store.records;
 
-import io.mandate.election.internal.records.EmulationAccess;
-import io.mandate.election.internal.records.EmulationAccess.Parts;
-import io.mandate.election.internal.store.PendingAnswers;
+import io.mandate.election.internal.stores.emulation.EmulationAccess;
+import io.mandate.election.internal.stores.emulation.EmulationAccess.Parts;
+import io.mandate.election.internal.stores.requests.PendingAnswers;
+import io.mandate.election.internal.threads.OwnedThreads;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.internal.time.SystemScheduler;
-import io.mandate.election.internal.work.OwnedThreads;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;

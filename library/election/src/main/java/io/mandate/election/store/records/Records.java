@@ -1,7 +1,7 @@
 package io.mandate.election.store.records;
 
-import io.mandate.election.internal.store.Latency;
-import io.mandate.election.internal.store.SendWindow;
+import io.mandate.election.internal.stores.requests.Latency;
+import io.mandate.election.internal.stores.requests.SendWindow;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.spi.retry.Causes;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.Term;
 import io.mandate.election.guard.FixedTerm;
-import io.mandate.election.internal.fence.TableDefinitions;
-import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.jdbc.fence.TableDefinitions;
+import io.mandate.election.internal.jdbc.sql.Dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

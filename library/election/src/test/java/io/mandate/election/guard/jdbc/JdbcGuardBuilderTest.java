@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.guard.FixedTerm;
-import io.mandate.election.internal.fence.TableDefinitions;
-import io.mandate.election.internal.sql.Dialect;
+import io.mandate.election.internal.jdbc.fence.TableDefinitions;
+import io.mandate.election.internal.jdbc.sql.Dialect;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

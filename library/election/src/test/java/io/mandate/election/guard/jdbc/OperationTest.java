@@ -8,7 +8,7 @@ import io.mandate.election.guard.FixedTerm;
 import io.mandate.election.guard.GuardedWork;
 import io.mandate.election.guard.OutcomeUnknownException;
 import io.mandate.election.guard.StaleTokenException;
-import io.mandate.election.internal.sql.Transaction;
+import io.mandate.election.internal.jdbc.sql.Transaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

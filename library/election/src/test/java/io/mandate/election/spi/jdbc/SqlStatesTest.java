@@ -2,7 +2,7 @@ package io.mandate.election.spi.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.election.internal.sql.SqlFailures;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import java.sql.SQLException;
 import java.sql.SQLRecoverableException;
 import java.sql.SQLTransientConnectionException;

@@ -2,6 +2,14 @@ package io.mandate.spring.boot;
 
 import io.mandate.election.store.LeaseStore;
 import io.mandate.spring.boot.internal.JobObserver;
+import io.mandate.spring.boot.internal.annotations.AnnotationTexts;
+import io.mandate.spring.boot.internal.annotations.Interception;
+import io.mandate.spring.boot.internal.annotations.LeaderOnlyMethods;
+import io.mandate.spring.boot.internal.annotations.LeaderWork;
+import io.mandate.spring.boot.internal.annotations.WithLockAdvisor;
+import io.mandate.spring.boot.internal.jobs.JobDefaults;
+import io.mandate.spring.boot.internal.jobs.LeaderJob;
+import io.mandate.spring.boot.internal.jobs.PartitionedJobs;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -72,7 +80,8 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                 examined.put(name, ClassUtils.getUserClass(type));
             }
         }
-        partitionedJobs.forEach((bean, job) -> PartitionedJobs.requireNoLeaderBean(beans, bean, job, startedByLeader));
+        partitionedJobs.forEach((bean, job) -> PartitionedJobs.requireNoLeaderBean(
+                beans, bean, job, startedByLeader, List.of(beans.getBeanNamesForType(ApplicationCandidates.class))));
         candidates.all().forEach(this::complete);
         beans.getBeanProvider(LeaseStore.class).ifUnique(candidates::compareJobsWith);
     }

@@ -5,6 +5,12 @@ import io.mandate.election.LeaderSchedule;
 import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
 import io.mandate.election.spi.retry.LogText;
+import io.mandate.spring.boot.internal.annotations.LeaderWork;
+import io.mandate.spring.boot.internal.calls.Admission;
+import io.mandate.spring.boot.internal.calls.Calls;
+import io.mandate.spring.boot.internal.calls.TermCalls;
+import io.mandate.spring.boot.internal.calls.TermScope;
+import io.mandate.spring.boot.internal.jobs.LeaderJob;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -158,7 +164,7 @@ public final class ApplicationCandidate {
     }
 
     private void lead(Term term) throws ExecutionException {
-        CurrentTerm current = CurrentTerm.enter(term);
+        TermScope current = TermScope.enter(term);
         TermCalls admitted = new TermCalls(term);
         calls = admitted;
         work.publish(term);
@@ -196,7 +202,7 @@ public final class ApplicationCandidate {
     /** A listener that outlasts the term does not keep the beans running. */
     private void announceGain(Term term) {
         CompletableFuture<Void> stopInstead = term.ended().thenRun(() -> {
-            CurrentTerm current = CurrentTerm.enter(term);
+            TermScope current = TermScope.enter(term);
             try {
                 current.beginCleanUp();
                 stopBeans(term);

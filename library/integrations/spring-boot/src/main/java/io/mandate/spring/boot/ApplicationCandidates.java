@@ -2,6 +2,9 @@ package io.mandate.spring.boot;
 
 import io.mandate.election.Election;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.spring.boot.internal.jobs.LeaderJob;
+import io.mandate.spring.boot.internal.jobs.PartitionedJobs;
+import io.mandate.spring.boot.internal.jobs.RenamedJobs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

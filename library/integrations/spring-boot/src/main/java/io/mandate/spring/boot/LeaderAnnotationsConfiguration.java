@@ -1,6 +1,12 @@
 package io.mandate.spring.boot;
 
 import io.mandate.spring.boot.internal.JobObserver;
+import io.mandate.spring.boot.internal.annotations.AnnotationTexts;
+import io.mandate.spring.boot.internal.annotations.BehaveLike;
+import io.mandate.spring.boot.internal.annotations.WithLockAdvisor;
+import io.mandate.spring.boot.internal.calls.Calls;
+import io.mandate.spring.boot.internal.calls.ManagerListeners;
+import io.mandate.spring.boot.internal.jobs.JobDefaults;
 import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;

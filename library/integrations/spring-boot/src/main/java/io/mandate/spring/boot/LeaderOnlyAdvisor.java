@@ -2,6 +2,15 @@ package io.mandate.spring.boot;
 
 import io.mandate.election.Term;
 import io.mandate.election.spi.Frameworks;
+import io.mandate.spring.boot.internal.annotations.AnnotationTexts;
+import io.mandate.spring.boot.internal.annotations.LeaderOnlyMethods;
+import io.mandate.spring.boot.internal.calls.Admission;
+import io.mandate.spring.boot.internal.calls.AdmissionAdvisor;
+import io.mandate.spring.boot.internal.calls.CallerTransactions;
+import io.mandate.spring.boot.internal.calls.Calls;
+import io.mandate.spring.boot.internal.calls.Gate;
+import io.mandate.spring.boot.internal.calls.SharedAdmission;
+import io.mandate.spring.boot.internal.calls.TermScope;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Objects;
@@ -68,11 +77,11 @@ final class LeaderOnlyAdvisor extends AdmissionAdvisor {
             Class<?> type,
             LeaderOnly annotation,
             ApplicationCandidate candidate,
-            @Nullable CurrentTerm caller,
+            @Nullable TermScope caller,
             CallerTransactions transactions) {
-        Optional<Term> ofCaller = CurrentTerm.of(candidate.name(), caller)
+        Optional<Term> ofCaller = TermScope.of(candidate.name(), caller)
                 // A partition acts for the leader, but its instance has not started the leader's beans.
-                .or(() -> CurrentTerm.ofPartitionIn(candidate.name(), caller)
+                .or(() -> TermScope.ofPartitionIn(candidate.name(), caller)
                         .filter(partition -> !Lifecycle.class.isAssignableFrom(type)));
         if (ofCaller.isEmpty()) {
             // Skips Spring's own call of start(), because this bean is started only when a term begins.

@@ -8,7 +8,12 @@ package io.mandate.spring.boot;
 public final class LockNotAcquiredException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    LockNotAcquiredException(String message, Throwable cause) {
+    /**
+     * Creates the exception.
+     *
+     * @since 0.1
+     */
+    public LockNotAcquiredException(String message, Throwable cause) {
         super(message, cause);
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;
-import io.mandate.election.internal.sql.DriverInternals;
+import io.mandate.election.internal.jdbc.sql.DriverInternals;
 import io.mandate.election.spi.Snapshots;
 import io.mandate.election.store.LeaseStore;
 import java.lang.reflect.InvocationHandler;

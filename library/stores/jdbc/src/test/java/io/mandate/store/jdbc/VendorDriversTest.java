@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.guard.jdbc.JdbcGuard;
-import io.mandate.election.internal.loan.Loan;
+import io.mandate.election.internal.jdbc.loan.Loan;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.DriverManager;

@@ -43,7 +43,7 @@ final class Modules {
         return switch (artifact.id()) {
             case "mandate-server" -> name.equals("io/mandate/server");
             case "mandate-cli", "mandate-demo" -> false;
-            default -> !name.matches("io/mandate/spring/boot/(autoconfigure|console|internal)");
+            default -> !name.matches("io/mandate/spring/boot/(autoconfigure|console|internal)(/.*)?");
         };
     }
 

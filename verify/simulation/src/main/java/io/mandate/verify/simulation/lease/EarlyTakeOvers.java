@@ -1,6 +1,6 @@
 package io.mandate.verify.simulation.lease;
 
-import io.mandate.election.internal.session.SessionOptions;
+import io.mandate.election.internal.elections.session.SessionOptions;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.testkit.SimulatedStore;
 import io.mandate.testkit.time.VirtualScheduler;

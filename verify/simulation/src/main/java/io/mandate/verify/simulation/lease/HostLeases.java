@@ -1,6 +1,6 @@
 package io.mandate.verify.simulation.lease;
 
-import io.mandate.election.internal.records.EmulationAccess;
+import io.mandate.election.internal.stores.emulation.EmulationAccess;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.store.Entry;

@@ -1,9 +1,9 @@
 package io.mandate.verify.simulation.partition;
 
-import io.mandate.election.internal.plan.Members;
-import io.mandate.election.internal.plan.Plan;
-import io.mandate.election.internal.plan.PlanMember;
-import io.mandate.election.internal.plan.Planner;
+import io.mandate.election.internal.partitions.plan.Members;
+import io.mandate.election.internal.partitions.plan.Plan;
+import io.mandate.election.internal.partitions.plan.PlanMember;
+import io.mandate.election.internal.partitions.plan.Planner;
 import io.mandate.election.partition.PartitionedWorkload;
 import io.mandate.election.partition.WorkloadState;
 import io.mandate.election.store.Entry;

@@ -2,7 +2,7 @@ package io.mandate.verify.simulation.partition;
 
 import io.mandate.election.Term;
 import io.mandate.election.TermEndedException;
-import io.mandate.election.internal.session.SessionOptions;
+import io.mandate.election.internal.elections.session.SessionOptions;
 import io.mandate.election.partition.Partition;
 import io.mandate.election.partition.PartitionAdmin;
 import io.mandate.election.partition.PartitionMembership;

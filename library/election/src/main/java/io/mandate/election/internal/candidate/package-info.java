@@ -1,5 +1,0 @@
-/** Drives one candidate through an election: its campaigns, its terms and the work in them. */
-@NullMarked
-package io.mandate.election.internal.candidate;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Parses cron expressions, and finds their times in a zone. Pure. */
-@NullMarked
-package io.mandate.election.internal.cron;
-
-import org.jspecify.annotations.NullMarked;

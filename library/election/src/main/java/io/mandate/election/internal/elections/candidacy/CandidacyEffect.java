@@ -1,0 +1,150 @@
+package io.mandate.election.internal.elections.candidacy;
+
+import io.mandate.election.TermEnd;
+import io.mandate.election.internal.elections.session.HeldLease;
+import io.mandate.election.internal.time.Moment;
+
+/**
+ * An action that the {@link Candidacy} state machine asks its driver to perform, such as sending a request to the store
+ * or beginning a term. Effects must be executed in order.
+ */
+public sealed interface CandidacyEffect {
+    /** The attempt of removals of stray keys, whose answers are not awaited. */
+    long STRAY_ATTEMPT = 0;
+
+    /** Calls the handler's method of this effect. */
+    void accept(Handler handler);
+
+    /** One method for each effect, so that a new one does not compile until it is handled. */
+    interface Handler {
+        void enter(Enter effect);
+
+        void poll(Poll effect);
+
+        void remove(Remove effect);
+
+        void withdraw(Withdraw effect);
+
+        void watch(Watch effect);
+
+        void unwatch(Unwatch effect);
+
+        void beginTerm(BeginTerm effect);
+
+        void askToFinish(AskToFinish effect);
+
+        void outranked(Outranked effect);
+
+        void endTerm(EndTerm effect);
+
+        void left(Left effect);
+
+        void wakeAt(WakeAt effect);
+    }
+
+    /** Create this key on this lease. If it exists, an earlier try has created it: the answer is the same. */
+    record Enter(long attempt, String key, long leaseId) implements CandidacyEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.enter(this);
+        }
+    }
+
+    /** List the election's keys. */
+    record Poll(long attempt, Purpose purpose) implements CandidacyEffect {
+        /** What depends on the answer. */
+        public enum Purpose {
+            /** Whether a candidate that waits leads now. */
+            WAIT,
+            /** Whether a candidate that does not wait leads: there is no second poll, so no dead leader may count. */
+            TRY,
+            /** Whether all is as it was: the request may yield to others. */
+            CHECK
+        }
+
+        @Override
+        public void accept(Handler handler) {
+            handler.poll(this);
+        }
+    }
+
+    /** Delete this key if it still has this creation version. */
+    record Remove(long attempt, String key, long creation) implements CandidacyEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.remove(this);
+        }
+    }
+
+    /** Drop the last request if it has not been sent yet, and then report {@link CandidacyEvent.Withdrawn}. */
+    record Withdraw() implements CandidacyEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.withdraw(this);
+        }
+    }
+
+    /** Watch this key or prefix, instead of the one before; notifications are hints. */
+    record Watch(String key) implements CandidacyEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.watch(this);
+        }
+    }
+
+    /** Watch nothing. */
+    record Unwatch() implements CandidacyEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.unwatch(this);
+        }
+    }
+
+    /** The candidate leads, for as long as the lease of its key lasts: run its work. */
+    record BeginTerm(long token, HeldLease lease) implements CandidacyEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.beginTerm(this);
+        }
+    }
+
+    /** The work is asked to finish: it still leads. */
+    record AskToFinish(long token) implements CandidacyEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.askToFinish(this);
+        }
+    }
+
+    /** Another candidate has begun, or ceased, to wait for a hand-over once the leader's jobs are idle. */
+    record Outranked(boolean outranked) implements CandidacyEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.outranked(this);
+        }
+    }
+
+    /** The candidate does not lead any more: interrupt its work if it still runs. */
+    record EndTerm(long token, TermEnd why) implements CandidacyEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.endTerm(this);
+        }
+    }
+
+    /** The candidate has left the election: its key is deleted, or its lease has ended. */
+    record Left() implements CandidacyEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.left(this);
+        }
+    }
+
+    /** Send {@link CandidacyEvent.Tick} at this moment, instead of the one requested before. */
+    record WakeAt(Moment when) implements CandidacyEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.wakeAt(this);
+        }
+    }
+}

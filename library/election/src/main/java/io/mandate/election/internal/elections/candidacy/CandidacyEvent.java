@@ -1,0 +1,217 @@
+package io.mandate.election.internal.elections.candidacy;
+
+import io.mandate.election.TermEnd;
+import io.mandate.election.internal.elections.session.HeldLease;
+import io.mandate.election.store.Entry;
+import java.util.List;
+
+/**
+ * An input of the {@link Candidacy} state machine: a call of the application, an answer of the store, a change of the
+ * lease, or a timer.
+ */
+public sealed interface CandidacyEvent {
+    /** Calls the handler's method of this event. */
+    void accept(Handler handler);
+
+    /** One method for each event, so that a new one does not compile until it is handled. */
+    interface Handler {
+        void campaign(Campaign event);
+
+        void requestHandOver(RequestHandOver event);
+
+        void resign(Resign event);
+
+        void leaseBegan(LeaseBegan event);
+
+        void leaseEnded(LeaseEnded event);
+
+        void entered(Entered event);
+
+        void polled(Polled event);
+
+        void removed(Removed event);
+
+        void failed(Failed event);
+
+        void withdrawn(Withdrawn event);
+
+        void changed(Changed event);
+
+        void termOver(TermOver event);
+
+        void holdOff(HoldOff event);
+
+        void drainOverdue(DrainOverdue event);
+
+        void workReturned(WorkReturned event);
+
+        void tick(Tick event);
+    }
+
+    /**
+     * The candidate begins to campaign.
+     *
+     * @param waits false to leave instead of waiting behind other candidates
+     * @param endless whether it goes on after each term: see {@link Precedence}
+     * @param weight 0 unless it is endless
+     */
+    record Campaign(boolean waits, boolean endless, int weight) implements CandidacyEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.campaign(this);
+        }
+    }
+
+    /** The candidate makes or withdraws a hand-over request, for overdue work that the leader does not run. */
+    record RequestHandOver(boolean asks) implements CandidacyEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.requestHandOver(this);
+        }
+    }
+
+    /** The candidate stops campaigning: when its work has returned, or at once if none runs. */
+    record Resign() implements CandidacyEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.resign(this);
+        }
+    }
+
+    /** This process has a lease. */
+    record LeaseBegan(HeldLease lease) implements CandidacyEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.leaseBegan(this);
+        }
+    }
+
+    /** The lease has ended, and every key on it counts as deleted. */
+    record LeaseEnded(TermEnd why) implements CandidacyEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.leaseEnded(this);
+        }
+    }
+
+    /**
+     * The key is in the store.
+     *
+     * @param attempt of the {@link CandidacyEffect.Enter} that this answers
+     * @param creation version at which the key came to be
+     */
+    record Entered(long attempt, long creation) implements CandidacyEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.entered(this);
+        }
+    }
+
+    /**
+     * The keys that begin with the election's name and a slash.
+     *
+     * @param attempt of the {@link CandidacyEffect.Poll} that this answers
+     * @param candidates in the order of creation; the candidacy ignores keys that belong to no candidate
+     */
+    record Polled(long attempt, List<Entry> candidates) implements CandidacyEvent {
+        public Polled {
+            candidates = List.copyOf(candidates);
+        }
+
+        @Override
+        public void accept(Handler handler) {
+            handler.polled(this);
+        }
+    }
+
+    /**
+     * The key is not in the store any more.
+     *
+     * @param attempt of the {@link CandidacyEffect.Remove} that this answers
+     */
+    record Removed(long attempt) implements CandidacyEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.removed(this);
+        }
+    }
+
+    /**
+     * A request failed; whether it took effect is unknown.
+     *
+     * @param attempt of the {@link CandidacyEffect.Enter}, {@link CandidacyEffect.Poll} or
+     *     {@link CandidacyEffect.Remove}
+     */
+    record Failed(long attempt) implements CandidacyEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.failed(this);
+        }
+    }
+
+    /** The request that {@link CandidacyEffect.Withdraw} was for has never left this process. */
+    record Withdrawn() implements CandidacyEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.withdrawn(this);
+        }
+    }
+
+    /** The watched key may have changed. */
+    record Changed() implements CandidacyEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.changed(this);
+        }
+    }
+
+    /**
+     * The term ended before this state machine ended it: a guard has seen a larger token, or the work has read a clock
+     * past the deadline.
+     */
+    record TermOver(long token, TermEnd why) implements CandidacyEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.termOver(this);
+        }
+    }
+
+    /**
+     * A term would be of no use now, because guards refuse this candidate or the election has moved away. The candidate
+     * leaves the queue if it waits there, and does not enter again before the pause has passed.
+     */
+    record HoldOff(long pauseNanos) implements CandidacyEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.holdOff(this);
+        }
+    }
+
+    /** The drain timeout of the work has passed: the next candidate no longer waits for it. */
+    record DrainOverdue() implements CandidacyEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.drainOverdue(this);
+        }
+    }
+
+    /**
+     * The work of the last term returned.
+     *
+     * @param done false if it must run again in another term
+     */
+    record WorkReturned(boolean done) implements CandidacyEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.workReturned(this);
+        }
+    }
+
+    /** Time has passed. Due at the moment of the last {@link CandidacyEffect.WakeAt}, and harmless at any other. */
+    record Tick() implements CandidacyEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.tick(this);
+        }
+    }
+}

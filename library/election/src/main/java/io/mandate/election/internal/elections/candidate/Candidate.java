@@ -1,0 +1,400 @@
+package io.mandate.election.internal.elections.candidate;
+
+import io.mandate.election.ElectionHealth;
+import io.mandate.election.TermEnd;
+import io.mandate.election.TermListener;
+import io.mandate.election.internal.elections.candidacy.Candidacy;
+import io.mandate.election.internal.elections.candidacy.CandidacyEffect;
+import io.mandate.election.internal.elections.candidacy.CandidacyEvent;
+import io.mandate.election.internal.elections.candidacy.CandidacyOptions;
+import io.mandate.election.internal.elections.history.TermHistory;
+import io.mandate.election.internal.elections.loop.LeaseListener;
+import io.mandate.election.internal.elections.loop.MachineDriver;
+import io.mandate.election.internal.elections.loop.StoreLoop;
+import io.mandate.election.internal.elections.session.HeldLease;
+import io.mandate.election.internal.threads.SerialExecutor;
+import io.mandate.election.internal.threads.UserCodeExecutor;
+import io.mandate.election.internal.threads.WorkThreads;
+import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.spi.retry.LogText;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects the pure {@link Candidacy} state machine to the outside. It executes the machine's effects by sending
+ * requests to the store, beginning and ending terms and notifying listeners, and feeds the results back as events.
+ * Methods run on the event loop unless they say otherwise.
+ */
+public final class Candidate implements LeaseListener {
+    private static final Logger LOG = LoggerFactory.getLogger(Candidate.class);
+
+    private final StoreLoop loop;
+    private final ElectionOptions options;
+    private final MachineDriver<CandidacyEvent, CandidacyEffect> driver;
+    private final CandidateRequests requests;
+    private final TermHistory history;
+    private final UserCodeExecutor workers;
+    private final Executor callbacks;
+    private final TermListener listener;
+    private final TermReports reports;
+    private final Refusals refusals;
+    private final Admission admission;
+    private final WorkThreads threads;
+    private final boolean ofWorkload;
+    private final AtomicReference<@Nullable Campaign> campaign = new AtomicReference<>();
+    private @Nullable HeldTerm term;
+    /** The last term, until its work returns. */
+    private @Nullable HeldTerm working;
+
+    private Scheduler.@Nullable Timer drain;
+    private Scheduler.@Nullable Timer closing;
+
+    private volatile ElectionHealth.State state = ElectionHealth.State.NOT_CAMPAIGNING;
+
+    Candidate(StoreLoop loop, ElectionSettings settings, CandidacyOptions candidacyOptions, TermHistory history) {
+        this.loop = loop;
+        this.options = settings.options();
+        Candidacy candidacy = new Candidacy(candidacyOptions, loop.random());
+        CandidacyEffect.Handler effects = new Effects();
+        this.driver = loop.drive(candidacy::on, new CandidacyEvent.Tick(), effect -> effect.accept(effects));
+        this.history = history;
+        this.workers = settings.workers();
+        this.callbacks = new SerialExecutor(workers);
+        this.listener = settings.listener();
+        this.reports = new TermReports(settings, loop.scheduler());
+        this.refusals = new Refusals(options, loop.scheduler());
+        this.admission = new Admission(loop, settings, refusals);
+        this.requests = new CandidateRequests(loop, options, reports, admission, this::on);
+        this.threads = new WorkThreads("election " + options.name());
+        this.ofWorkload = settings.runtime().workload() != null;
+    }
+
+    public UserCodeExecutor workers() {
+        return workers;
+    }
+
+    /** The threads on which this candidate's work runs. */
+    public WorkThreads threads() {
+        return threads;
+    }
+
+    /** From any thread. */
+    public ElectionHealth.State state() {
+        return state;
+    }
+
+    /** What keeps this candidate from writing; empty if nothing does. From any thread. */
+    public String refusal() {
+        return refusals.text();
+    }
+
+    /**
+     * Begins to campaign. From any thread.
+     *
+     * @param waits false to leave instead of waiting behind other candidates
+     * @throws IllegalStateException if it campaigns already
+     */
+    void campaign(Campaign next, boolean waits) {
+        if (!campaign.compareAndSet(null, next)) {
+            throw new IllegalStateException("candidate " + options.candidate() + " campaigns in election "
+                    + options.name()
+                    + " already: resign, cancel the future of that campaign, or join another candidate for other work");
+        }
+        loop.scheduler().execute(() -> {
+            state = ElectionHealth.State.CAMPAIGNING;
+            reports.campaigns();
+            admission.campaigns(next, waits);
+            loop.enrol(this);
+            on(new CandidacyEvent.Campaign(waits, next.isEndless(), next.weight()));
+        });
+    }
+
+    /** The present campaign. From any thread. */
+    public @Nullable Campaign campaign() {
+        return campaign.get();
+    }
+
+    /** Asks the work to finish, or leaves the queue, unless this campaign is over. From any thread. */
+    public void abandon(Campaign unwanted) {
+        loop.scheduler().execute(() -> {
+            if (campaign.get() == unwanted) {
+                on(new CandidacyEvent.Resign());
+            }
+        });
+    }
+
+    /**
+     * Ends the campaign permanently. After the drain timeout, a term that the application still holds is given up, but
+     * running work is still awaited. Any thread may call this.
+     */
+    void close(Campaign last) {
+        loop.scheduler().execute(() -> {
+            if (campaign.get() == last) {
+                on(new CandidacyEvent.Resign());
+            }
+            if (campaign.get() == last) {
+                closing = loop.scheduler().schedule(options.drainTimeout().toNanos(), last::closeOverdue);
+            }
+        });
+    }
+
+    /** Makes or withdraws a hand-over request to the leader. */
+    public void requestHandOver(boolean asks) {
+        on(new CandidacyEvent.RequestHandOver(asks));
+    }
+
+    /** Ends the term although its holder has not released it. */
+    void giveUpWork() {
+        on(new CandidacyEvent.DrainOverdue());
+        working = null;
+        stopDrain();
+        on(new CandidacyEvent.WorkReturned(true));
+    }
+
+    /** Stops using the lease. From any thread, when the candidate does not campaign. */
+    void discharge() {
+        loop.scheduler().execute(() -> loop.discharge(this));
+    }
+
+    /** The work of a term has returned. Only the first report for a term counts. From any thread. */
+    public void workReturned(HeldTerm of, boolean done) {
+        loop.scheduler().execute(() -> {
+            if (working == of) {
+                working = null;
+                stopDrain();
+                on(new CandidacyEvent.WorkReturned(done));
+            }
+        });
+    }
+
+    @Override
+    public void leaseBegan(HeldLease begun) {
+        on(new CandidacyEvent.LeaseBegan(begun));
+    }
+
+    @Override
+    public void leaseEnded(TermEnd why) {
+        requests.withdraw();
+        on(new CandidacyEvent.LeaseEnded(why));
+    }
+
+    /**
+     * There will be no further lease, so the campaign ends. A partition's campaign is ended by its workload instead.
+     */
+    @Override
+    public void storeClosed() {
+        Campaign futile = campaign.get();
+        if (futile != null && !ofWorkload) {
+            abandon(futile);
+        }
+    }
+
+    @Override
+    public void leaseEndangered(Duration remaining) {
+        HeldTerm endangered = term;
+        if (endangered != null) {
+            callbacks.execute(() -> listener.endangered(endangered.term(), remaining));
+        }
+    }
+
+    private void on(CandidacyEvent event) {
+        driver.on(event);
+    }
+
+    private final class Effects implements CandidacyEffect.Handler {
+        private String ownKey = "";
+
+        @Override
+        public void enter(CandidacyEffect.Enter effect) {
+            ownKey = effect.key();
+            requests.enter(effect);
+        }
+
+        @Override
+        public void poll(CandidacyEffect.Poll effect) {
+            requests.poll(effect);
+        }
+
+        @Override
+        public void remove(CandidacyEffect.Remove effect) {
+            requests.remove(effect);
+        }
+
+        @Override
+        public void withdraw(CandidacyEffect.Withdraw effect) {
+            if (requests.withdraw()) {
+                on(new CandidacyEvent.Withdrawn());
+            }
+        }
+
+        @Override
+        public void watch(CandidacyEffect.Watch effect) {
+            requests.watch(effect.key());
+            // A leader watches its own key, or the prefix of the election.
+            if (!ownKey.startsWith(effect.key())) {
+                Optional.ofNullable(campaign.get()).ifPresent(Campaign::waits);
+            }
+        }
+
+        @Override
+        public void unwatch(CandidacyEffect.Unwatch effect) {
+            requests.unwatch();
+        }
+
+        @Override
+        public void beginTerm(CandidacyEffect.BeginTerm effect) {
+            long creation = effect.token();
+            long token = admission.token(creation);
+            Campaign begins = campaign.get();
+            if (begins == null) {
+                throw new AssertionError("term " + token + " begins without a campaign");
+            }
+            HeldTerm begun = new HeldTerm(
+                    options,
+                    token,
+                    admission.originOfTerm(creation),
+                    effect.lease(),
+                    loop.scheduler(),
+                    workers,
+                    reports,
+                    refusals,
+                    refused -> loop.scheduler().execute(() -> termRefused(refused)),
+                    why -> loop.scheduler().execute(() -> on(new CandidacyEvent.TermOver(creation, why))));
+            term = begun;
+            working = begun;
+            loop.termBegan();
+            state = ElectionHealth.State.LEADING;
+            try {
+                LOG.info(
+                        "term-began election={} candidate={} token={}",
+                        LogText.word(options.name()),
+                        LogText.word(options.candidate()),
+                        token);
+                history.began(token, options.candidate(), wallTime());
+                callbacks.execute(() -> listener.began(begun.term()));
+                reports.began(begun.term());
+                begins.began(begun);
+            } catch (RuntimeException | Error defect) {
+                // No work has the term, so none would return, and the candidate would never campaign again.
+                workReturned(begun, false);
+                throw defect;
+            }
+        }
+
+        @Override
+        public void askToFinish(CandidacyEffect.AskToFinish effect) {
+            HeldTerm asked = term;
+            if (asked != null) {
+                reports.handsOver();
+                asked.askToResign();
+                startDrain(asked);
+                Optional.ofNullable(campaign.get()).ifPresent(Campaign::askedToFinish);
+            }
+        }
+
+        @Override
+        public void outranked(CandidacyEffect.Outranked effect) {
+            Optional.ofNullable(campaign.get()).ifPresent(leads -> leads.outranked(effect.outranked()));
+        }
+
+        @Override
+        public void endTerm(CandidacyEffect.EndTerm effect) {
+            HeldTerm over = term;
+            if (over == null) {
+                return;
+            }
+            term = null;
+            loop.termEnded();
+            state = ElectionHealth.State.CAMPAIGNING;
+            if (!options.releasesWhenDrainTimesOut()) {
+                stopDrain();
+            } else if (drain == null && working != null) {
+                startDrain(over);
+            }
+            TermEnd why = over.end(effect.why());
+            if (why == TermEnd.SUPERSEDED && over.refusal().isPresent()) {
+                on(new CandidacyEvent.HoldOff(refusals.pauseNanos(reports.termNanos(), loop.random())));
+            }
+            Campaign begun = campaign.get();
+            if (begun != null) {
+                begun.ended();
+            }
+            LOG.info(
+                    "term-ended election={} candidate={} token={} why={}",
+                    LogText.word(options.name()),
+                    LogText.word(options.candidate()),
+                    over.token(),
+                    why);
+            history.ended(over.token(), wallTime(), why);
+            reports.ended(over.term(), why);
+            callbacks.execute(() -> listener.ended(over.term(), why));
+        }
+
+        @Override
+        public void left(CandidacyEffect.Left effect) {
+            state = ElectionHealth.State.NOT_CAMPAIGNING;
+            // The timer of the last poll would keep this candidate in memory. A later poll plans its own.
+            driver.stop();
+            if (closing != null) {
+                closing.cancel();
+                closing = null;
+            }
+            Campaign over = campaign.getAndSet(null);
+            if (over != null) {
+                over.left(workers);
+            }
+        }
+
+        @Override
+        public void wakeAt(CandidacyEffect.WakeAt effect) {
+            driver.wakeAt(effect.when());
+        }
+    }
+
+    private void termRefused(HeldTerm refused) {
+        if (refused == term && !refused.isOver()) {
+            admission.endIfMoved(refused);
+        }
+    }
+
+    private void startDrain(HeldTerm draining) {
+        stopDrain();
+        drain = loop.scheduler().schedule(options.drainTimeout().toNanos(), () -> {
+            if (draining == working) {
+                drainOverdue(draining);
+            }
+        });
+    }
+
+    private void stopDrain() {
+        if (drain != null) {
+            drain.cancel();
+            drain = null;
+        }
+    }
+
+    private void drainOverdue(HeldTerm draining) {
+        LOG.warn(
+                "drain-overdue election={} token={} after={}",
+                LogText.word(options.name()),
+                draining.token(),
+                options.drainTimeout());
+        Campaign overdue = campaign.get();
+        if (overdue != null) {
+            overdue.drainOverdue();
+        }
+        if (options.releasesWhenDrainTimesOut()) {
+            on(new CandidacyEvent.DrainOverdue());
+        }
+    }
+
+    private Instant wallTime() {
+        return loop.scheduler().now().wallTime();
+    }
+}

@@ -1,0 +1,182 @@
+package io.mandate.election.internal.elections.candidate;
+
+import io.mandate.election.internal.elections.candidacy.CandidacyEffect;
+import io.mandate.election.internal.elections.candidacy.CandidacyEvent;
+import io.mandate.election.internal.elections.loop.StoreLoop;
+import io.mandate.election.internal.elections.queue.CandidateKeys;
+import io.mandate.election.internal.elections.queue.ElectionQueue;
+import io.mandate.election.spi.retry.LogText;
+import io.mandate.election.store.CasResult;
+import io.mandate.election.store.Entry;
+import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.StoreGuarantees;
+import io.mandate.election.store.Watch;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends the requests of one candidacy to the store, and turns the answers into its events. Runs on the loop. */
+final class CandidateRequests {
+    private static final Logger LOG = LoggerFactory.getLogger(CandidateRequests.class);
+    /**
+     * Delays the watch of the candidate's own key. With emulated leases a watch costs two reads, and most locks are
+     * released sooner.
+     */
+    private static final long OWN_WATCH_DELAY_NANOS = 250_000_000;
+
+    private final StoreLoop loop;
+    private final LeaseStore store;
+    private final ElectionOptions options;
+    private final TermReports reports;
+    private final Admission admission;
+    private final Consumer<CandidacyEvent> candidacy;
+    /** The last request; it may still wait in this process. */
+    private @Nullable CompletableFuture<?> last;
+
+    /** The key that was requested last. */
+    private String ownKey = "";
+
+    private Watch watch = Watch.NONE;
+    private String watched = "";
+    /** Whether the last list was full: candidates beyond it cannot lead. */
+    private boolean crowded;
+
+    CandidateRequests(
+            StoreLoop loop,
+            ElectionOptions options,
+            TermReports reports,
+            Admission admission,
+            Consumer<CandidacyEvent> candidacy) {
+        this.admission = admission;
+        this.loop = loop;
+        this.store = loop.store();
+        this.options = options;
+        this.reports = reports;
+        this.candidacy = candidacy;
+    }
+
+    /** The key names the lease, the candidate and the entry, so an existing key was created by an earlier try. */
+    void enter(CandidacyEffect.Enter effect) {
+        long attempt = effect.attempt();
+        ownKey = effect.key();
+        ask(attempt, store.compareAndSet(effect.key(), 0, options.candidate(), effect.leaseId()), result -> {
+            if (result instanceof CasResult.Written written) {
+                return new CandidacyEvent.Entered(attempt, written.entry().creation());
+            } else if (result instanceof CasResult.Refused refused && refused.present() != null) {
+                return new CandidacyEvent.Entered(attempt, refused.present().creation());
+            }
+            // There is no such lease: the next renewal will notice it.
+            return new CandidacyEvent.Failed(attempt);
+        });
+    }
+
+    void poll(CandidacyEffect.Poll effect) {
+        String prefix = CandidateKeys.prefix(options.name());
+        CompletionStage<List<Entry>> entries = switch (effect.purpose()) {
+            case WAIT -> store.list(prefix, LeaseStore.LIST_MAX);
+            case TRY -> ElectionQueue.keysWithLivingLeader(store, options.name());
+            case CHECK -> loop.lanes().polls().list(prefix, LeaseStore.LIST_MAX);
+        };
+        send(effect.attempt(), entries, found -> polled(effect, found));
+    }
+
+    private void polled(CandidacyEffect.Poll effect, List<Entry> found) {
+        warnIfCrowded(found);
+        if (loop.predecessors().revokeAmong(options.name(), found)) {
+            // After a failure the candidacy polls again soon.
+            candidacy.accept(new CandidacyEvent.Failed(effect.attempt()));
+            return;
+        }
+        CandidacyEvent.Polled polled = new CandidacyEvent.Polled(effect.attempt(), found);
+        found.stream()
+                .filter(entry -> CandidateKeys.isCandidate(options.name(), entry))
+                .findFirst()
+                .filter(first -> first.key().equals(ownKey) && effect.purpose() != CandidacyEffect.Poll.Purpose.CHECK)
+                .ifPresentOrElse(own -> admission.decide(own, polled, candidacy), () -> candidacy.accept(polled));
+    }
+
+    private void warnIfCrowded(List<Entry> entries) {
+        boolean full = entries.size() >= LeaseStore.LIST_MAX;
+        if (full && !crowded) {
+            LOG.warn(
+                    "election-crowded election={} candidate={} keys={} remedy=\"a name that fewer keys begin with\"",
+                    LogText.word(options.name()),
+                    LogText.word(options.candidate()),
+                    entries.size());
+        }
+        crowded = full;
+    }
+
+    void remove(CandidacyEffect.Remove effect) {
+        ask(effect.attempt(), store.delete(effect.key(), effect.creation()), deleted -> {
+            reports.keyRemoved();
+            return new CandidacyEvent.Removed(effect.attempt());
+        });
+    }
+
+    /** Drops the last request if it still waits in this process, and returns whether it did. */
+    boolean withdraw() {
+        CompletableFuture<?> unwanted = last;
+        last = null;
+        return unwanted != null && unwanted.cancel(false);
+    }
+
+    private <A> void ask(long attempt, CompletionStage<A> request, Function<A, CandidacyEvent> answered) {
+        send(attempt, request, answer -> candidacy.accept(answered.apply(answer)));
+    }
+
+    private <A> void send(long attempt, CompletionStage<A> request, Consumer<A> answered) {
+        if (attempt != CandidacyEffect.STRAY_ATTEMPT) {
+            // A candidacy awaits one answer at a time.
+            withdraw();
+            last = request.toCompletableFuture();
+        }
+        loop.ask(request, (answer, failure) -> {
+            if (answer == null) {
+                candidacy.accept(new CandidacyEvent.Failed(attempt));
+            } else {
+                answered.accept(answer);
+            }
+        });
+    }
+
+    void watch(String key) {
+        if (!key.equals(watched)) {
+            unwatch();
+            watched = key;
+            Runnable changed = () -> loop.scheduler().execute(() -> {
+                if (key.equals(watched)) {
+                    candidacy.accept(new CandidacyEvent.Changed());
+                }
+            });
+            if (key.equals(CandidateKeys.prefix(options.name()))) {
+                watch = watchAll(key, changed);
+            } else if (key.equals(ownKey) && store.guarantees().expiry() == StoreGuarantees.Expiry.OBSERVER) {
+                watch = loop.scheduler().schedule(OWN_WATCH_DELAY_NANOS, () -> watch = store.watch(key, changed))
+                        ::cancel;
+            } else {
+                watch = store.watch(key, changed);
+            }
+        }
+    }
+
+    /** Ignores the keys of other elections whose names begin with this one's. */
+    private Watch watchAll(String prefix, Runnable changed) {
+        return store.watchKeys(prefix, key -> {
+            if (key.isEmpty() || CandidateKeys.canBeCandidate(options.name(), key.get())) {
+                changed.run();
+            }
+        });
+    }
+
+    void unwatch() {
+        watch.close();
+        watch = Watch.NONE;
+        watched = "";
+    }
+}

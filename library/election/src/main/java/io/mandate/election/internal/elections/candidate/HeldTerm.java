@@ -1,0 +1,265 @@
+package io.mandate.election.internal.elections.candidate;
+
+import io.mandate.election.Term;
+import io.mandate.election.TermEnd;
+import io.mandate.election.TermEndedException;
+import io.mandate.election.internal.Refusal;
+import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermOrigin;
+import io.mandate.election.internal.TermState;
+import io.mandate.election.internal.elections.session.HeldLease;
+import io.mandate.election.internal.threads.InterruptibleRun;
+import io.mandate.election.internal.threads.UserCodeExecutor;
+import io.mandate.election.internal.time.Moment;
+import io.mandate.election.internal.time.Scheduler;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The implementation of a {@link Term} that this process has won in an election. It is valid at most until the deadline
+ * of its lease. Every validity check reads the clocks itself, because the event loop that ends the term may be delayed.
+ */
+public final class HeldTerm implements TermState {
+    /** How long the user's executor gets to signal the work before a thread of the library does it. */
+    private static final long EXECUTOR_NANOS_MAX = 100_000_000;
+
+    private final String election;
+    private final String candidate;
+    private final long token;
+    private final TermOrigin origin;
+    private final HeldLease lease;
+    private final Scheduler clocks;
+    private final UserCodeExecutor workers;
+    private final TermReports reports;
+    private final Refusals refusals;
+    private final Consumer<HeldTerm> refusedHere;
+    private final Consumer<TermEnd> overHere;
+    private final AtomicReference<@Nullable TermEnd> end = new AtomicReference<>();
+    private final CompletableFuture<TermEnd> ended = new CompletableFuture<>();
+    private final CompletableFuture<Void> resignRequested = new CompletableFuture<>();
+    /** Copies for users, who could complete the originals. */
+    private final CompletableFuture<TermEnd> endedShown = ended.copy();
+
+    private final CompletableFuture<Void> resignRequestedShown = resignRequested.copy();
+    private final Term term;
+    private volatile @Nullable Refusal refusal;
+    private volatile boolean ofLock;
+
+    /**
+     * @param refusedHere called when a guard has refused a write
+     * @param overHere called when a check of the clocks, or a guard, ended the term before the loop did
+     */
+    HeldTerm(
+            ElectionOptions options,
+            long token,
+            TermOrigin origin,
+            HeldLease lease,
+            Scheduler clocks,
+            UserCodeExecutor workers,
+            TermReports reports,
+            Refusals refusals,
+            Consumer<HeldTerm> refusedHere,
+            Consumer<TermEnd> overHere) {
+        this.reports = reports;
+        this.election = options.name();
+        this.candidate = options.candidate();
+        this.token = token;
+        this.origin = origin;
+        this.refusals = refusals;
+        this.lease = lease;
+        this.clocks = clocks;
+        this.workers = workers;
+        this.refusedHere = refusedHere;
+        this.overHere = overHere;
+        this.term = TermAccess.of(this);
+    }
+
+    /** This term as users see it. */
+    public Term term() {
+        return term;
+    }
+
+    @Override
+    public String election() {
+        return election;
+    }
+
+    @Override
+    public String candidate() {
+        return candidate;
+    }
+
+    @Override
+    public long token() {
+        return token;
+    }
+
+    @Override
+    public Duration remaining() {
+        return Duration.ofNanos(Math.max(0, remainingNanos()));
+    }
+
+    @Override
+    public Instant deadline() {
+        return Instant.ofEpochSecond(0, lease.deadline().onWallNanos());
+    }
+
+    @Override
+    public void requireValid(Duration margin) {
+        if (margin.isNegative()) {
+            throw new IllegalArgumentException("a margin of " + margin + " is negative: give what the next step takes");
+        }
+        long remainingNanos = remainingNanos();
+        TermEnd why = end.get();
+        if (why != null) {
+            throw new TermEndedException(this + " is over: " + why, why);
+        }
+        if (Duration.ofNanos(remainingNanos).compareTo(margin) < 0) {
+            throw new TermEndedException(
+                    this + " ends in " + remainingNanos / 1_000_000 + " ms unless it is renewed, sooner than the "
+                            + margin + " asked for",
+                    null);
+        }
+        InterruptibleRun.workGoesOn();
+    }
+
+    /** An ended term stays ended, also if a clock is set back. */
+    private long remainingNanos() {
+        Moment now = clocks.now();
+        long nanos = lease.remainingNanos(now);
+        if (nanos <= 0) {
+            // The loop is late: it is about to end the term, or the process was paused.
+            endHere(lease.whyOver(now));
+        }
+        // Read last: this thread may have been paused since it read the clocks.
+        return end.get() == null ? nanos : 0;
+    }
+
+    @Override
+    public CompletableFuture<TermEnd> ended() {
+        return endedShown;
+    }
+
+    @Override
+    public CompletableFuture<Void> resignRequested() {
+        return resignRequestedShown;
+    }
+
+    @Override
+    public TermOrigin origin() {
+        return origin;
+    }
+
+    @Override
+    public boolean isOfLock() {
+        return ofLock;
+    }
+
+    void markAsLock() {
+        ofLock = true;
+    }
+
+    @Override
+    public void admitted(String resource) {
+        refusals.admitted(resource);
+    }
+
+    @Override
+    public void tookFromOtherStore(String resource) {
+        refusals.tookFromOtherStore(resource);
+    }
+
+    /** A lock has no earlier term to judge by. It should have no successor while it is held. */
+    @Override
+    public boolean isRefusalSuspect() {
+        return refusals.followsRefusedTerm(token())
+                || (isOfLock() && !remaining().isZero());
+    }
+
+    @Override
+    public void refused(Refusal why) {
+        refusal = why;
+        refusals.refused(why);
+        refusedHere.accept(this);
+    }
+
+    /** The last refusal of a write of this term by a guard. */
+    public Optional<Refusal> refusal() {
+        return Optional.ofNullable(refusal);
+    }
+
+    @Override
+    public void superseded() {
+        reports.writeRefused();
+        endHere(TermEnd.SUPERSEDED);
+    }
+
+    /** Work stopped because too little of the term remains. If a renewal is overdue, that is the reason for its end. */
+    void endIfEndangered() {
+        if (lease.isEndangered()) {
+            endHere(TermEnd.STORE_UNREACHABLE);
+        }
+    }
+
+    /** Ends the term, and notifies the loop, unless it is over. */
+    public void endHere(TermEnd why) {
+        if (endOnce(why)) {
+            overHere.accept(why);
+        }
+    }
+
+    /**
+     * Ends it, unless it is over.
+     *
+     * @return the reason for its end: the first one counts
+     */
+    TermEnd end(TermEnd why) {
+        endOnce(why);
+        TermEnd first = end.get();
+        return first == null ? why : first;
+    }
+
+    private boolean endOnce(TermEnd why) {
+        boolean first = end.compareAndSet(null, why);
+        if (first) {
+            signal(ended, () -> ended.complete(why));
+        }
+        return first;
+    }
+
+    void askToResign() {
+        signal(resignRequested, () -> resignRequested.complete(null));
+    }
+
+    /**
+     * Completes a future that the work may wait for. The work may have the only thread of the chosen executor: then
+     * another thread completes it, a little later.
+     */
+    private void signal(CompletableFuture<?> signal, Runnable complete) {
+        workers.execute(complete);
+        clocks.execute(() -> clocks.schedule(EXECUTOR_NANOS_MAX, () -> {
+            if (!signal.isDone()) {
+                workers.executeElsewhere(complete);
+            }
+        }));
+    }
+
+    boolean wasAskedToResign() {
+        return resignRequested.isDone();
+    }
+
+    /** Whether the term is over, by the clocks. */
+    public boolean isOver() {
+        return remainingNanos() <= 0;
+    }
+
+    @Override
+    public String toString() {
+        return "term " + token + " of " + candidate + " in election " + election;
+    }
+}

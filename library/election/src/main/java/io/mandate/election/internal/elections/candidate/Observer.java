@@ -1,0 +1,140 @@
+package io.mandate.election.internal.elections.candidate;
+
+import io.mandate.election.Leader;
+import io.mandate.election.internal.elections.loop.StoreLoop;
+import io.mandate.election.internal.elections.origin.Origin;
+import io.mandate.election.internal.elections.origin.OriginReader;
+import io.mandate.election.internal.elections.queue.CandidateKeys;
+import io.mandate.election.internal.elections.queue.ElectionQueue;
+import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.store.Entry;
+import io.mandate.election.store.Watch;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * Reports the leader of an election on every change. Of several quick changes it may report only the last. It follows
+ * the store's watch, and polls slowly in case the watch is stalled. Thread-safe.
+ */
+public final class Observer implements AutoCloseable {
+    private final StoreLoop loop;
+    private final String election;
+    private final long pollNanos;
+    private final Consumer<Optional<Leader>> listener;
+    private final Executor callbacks;
+    private final Set<Observer> open;
+    private final Watch watch;
+    private Optional<Optional<Leader>> reported = Optional.empty();
+    /** The entry behind what was reported. */
+    private Optional<Optional<Entry>> seen = Optional.empty();
+
+    private boolean asking;
+    private boolean askAgain;
+    private volatile boolean closed;
+
+    /** @param open the open observers of the candidate; this one is removed when it is closed */
+    Observer(
+            StoreLoop loop,
+            String election,
+            long pollNanos,
+            Consumer<Optional<Leader>> listener,
+            Executor callbacks,
+            Set<Observer> open) {
+        this.loop = loop;
+        this.election = election;
+        this.pollNanos = pollNanos;
+        this.listener = listener;
+        this.callbacks = callbacks;
+        this.open = open;
+        Scheduler scheduler = loop.scheduler();
+        this.watch =
+                loop.store().watchKeys(CandidateKeys.prefix(election), key -> scheduler.execute(() -> changed(key)));
+        scheduler.execute(this::poll);
+    }
+
+    /** Ignores the keys of other elections whose names begin with this one's. */
+    private void changed(Optional<String> key) {
+        if (key.isEmpty() || CandidateKeys.canBeCandidate(election, key.get())) {
+            readLeader();
+        }
+    }
+
+    /** Returns the candidate whose entry is first in the queue, with the token that a move has given it. */
+    static CompletionStage<Optional<Leader>> leader(OriginReader origins, String election, Optional<Entry> first) {
+        if (first.isEmpty()) {
+            return CompletableFuture.completedStage(Optional.empty());
+        }
+        return origins.forReader().thenApply(read -> {
+            Origin origin = read.of(election);
+            return first.filter(entry -> origin.movedAway().isEmpty())
+                    .map(entry -> new Leader(entry.value(), origin.token(entry.creation())));
+        });
+    }
+
+    private void poll() {
+        if (!closed) {
+            readLeader();
+            loop.scheduler().schedule(pollNanos, this::poll);
+        }
+    }
+
+    private void readLeader() {
+        if (closed) {
+            return;
+        }
+        if (asking) {
+            askAgain = true;
+            return;
+        }
+        asking = true;
+        // Later polls need not wait for a dead leader's lease: the watch observes it.
+        CompletionStage<Optional<Entry>> leader = reported.isEmpty()
+                ? ElectionQueue.livingLeader(loop.store(), election)
+                : ElectionQueue.first(loop.store(), election);
+        loop.ask(leader, (first, failure) -> {
+            if (first == null || Optional.of(first).equals(seen)) {
+                answered();
+                return;
+            }
+            leader(loop.origins(), election, first)
+                    .whenComplete((found, failed) -> loop.scheduler().execute(() -> {
+                        if (failed == null) {
+                            seen = Optional.of(first);
+                            report(found);
+                        }
+                        answered();
+                    }));
+        });
+    }
+
+    private void answered() {
+        asking = false;
+        if (askAgain) {
+            askAgain = false;
+            readLeader();
+        }
+    }
+
+    private void report(Optional<Leader> leader) {
+        if (!reported.equals(Optional.of(leader))) {
+            reported = Optional.of(leader);
+            callbacks.execute(() -> {
+                if (!closed) {
+                    listener.accept(leader);
+                }
+            });
+        }
+    }
+
+    /** After this has returned no call begins. */
+    @Override
+    public void close() {
+        closed = true;
+        watch.close();
+        open.remove(this);
+    }
+}

@@ -1,0 +1,152 @@
+package io.mandate.election.internal.elections.loop;
+
+import io.mandate.election.internal.threads.FutureAfterWork;
+import io.mandate.election.spi.retry.LogText;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Closes the participants of a runtime when the runtime is closed or the JVM shuts down, so that the next leaders start
+ * at once and not a TTL later. Thread-safe.
+ */
+final class Participants {
+    private static final Logger LOG = LoggerFactory.getLogger(Participants.class);
+
+    /** Kubernetes kills a process 30 s after it has asked it to end. */
+    private static final Duration SHUTDOWN_MAX = Duration.ofSeconds(25);
+
+    private final boolean hasHook;
+    private final Set<Participant> open = new LinkedHashSet<>();
+    private @Nullable Thread hook;
+    private @Nullable CompletableFuture<Void> closing;
+
+    /** @param hasHook whether the first participant that leaves at shutdown adds a shutdown hook */
+    Participants(boolean hasHook) {
+        this.hasHook = hasHook;
+    }
+
+    static IllegalStateException runtimeClosed() {
+        return new IllegalStateException("the election runtime is closed: create another one, and choose it by"
+                + " runtime(…) where elections and workloads are described");
+    }
+
+    synchronized void requireOpen() {
+        if (closing != null) {
+            throw runtimeClosed();
+        }
+    }
+
+    /** @throws IllegalStateException if the runtime is closed; the participant is closed then */
+    void add(Participant participant) {
+        synchronized (this) {
+            if (closing == null) {
+                if (hasHook && hook == null && participant.leavesAtShutdown()) {
+                    hook = addHook();
+                }
+                open.add(participant);
+                return;
+            }
+        }
+        participant.closeAsync();
+        throw runtimeClosed();
+    }
+
+    synchronized void remove(Participant participant) {
+        open.remove(participant);
+    }
+
+    synchronized boolean has(String name) {
+        return open.stream().anyMatch(participant -> participant.name().equals(name));
+    }
+
+    private Thread addHook() {
+        Thread added = new Thread(this::leaveAtShutdown, "mandate-shutdown");
+        // The hook must not keep the application that began the first election.
+        added.setContextClassLoader(Participants.class.getClassLoader());
+        Runtime.getRuntime().addShutdownHook(added);
+        return added;
+    }
+
+    private void leaveAtShutdown() {
+        try {
+            closeAll(leavingAtShutdown()).get(SHUTDOWN_MAX.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException | ExecutionException | TimeoutException late) {
+            LOG.warn(
+                    "shutdown-did-not-wait for=\"{}\" remedy=\"let the work return when Term.resignRequested"
+                            + " completes, or interrupt it by a drain timeout below 25 s\"",
+                    LogText.escaped(
+                            leavingAtShutdown().stream().map(Participant::name).toList()));
+        }
+    }
+
+    /** Returns the participants that the end of the JVM waits for. */
+    synchronized List<Participant> leavingAtShutdown() {
+        return hook == null
+                ? List.of()
+                : open.stream().filter(Participant::leavesAtShutdown).toList();
+    }
+
+    /**
+     * Closes all participants. Their work cannot wait for the future.
+     *
+     * @param afterwards runs once, when all have left and before the future completes
+     */
+    CompletableFuture<Void> closeAsync(Runnable afterwards) {
+        List<Participant> leaving;
+        CompletableFuture<Void> closed;
+        synchronized (this) {
+            if (closing != null) {
+                return closing.copy();
+            }
+            leaving = List.copyOf(open);
+            closed = new FutureAfterWork<>(call -> requireOtherThread(leaving, call));
+            closing = closed;
+        }
+        closeAll(leaving).whenComplete((left, failure) -> {
+            afterwards.run();
+            forgetAll();
+            closed.complete(null);
+        });
+        return closed.copy();
+    }
+
+    private static CompletableFuture<Void> closeAll(Collection<Participant> leaving) {
+        return CompletableFuture.allOf(
+                leaving.stream().map(Participant::closeAsync).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** @throws IllegalStateException if the work of a participant calls this method */
+    void requireOtherThread(String call) {
+        List<Participant> all;
+        synchronized (this) {
+            all = List.copyOf(open);
+        }
+        requireOtherThread(all, call);
+    }
+
+    private static void requireOtherThread(List<Participant> participants, String call) {
+        participants.forEach(participant -> participant.requireOtherThread().accept(call));
+    }
+
+    private synchronized void forgetAll() {
+        open.clear();
+        if (hook != null) {
+            try {
+                Runtime.getRuntime().removeShutdownHook(hook);
+            } catch (IllegalStateException shuttingDown) {
+                // The hook runs, and finds nothing to close.
+            }
+            hook = null;
+        }
+    }
+}

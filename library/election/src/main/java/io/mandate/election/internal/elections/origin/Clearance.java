@@ -1,0 +1,159 @@
+package io.mandate.election.internal.elections.origin;
+
+import io.mandate.election.internal.elections.candidacy.Rank;
+import io.mandate.election.internal.elections.queue.ElectionQueue;
+import io.mandate.election.internal.elections.queue.TimedKeys;
+import io.mandate.election.internal.stores.requests.CheckedStore;
+import io.mandate.election.store.Entry;
+import io.mandate.election.store.LeaseStore;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a term may begin when its election, partition or lock may have been moved between stores. The rule
+ * is: <b>a term begins only in the store where its name lives, and only when nobody still holds that name in the store
+ * that it came from.</b>
+ *
+ * <p>A move records first a departure in the source, and then an arrival in the target. The name lives in the source
+ * until the arrival. A process that knows only the source stops at the departure. One that knows only the target starts
+ * when the {@link TransitRecord} says that the name is free, or that the mover has led the election itself. A process
+ * that knows both (a {@link StorePair}) checks the other store directly, so its locks never wait for the move.
+ *
+ * <p>The caller must be first in its queue before it asks. Every term in the source therefore has its key there before
+ * the arrival, and a later read finds that key. Thread-safe.
+ */
+public final class Clearance {
+    /** What asks for a term. Only locks can change their store. */
+    public enum Kind {
+        ELECTION,
+        LOCK,
+        TIMED_LOCK
+    }
+
+    /** The answer to a candidate that is first in its queue. */
+    public sealed interface Verdict {}
+
+    /** The term may begin, with a token of this counter. */
+    public record Begin(Origin origin) implements Verdict {}
+
+    /** The name lives here, and may still be held where it came from. */
+    public record Wait(String why) implements Verdict {}
+
+    /**
+     * The name does not live here.
+     *
+     * @param pair present if the name lives in its other store
+     */
+    public record Elsewhere(String why, Optional<StorePair> pair) implements Verdict {}
+
+    private record FirstInSource(long transit, Entry entry) {}
+
+    /** How often one acquisition changes its store. Only stores that contradict each other would need more. */
+    public static final int REDIRECTS_MAX = 8;
+
+    private final LeaseStore store;
+    private final String name;
+    private final Kind kind;
+
+    /** The key that was first in the source at the first check after the arrival. No other can have a term there. */
+    private final AtomicReference<@Nullable FirstInSource> lastHolder = new AtomicReference<>();
+
+    public Clearance(LeaseStore store, String name, Kind kind) {
+        this.store = store;
+        this.name = name;
+        this.kind = kind;
+    }
+
+    /** Decides by the origins of the store. The stage may fail if the other store of a pair does not answer. */
+    public CompletionStage<Verdict> decide(Origins here, Instant now) {
+        Optional<StorePair> pair = StorePair.of(store, name);
+        Optional<StorePair> ofLock = pair.filter(found -> kind != Kind.ELECTION);
+        pair.ifPresent(found -> found.saw(store, here));
+        if (ofLock.filter(found -> found.awaits(store, here, name)).isPresent()) {
+            return now(new Elsewhere("its move to this store has not been made yet", ofLock));
+        }
+        Origin origin = here.of(name);
+        if (origin.movedAway().isPresent()) {
+            String why = origin.movedAway().get();
+            return ofLock.map(found -> found.read(found.otherThan(store))
+                            .thenApply(there -> here.hasGoneTo(there, name)
+                                    ? new Elsewhere(why, ofLock)
+                                    : beforeArrival(here, there, why)))
+                    .orElseGet(() -> now(new Elsewhere(why, Optional.empty())));
+        }
+        return here.draining(name)
+                .filter(transit -> !isFreeAtOnce(here, transit))
+                .map(transit -> isFreeInSource(transit, pair, now)
+                        .thenApply(free -> free ? new Begin(origin) : waitFor(transit)))
+                .orElseGet(() -> now(new Begin(origin)));
+    }
+
+    /** A job must not wait for the search for held locks, which may outlast the mover. */
+    private boolean isFreeAtOnce(Origins here, TransitRecord transit) {
+        return kind == Kind.ELECTION
+                && transit.wasHandedOver(name)
+                && MovePhase.of(Origins.UNKNOWN, here, transit).hasArrived();
+    }
+
+    /** The lock stays here with its old counter, if the other store is really the one that expects it. */
+    private Verdict beforeArrival(Origins here, Origins there, String why) {
+        return here.lastMove(name)
+                .flatMap(departure ->
+                        there.transitOf(departure.election()).filter(transit -> departure.hasLeftFor(transit.id())))
+                .map(transit -> here.before(transit.id()).of(name))
+                .<Verdict>map(before -> before.movedAway().isEmpty() ? new Begin(before) : new Wait(why))
+                .orElseGet(() -> new Elsewhere(why, Optional.empty()));
+    }
+
+    private CompletionStage<Boolean> isFreeInSource(TransitRecord transit, Optional<StorePair> pair, Instant now) {
+        Optional<Instant> until = transit.heldUntil(name);
+        boolean byRecord = until.filter(now::isBefore).isEmpty();
+        if (until.isEmpty() || pair.isEmpty()) {
+            return now(byRecord);
+        }
+        LeaseStore source = CheckedStore.of(pair.get().otherThan(store));
+        return pair.get()
+                .read(source)
+                .thenCompose(there -> there.isSourceOf(transit) ? isFreeIn(source, transit, now) : now(byRecord))
+                .exceptionallyCompose(failure ->
+                        byRecord || kind != Kind.TIMED_LOCK ? now(byRecord) : CompletableFuture.failedStage(failure));
+    }
+
+    private CompletionStage<Boolean> isFreeIn(LeaseStore source, TransitRecord transit, Instant now) {
+        if (kind == Kind.TIMED_LOCK) {
+            return source.read(TimedKeys.key(transit.inSource(name)))
+                    .thenApply(found ->
+                            found.filter(entry -> TimedKeys.isHeld(entry, now)).isEmpty());
+        }
+        return ElectionQueue.livingLeader(source, transit.inSource(name))
+                .thenApply(first -> first.filter(this::canHold)
+                        .map(entry -> new FirstInSource(transit.id(), entry))
+                        .filter(this::isLastHolder)
+                        .isEmpty());
+    }
+
+    /** In the queue of a lock only a mover requests a hand-over. One that has died there must not stop the lock. */
+    private boolean canHold(Entry first) {
+        return kind == Kind.ELECTION || !Rank.of(first.key()).requestsHandOver();
+    }
+
+    private boolean isLastHolder(FirstInSource first) {
+        FirstInSource known =
+                lastHolder.updateAndGet(seen -> seen == null || seen.transit != first.transit ? first : seen);
+        return known == null || known.entry.creation() == first.entry.creation();
+    }
+
+    private Verdict waitFor(TransitRecord transit) {
+        return new Wait("move '" + transit.move() + "' has not seen the holder of " + transit.inSource(name)
+                + " in the former store finish: if it has finished, make the move again, or if that store is lost,"
+                + " make a move of another name without it");
+    }
+
+    private static <A> CompletionStage<A> now(A answer) {
+        return CompletableFuture.completedFuture(answer);
+    }
+}

@@ -1,0 +1,225 @@
+package io.mandate.election.internal.elections.origin;
+
+import io.mandate.election.internal.time.Moment;
+import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.spi.retry.LogText;
+import io.mandate.election.store.CasResult;
+import io.mandate.election.store.Entry;
+import io.mandate.election.store.LeaseStore;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads and caches a store's {@link Origins}, which a candidate needs before each term to compute its fencing token and
+ * to learn of moves. Only one read is in flight at a time, and callers that need a fresh answer meanwhile share the
+ * next one. No returned stage fails. Thread-safe.
+ *
+ * <p>If the store keeps denying the read, terms begin with what was last read, if anything, because the store's user
+ * may lack the permission. Guards still distinguish such terms, and refuse them if the election was moved.
+ */
+public final class OriginReader {
+    private static final Logger LOG = LoggerFactory.getLogger(OriginReader.class);
+
+    /** After this many denials, terms begin anyway. Each follows a successful poll, so an outage does not count. */
+    private static final int TRIES_MAX = 5;
+
+    /**
+     * A store may word its denial in any way, so other failures count too, but only after minutes of tries in a row.
+     */
+    private static final int OTHER_FAILURES_MAX = 100;
+
+    private static final Pattern DENIAL = Pattern.compile("(?i)permission|denied|forbidden|authori[sz]");
+
+    /**
+     * How old the origins of a lock's term may be, because a lock can be taken thousands of times in a second. A move
+     * waits this long between closing its source and opening its target.
+     */
+    public static final long RECENT_NANOS = 1_000_000_000;
+
+    /** How often a store is asked that has never answered. */
+    private static final long REFUSED_NANOS = 60_000_000_000L;
+
+    private final LeaseStore store;
+    private final Supplier<Moment> clocks;
+
+    private Origins known = Origins.UNKNOWN;
+    /** When the last request was sent whose result stands; null before the first. */
+    private @Nullable Moment asked;
+
+    private int failures;
+    private int otherFailures;
+    private int failedCreations;
+    private boolean everRead;
+    private boolean reading;
+    private boolean nextIsForTerm;
+    /** For those that came while a request was under way, and need a later one. */
+    private @Nullable CompletableFuture<Optional<Origins>> next;
+
+    /** A reader that goes by the machine's clocks. */
+    public OriginReader(LeaseStore store) {
+        this(store, () -> new Moment(System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis())));
+    }
+
+    /** @param store does not throw */
+    public OriginReader(LeaseStore store, Supplier<Moment> clocks) {
+        this.store = store;
+        this.clocks = clocks;
+    }
+
+    /**
+     * Returns the origins for a term that is about to begin, and gives the store's counter an id if it has none.
+     *
+     * @param ofLock whether the request may have begun a second ago, unless the lock is being moved; otherwise the
+     *     request begins after this call
+     * @param creation that of the term's key
+     * @return empty if the caller should try again
+     */
+    public CompletionStage<Optional<Origins>> forTerm(String election, boolean ofLock, long creation, long random) {
+        return notOlderThan(ofLock && known().isAtRest(election) ? RECENT_NANOS : 0, true)
+                .thenCompose(read -> read.map(found -> withCounter(found, creation, random))
+                        .orElseGet(() -> CompletableFuture.completedFuture(read)));
+    }
+
+    /** As {@link #forTerm}, for a term of a mover. It writes to no resource, so the store needs no counter for it. */
+    public CompletionStage<Optional<Origins>> forMover() {
+        return notOlderThan(0, true);
+    }
+
+    /** Returns the origins for a caller that only reports a token: after a failure, those that were read before. */
+    public CompletionStage<Origins> forReader() {
+        return notOlderThan(0, false).thenApply(read -> read.orElseGet(this::known));
+    }
+
+    /** As {@link #forReader}, for a caller that may ask thousands of times in a second. */
+    public CompletionStage<Origins> recent() {
+        return notOlderThan(RECENT_NANOS, false).thenApply(read -> read.orElseGet(this::known));
+    }
+
+    private synchronized Origins known() {
+        return known;
+    }
+
+    private CompletionStage<Optional<Origins>> notOlderThan(long nanos, boolean forTerm) {
+        CompletableFuture<Optional<Origins>> result;
+        synchronized (this) {
+            long ageMax = failures >= TRIES_MAX && !everRead ? REFUSED_NANOS : nanos;
+            if (asked != null && ageOf(asked) < ageMax) {
+                return CompletableFuture.completedFuture(Optional.of(known));
+            }
+            if (next == null) {
+                next = new CompletableFuture<>();
+            }
+            result = next;
+            nextIsForTerm |= forTerm;
+        }
+        readIfAwaited();
+        return result.copy();
+    }
+
+    /** By both clocks, because the monotonic one may stand still while the machine is suspended. */
+    private long ageOf(Moment request) {
+        Moment now = clocks.get();
+        return Math.max(now.nanosSince(request), now.wallNanos() - request.wallNanos());
+    }
+
+    private void readIfAwaited() {
+        CompletableFuture<Optional<Origins>> awaited;
+        boolean forTerm;
+        synchronized (this) {
+            awaited = next;
+            if (reading || awaited == null) {
+                return;
+            }
+            reading = true;
+            forTerm = nextIsForTerm;
+            next = null;
+            nextIsForTerm = false;
+        }
+        Moment sent = clocks.get();
+        Origins.read(store).whenComplete((found, failure) -> {
+            awaited.complete(settle(sent, forTerm, found, failure));
+            readIfAwaited();
+        });
+    }
+
+    private synchronized Optional<Origins> settle(
+            Moment sent, boolean forTerm, Origins found, @Nullable Throwable failure) {
+        reading = false;
+        if (failure == null) {
+            failures = 0;
+            otherFailures = 0;
+            everRead = true;
+            known = found;
+        } else if (failures < TRIES_MAX) {
+            if (!forTerm || !countsAsDenial(failure) || ++failures < TRIES_MAX) {
+                return Optional.empty();
+            }
+            warn(failure);
+        }
+        asked = sent;
+        return Optional.of(known);
+    }
+
+    /** A timeout must not let a term begin, because the lock may have moved and have a holder in another store. */
+    private boolean countsAsDenial(Throwable failure) {
+        return DENIAL.matcher(Causes.describe(Causes.unwrap(failure))).find() || ++otherFailures > OTHER_FAILURES_MAX;
+    }
+
+    /**
+     * Makes the store's counter begin at or below this creation. Another election's first term may have named it while
+     * this key was waiting, and a guard relies on a counter's first token.
+     */
+    private CompletionStage<Optional<Origins>> withCounter(Origins read, long creation, long random) {
+        synchronized (this) {
+            if (read.covers(creation) || failures >= TRIES_MAX || failedCreations >= TRIES_MAX) {
+                return CompletableFuture.completedFuture(Optional.of(read));
+            }
+        }
+        return writeCounter(read, Origins.newCounter(random), creation, 0).handle(this::written);
+    }
+
+    /** Each refusal shows the counter with a smaller first token than before, so the tries come to an end. */
+    private CompletionStage<Origins> writeCounter(Origins read, int counter, long creation, long version) {
+        return store.compareAndSet(Origins.COUNTER_KEY, version, Origins.counterText(counter, creation), 0)
+                .thenCompose(result -> {
+                    if (result instanceof CasResult.Written written) {
+                        return CompletableFuture.completedFuture(read.withCounter(written.entry()));
+                    }
+                    Entry present = result instanceof CasResult.Refused refused ? refused.present() : null;
+                    Origins found = present == null ? read : read.withCounter(present);
+                    return present == null || found.counter() == 0 || found.covers(creation)
+                            ? CompletableFuture.completedFuture(found)
+                            : writeCounter(read, found.counter(), creation, present.version());
+                });
+    }
+
+    private synchronized Optional<Origins> written(Origins named, @Nullable Throwable failure) {
+        if (failure != null) {
+            if (++failedCreations == TRIES_MAX) {
+                warn(failure);
+            }
+            return Optional.empty();
+        }
+        failedCreations = 0;
+        if (known.counter() != 0) {
+            known = new Origins(named.counter(), named.since(), known.moves(), known.transits());
+        }
+        return Optional.of(named);
+    }
+
+    private void warn(Throwable failure) {
+        LOG.warn(
+                "origins-unavailable store=\"{}\" cause=\"{}\" consequence=\"{}\" remedy=\"{}\"",
+                LogText.escaped(store.guarantees().store()),
+                LogText.escaped(Causes.describe(Causes.unwrap(failure))),
+                "moves are not seen, and guards cannot tell this store from another one",
+                "let this user read the prefix " + Origins.PREFIX + " and write " + Origins.COUNTER_KEY);
+    }
+}

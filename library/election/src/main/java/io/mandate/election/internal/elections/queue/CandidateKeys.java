@@ -1,0 +1,61 @@
+package io.mandate.election.internal.elections.queue;
+
+import io.mandate.election.store.Entry;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Recognises the candidates of an election among all keys that begin with its name.
+ *
+ * <p>The key of a candidate is {@code <election>/<lease in hexadecimal>}, as etcd's concurrency package writes it. This
+ * library appends a hyphen and more. The key has no further slash, so it does not belong to an election with a longer
+ * name. It is on a lease: a key without one, such as another program's record, would lead for ever.
+ *
+ * <p>The names of members of a workload are elections too, whose names end with {@value #MEMBER_END}. Their keys follow
+ * without a slash, so that one list has the keys of all members.
+ */
+public final class CandidateKeys {
+    /** Ends the name of a member's election, and of no other. */
+    public static final String MEMBER_END = ":";
+
+    /** The part after the prefix. Go prints a negative lease with a sign. */
+    private static final Pattern CANDIDATE = Pattern.compile("-?[0-9a-f]{1,16}(-[^/:]*)?");
+
+    private static final Pattern MARK = Pattern.compile("-x([0-9a-f]{16})(?:-[^/:]*)?$");
+
+    private CandidateKeys() {}
+
+    /** The part of a key that names its process by a mark of 16 hexadecimal digits; empty for the empty mark. */
+    public static String marked(String processMark) {
+        return processMark.isEmpty() ? "" : "-x" + processMark;
+    }
+
+    /** The mark in the key of a candidate; empty if it has none. */
+    public static String processMark(String key) {
+        Matcher found = MARK.matcher(key);
+        return found.find() ? found.group(1) : "";
+    }
+
+    /** The prefix of the keys of all candidates. Other keys may have it too. */
+    public static String prefix(String election) {
+        return election.endsWith(MEMBER_END) ? election : election + "/";
+    }
+
+    /** Whether this key has the form of a candidate's key. */
+    public static boolean canBeCandidate(String election, String key) {
+        String prefix = prefix(election);
+        return key.startsWith(prefix)
+                && CANDIDATE.matcher(key).region(prefix.length(), key.length()).matches();
+    }
+
+    /** Whether this is the key of a candidate of the election. */
+    public static boolean isCandidate(String election, Entry entry) {
+        return entry.leaseId() != 0 && canBeCandidate(election, entry.key());
+    }
+
+    /** The candidates of the election among these entries, in their order. */
+    public static List<Entry> among(String election, List<Entry> entries) {
+        return entries.stream().filter(entry -> isCandidate(election, entry)).toList();
+    }
+}

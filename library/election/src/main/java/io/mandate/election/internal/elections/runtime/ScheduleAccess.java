@@ -1,0 +1,30 @@
+package io.mandate.election.internal.elections.runtime;
+
+import io.mandate.election.Schedule;
+import io.mandate.election.ScheduleBuilder;
+import io.mandate.election.internal.FacadeAccess;
+import java.time.Instant;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * Lets other packages create a {@link Schedule} from a function that computes the next due time, such as a framework's
+ * trigger. The implementing class is not public. Thread-safe.
+ */
+public final class ScheduleAccess {
+    private static final FacadeAccess<Schedule, UnaryOperator<Instant>> SCHEDULES =
+            new FacadeAccess<>(ScheduleBuilder.class);
+
+    private ScheduleAccess() {}
+
+    /** Called once, by the initialiser of {@link ScheduleBuilder}. */
+    public static void install(
+            Function<UnaryOperator<Instant>, Schedule> create, Function<Schedule, UnaryOperator<Instant>> behind) {
+        SCHEDULES.install(create, behind);
+    }
+
+    /** A schedule by a function that returns a later time than it gets, at once, and never throws. */
+    public static Schedule of(UnaryOperator<Instant> slotAfter) {
+        return SCHEDULES.create(slotAfter);
+    }
+}

@@ -1,0 +1,120 @@
+package io.mandate.election.internal.elections.session;
+
+/**
+ * An input of the lease state machine {@link Session}: a command of the lease's holder, an answer of the store, or a
+ * timer.
+ */
+public sealed interface SessionEvent {
+    /** Calls the handler's method of this event. */
+    void accept(Handler handler);
+
+    /** One method for each event, so that a new one does not compile until it is handled. */
+    interface Handler {
+        void open(Open event);
+
+        void granted(Granted event);
+
+        void renewed(Renewed event);
+
+        void notFound(NotFound event);
+
+        void failed(Failed event);
+
+        void renewNow(RenewNow event);
+
+        void tick(Tick event);
+
+        void giveUp(GiveUp event);
+
+        void close(Close event);
+    }
+
+    /** A holder that waited leads now, or the connection that its lease is bound to is new or lost. */
+    record RenewNow() implements SessionEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.renewNow(this);
+        }
+    }
+
+    /** The holder wants a lease. */
+    record Open() implements SessionEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.open(this);
+        }
+    }
+
+    /**
+     * The store granted a lease.
+     *
+     * @param attempt of the {@link SessionEffect.Grant} that this answers
+     * @param ttlMillis as granted, which may differ from the request
+     */
+    record Granted(long attempt, long leaseId, long ttlMillis) implements SessionEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.granted(this);
+        }
+    }
+
+    /**
+     * The store renewed the lease.
+     *
+     * @param attempt of the {@link SessionEffect.Renew} that this answers
+     */
+    record Renewed(long attempt, long ttlMillis) implements SessionEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.renewed(this);
+        }
+    }
+
+    /**
+     * The store has no such lease.
+     *
+     * @param attempt of the {@link SessionEffect.Renew} that this answers
+     */
+    record NotFound(long attempt) implements SessionEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.notFound(this);
+        }
+    }
+
+    /**
+     * A request failed; whether it took effect is unknown.
+     *
+     * @param attempt of the {@link SessionEffect.Grant} or {@link SessionEffect.Renew}
+     */
+    record Failed(long attempt) implements SessionEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.failed(this);
+        }
+    }
+
+    /** Time has passed. Due at the moment of the last {@link SessionEffect.WakeAt}, and harmless at any other. */
+    record Tick() implements SessionEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.tick(this);
+        }
+    }
+
+    /** The holder can no longer vouch for what is on its lease, and wants another one. */
+    record GiveUp() implements SessionEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.giveUp(this);
+        }
+    }
+
+    /** The holder wants no lease any more. */
+    record Close() implements SessionEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.close(this);
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.mandate.election.internal.elections.session;
+
+import java.time.Duration;
+
+/**
+ * The validated settings of the lease that a {@link Session} holds, and the renewal intervals derived from them.
+ *
+ * @param ttlMillis the requested TTL; {@value #TTL_MILLIS_MIN} to {@value #TTL_MILLIS_MAX}
+ * @param driftBound how much slower this machine's clocks may run than the store's, as a fraction from 0 to
+ *     {@value #DRIFT_BOUND_MAX}; see {@link Deadline}
+ * @param graceMillis how long the lease outlives a closed connection; 0 for its whole TTL
+ */
+public record SessionOptions(long ttlMillis, double driftBound, long graceMillis) {
+    /** With a shorter grace period, a living holder has no time to reconnect. */
+    public static final long GRACE_MILLIS_MIN = 50;
+
+    /** With a shorter TTL, one garbage collection or slow disk write ends leases. */
+    public static final long TTL_MILLIS_MIN = 100;
+
+    /** One day: a service that can wait longer for a dead leader does not need an election. */
+    public static final long TTL_MILLIS_MAX = 86_400_000;
+
+    /** A clock that is off by more is broken. */
+    public static final double DRIFT_BOUND_MAX = 0.5;
+
+    /** Ten times what clocks of computers may be off without being reported as defect. */
+    public static final double DRIFT_BOUND_DEFAULT = 0.01;
+
+    private static final int TRIES_PER_GRACE = 10;
+
+    /** Checks the bounds; the message of the refusal names the value, the bound and what to do. */
+    public SessionOptions {
+        if (ttlMillis < TTL_MILLIS_MIN || ttlMillis > TTL_MILLIS_MAX) {
+            throw ttlOutOfBounds(ttlMillis + " ms");
+        }
+        if (!(driftBound >= 0 && driftBound <= DRIFT_BOUND_MAX)) {
+            throw new IllegalArgumentException("a drift bound of " + driftBound + " is not between 0 and "
+                    + DRIFT_BOUND_MAX + ": give a fraction, such as 0.01 for one percent");
+        }
+    }
+
+    /** Without early take-over. */
+    public SessionOptions(long ttlMillis, double driftBound) {
+        this(ttlMillis, driftBound, 0);
+    }
+
+    /** With the grace of an early take-over, in whole milliseconds, rounded down; zero for none. */
+    public SessionOptions withGrace(Duration grace) {
+        boolean inBounds = grace.compareTo(Duration.ofMillis(GRACE_MILLIS_MIN)) >= 0
+                && grace.compareTo(Duration.ofMillis(ttlMillis)) < 0;
+        if (!inBounds && !grace.isZero()) {
+            throw new IllegalArgumentException("an early take-over after " + grace + " is not at least "
+                    + GRACE_MILLIS_MIN + " ms and less than the TTL of " + ttlMillis
+                    + " ms: choose the time that a living leader needs to connect again, such as 150 ms");
+        }
+        return new SessionOptions(ttlMillis, driftBound, grace.toMillis());
+    }
+
+    /** Options with the TTL in whole milliseconds, rounded down. Refuses as the constructor does. */
+    public static SessionOptions of(Duration ttl, double driftBound) {
+        if (ttl.isNegative() || ttl.compareTo(Duration.ofMillis(TTL_MILLIS_MAX)) > 0) {
+            throw ttlOutOfBounds(ttl.toString());
+        }
+        return new SessionOptions(ttl.toMillis(), driftBound);
+    }
+
+    private static IllegalArgumentException ttlOutOfBounds(String ttl) {
+        return new IllegalArgumentException("a TTL of " + ttl + " is not between " + TTL_MILLIS_MIN + " and "
+                + TTL_MILLIS_MAX + " ms: choose how long a dead leader may go unnoticed");
+    }
+
+    /** With the default drift bound of one percent. */
+    public static SessionOptions ofTtl(long ttlMillis) {
+        return new SessionOptions(ttlMillis, DRIFT_BOUND_DEFAULT);
+    }
+
+    /** The time from one renewal to the next. */
+    long renewalIntervalNanos() {
+        return ttlMillis * 1_000_000 / 3;
+    }
+
+    /** A holder renews after a third of the TTL at most, so one that has not run for half of it was suspended. */
+    public long standstillNanos() {
+        return ttlMillis * 1_000_000 / 2;
+    }
+
+    /**
+     * The pause after a failed renewal. The grace may be running then, so the first tries follow each other quickly,
+     * for twice that time.
+     */
+    long retryNanos(int failuresBefore) {
+        long usualNanos = answerNanosMax() / 4;
+        return graceMillis > 0 && failuresBefore < 2 * TRIES_PER_GRACE
+                ? Math.min(usualNanos, graceMillis * 1_000_000 / TRIES_PER_GRACE)
+                : usualNanos;
+    }
+
+    /** The time after which a request without an answer is sent again: several fit into one TTL. */
+    long answerNanosMax() {
+        return ttlMillis * 1_000_000 / 4;
+    }
+}

@@ -1,0 +1,140 @@
+package io.mandate.election.internal.jdbc.fence;
+
+import io.mandate.election.Term;
+import io.mandate.election.guard.Fence;
+import io.mandate.election.internal.jdbc.sql.Dialect;
+import io.mandate.election.internal.jdbc.sql.Sql;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The SQL statements that read and update one resource's row of {@value #NAME}, on one connection. The row holds the
+ * largest fencing token that has written to the resource. A {@link FenceLock} decides which statements to run.
+ *
+ * <p>The comparison of tokens is part of an UPDATE, which sees the row as last committed, or fails with a serialization
+ * failure if its snapshot is older. A SELECT alone would be answered from the snapshot, and admit a stale writer (Yuzu
+ * #4015). The row stays locked until the transaction ends, so that no other term can come between the comparison and
+ * the work's writes.
+ *
+ * @param name of the table, as it stands in a statement
+ * @param timeout how long a statement waits for a lock
+ */
+public record FenceTable(Connection connection, Dialect dialect, String name, String resource, Duration timeout) {
+    public static final String NAME = TableDefinitions.FENCE;
+
+    public static FenceTable of(Connection connection, GuardSchema schema, JdbcGuardOptions options)
+            throws SQLException {
+        return new FenceTable(
+                connection,
+                Dialect.of(connection),
+                schema.table(connection, NAME),
+                options.resource(),
+                options.lockTimeout());
+    }
+
+    public static String whereResource(Connection connection) throws SQLException {
+        return " WHERE " + Dialect.of(connection).resource() + " = ?";
+    }
+
+    /** Returns the statements on another row of the table. */
+    public FenceTable of(String row) {
+        return new FenceTable(connection, dialect, name, row, timeout);
+    }
+
+    /** Returns the UPDATE for a row that {@link Claim#isRenewable}, without that condition. */
+    public Sql renewing(Claim claim) {
+        return Sql.of("UPDATE " + name + " SET version = ")
+                .plus(claim.renewed(dialect))
+                .plus(where());
+    }
+
+    /** Returns the UPDATE for a claim that was judged, without the condition {@link #admitsAs}. */
+    public Sql taking(Claim claim) {
+        Term term = claim.term();
+        return Sql.of("UPDATE " + name + " SET election = ?, token = ?,", term.election(), term.token())
+                .plus(" version = ?", claim.version().bits())
+                .plus(where());
+    }
+
+    /**
+     * An SQL condition: the row admits a term as the one that was read did. Further writes of a smaller token do not
+     * change the verdict, and must not starve its successor.
+     */
+    public static Sql admitsAs(FenceRow found, Claim claim) {
+        Sql sameTerm = Sql.of("election = ? AND token = ?", found.election(), found.token());
+        return claim.readsRow()
+                ? sameTerm.plus(" AND version = ?", found.version())
+                : sameTerm.plus(" AND (token < ? OR version = ?)", claim.term().token(), found.version());
+    }
+
+    /** @param locking the end of the query, such as {@code " FOR UPDATE"} */
+    @Nullable
+    public FenceRow read(String locking) throws SQLException {
+        List<FenceRow> rows = Sql.of("SELECT " + FenceRow.COLUMNS + " FROM " + name)
+                .plus(where())
+                .plus(locking)
+                .rows(connection, timeout, FenceRow::of);
+        return rows.isEmpty() ? null : rows.get(0);
+    }
+
+    /** Writes a claim that was judged. Returns false if the row is no longer the one that has admitted the term. */
+    public boolean take(Claim claim) throws SQLException {
+        FenceRow found = claim.found();
+        return found == null ? insert(claim) : write(taking(claim).plus(" AND ").plus(admitsAs(found, claim)));
+    }
+
+    /**
+     * Returns the UPDATE that takes a mark out, and finds no row if the mark is gone. It reads no snapshot, and holds
+     * the row even if the mark was committed.
+     */
+    public Sql unmarking(Term term, Mark mark) {
+        return Sql.of("UPDATE " + name + " SET version = ?", mark.outer.bits())
+                .plus(where())
+                .plus(" AND token = ? AND ", term.token())
+                .plus(mark.own.isAtAnyDepth());
+    }
+
+    /** Returns the INSERT of the row. If that exists, PostgreSQL writes nothing, and other databases fail. */
+    public Sql inserting(Fence fence, FenceVersion version) {
+        return Sql.of("INSERT INTO " + name + " (" + dialect.resource() + ", election, token, version)")
+                .plus(" VALUES (?, ?, ?, ?)", resource, fence.election(), fence.token(), version.bits())
+                .plus(dialect == Dialect.POSTGRESQL ? " ON CONFLICT DO NOTHING" : "");
+    }
+
+    /** Returns whether the statement has written a row. */
+    public boolean write(Sql statement) throws SQLException {
+        return statement.write(connection, timeout) > 0;
+    }
+
+    public SQLException changedMeanwhile(@Nullable SQLException cause) {
+        return new SQLTransactionRollbackException(
+                "the row of resource " + resource + " in " + name
+                        + " was made or taken by another transaction at the same time: run the transaction again",
+                SqlFailures.SERIALIZATION_FAILURE,
+                cause);
+    }
+
+    private Sql where() {
+        return Sql.of(" WHERE " + dialect.resource() + " = ?", resource);
+    }
+
+    /**
+     * Returns false if another transaction has made the row, as that of another job of the term may. A caller's own
+     * transaction would not be run again, so it goes on where the database allows that.
+     */
+    private boolean insert(Claim claim) throws SQLException {
+        try {
+            return write(inserting(Fence.of(claim.term()), claim.version()));
+        } catch (SQLException failure) {
+            if (SqlFailures.isIntegrityViolation(failure)) {
+                throw changedMeanwhile(failure);
+            }
+            throw failure;
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.mandate.election.internal.jdbc.fence;
+
+import io.mandate.election.internal.jdbc.sql.Dialect;
+import io.mandate.election.internal.jdbc.sql.Identifiers;
+import io.mandate.election.internal.jdbc.sql.SqlName;
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Qualifies the names of the JDBC guard's tables with the configured schema, if there is one. Thread-safe.
+ *
+ * <p>Only the schema is quoted. Table and column names, except for {@link Dialect#resource}, are unquoted, so the
+ * database resolves them in the same way here, in the shipped SQL files and in a migration.
+ */
+public final class GuardSchema {
+    private final @Nullable SqlName name;
+
+    /** As it stands in a statement, with the dot. It stays for the guard's life, so that its fence is one table. */
+    private volatile @Nullable String prefix;
+
+    /** Takes the name of the schema, or null for that of the connection. */
+    public GuardSchema(@Nullable SqlName name) {
+        this.name = name;
+        this.prefix = name == null ? "" : null;
+    }
+
+    /** Returns null if no schema was named. */
+    @Nullable
+    public SqlName name() {
+        return name;
+    }
+
+    /** @throws SQLException if there is no such schema */
+    public String table(Connection connection, String table) throws SQLException {
+        String known = prefix;
+        if (known == null && name != null) {
+            Identifiers identifiers = Identifiers.of(connection);
+            known = identifiers.quoted(identifiers.schema(name)) + ".";
+            prefix = known;
+        }
+        return known + table;
+    }
+}

@@ -1,0 +1,92 @@
+package io.mandate.election.internal.jdbc.fence;
+
+import io.mandate.election.guard.Guard;
+import io.mandate.election.internal.GuardRules;
+import io.mandate.election.internal.jdbc.sql.SqlName;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The validated settings of a {@code JdbcGuard}.
+ *
+ * @param schema null for the connection's own
+ * @param isolation a level of {@link java.sql.Connection}; null for the connection's own
+ * @param idleTransactionTimeout null to leave it to the database's settings
+ * @param acceptsOldSnapshots whether the {@code SnapshotCheck} is left out
+ */
+public record JdbcGuardOptions(
+        String resource,
+        @Nullable SqlName schema,
+        @Nullable Integer isolation,
+        Duration lockTimeout,
+        @Nullable Duration idleTransactionTimeout,
+        boolean endsStaleTransactions,
+        Duration retentionAge,
+        int retentionCount,
+        boolean acceptsOldSnapshots) {
+    /** Longer than a write should take, shorter than what a caller takes for a hang. */
+    public static final Duration LOCK_TIMEOUT_DEFAULT = Duration.ofSeconds(10);
+
+    public static final Duration LOCK_TIMEOUT_MAX = Duration.ofHours(1);
+    private static final Duration IDLE_TIMEOUT_MIN = Duration.ofMillis(100);
+    private static final Duration IDLE_TIMEOUT_MAX = Duration.ofDays(1);
+
+    /** Covers an outage over a weekend and the retry on Monday. */
+    public static final Duration RETENTION_AGE_DEFAULT = Duration.ofDays(7);
+
+    /** A decade. */
+    public static final Duration RETENTION_AGE_MAX = Duration.ofDays(3_653);
+
+    /** Amounts to a few megabytes for each resource with typical results, and to 400 MB at most. */
+    public static final int RETENTION_COUNT_DEFAULT = 100_000;
+
+    public static final int RETENTION_COUNT_MAX = 100_000_000;
+
+    public JdbcGuardOptions {
+        Guard.requireName("name of a resource", resource);
+        requireLockTimeout(lockTimeout);
+        if (idleTransactionTimeout != null
+                && (idleTransactionTimeout.compareTo(IDLE_TIMEOUT_MIN) < 0
+                        || idleTransactionTimeout.compareTo(IDLE_TIMEOUT_MAX) > 0)) {
+            throw new IllegalArgumentException("an idle transaction timeout of " + idleTransactionTimeout
+                    + " is not between " + IDLE_TIMEOUT_MIN + " and " + IDLE_TIMEOUT_MAX
+                    + ": say how long the work may compute between two statements");
+        }
+        GuardRules.requireRetentionAge(retentionAge, RETENTION_AGE_MAX);
+        if (retentionCount < 1 || retentionCount > RETENTION_COUNT_MAX) {
+            throw new IllegalArgumentException("a retention of " + retentionCount + " operations is not between 1 and "
+                    + RETENTION_COUNT_MAX + ": say how many later operations may come before a retry");
+        }
+    }
+
+    public JdbcGuardOptions acceptingOldSnapshots() {
+        return with(resource, true);
+    }
+
+    public JdbcGuardOptions withResource(String other) {
+        return with(other, acceptsOldSnapshots);
+    }
+
+    private JdbcGuardOptions with(String other, boolean accepts) {
+        return new JdbcGuardOptions(
+                other,
+                schema,
+                isolation,
+                lockTimeout,
+                idleTransactionTimeout,
+                endsStaleTransactions,
+                retentionAge,
+                retentionCount,
+                accepts);
+    }
+
+    public static void requireLockTimeout(Duration lockTimeout) {
+        if (lockTimeout.compareTo(Duration.ofSeconds(1)) < 0
+                || lockTimeout.compareTo(LOCK_TIMEOUT_MAX) > 0
+                || !lockTimeout.equals(Duration.ofSeconds(lockTimeout.toSeconds()))) {
+            throw new IllegalArgumentException(
+                    "a lock timeout of " + lockTimeout + " is not a number of seconds between 1 and "
+                            + LOCK_TIMEOUT_MAX.toSeconds() + ": JDBC counts query timeouts in whole seconds");
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.mandate.election.internal.jdbc.fence;
+
+/**
+ * A temporary value in the version column of the fence row. It proves before the commit that the transaction is still
+ * the one whose fencing token was checked.
+ *
+ * <p>A database may roll a transaction back and run the next statement in a new one, as MySQL does after a deadlock. So
+ * a transaction puts a mark into the row's version, and takes it out before it commits. If the mark is gone, so are the
+ * lock and the changes until then. Counting versions would not do: another writer of the same term, who waited for the
+ * row, reaches the same count.
+ */
+public final class Mark {
+    /** The version while the transaction holds the row. */
+    public final FenceVersion own;
+
+    /** The version afterwards: the mark of an enclosing write in the same transaction, or one without a mark. */
+    public final FenceVersion outer;
+
+    Mark(FenceVersion outer) {
+        FenceVersion next = FenceVersion.next(outer.writer(), true);
+        while (next.stamp() == outer.stamp()) {
+            next = FenceVersion.next(outer.writer(), true);
+        }
+        this.own = next;
+        this.outer = outer;
+    }
+}

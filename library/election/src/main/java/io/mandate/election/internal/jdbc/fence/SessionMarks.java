@@ -1,0 +1,65 @@
+package io.mandate.election.internal.jdbc.fence;
+
+import io.mandate.election.internal.jdbc.sql.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The statements with which one kind of database marks sessions, finds the marked ones, and ends them. A mark names a
+ * fence and a stamp of its {@link FenceVersion}, and vanishes with its session. Connections have auto-commit on, unless
+ * a method says otherwise. Implementations have no state.
+ */
+public interface SessionMarks {
+    /** What the removal of a mark has found: whether the session still had it, and the session's current schema. */
+    record Removal(boolean wasMarked, String schema) {}
+
+    /**
+     * Marks the session if the fence's row meets a condition, and still does once the mark can be seen. Otherwise
+     * returns null, and leaves no mark.
+     */
+    @Nullable
+    SessionMark markIf(FenceTable table, Sql condition) throws SQLException;
+
+    /** As {@link #markIf}, within an open transaction, which it leaves as it is. Also null if that is not possible. */
+    default @Nullable SessionMark markInTransactionIf(FenceTable table, Sql condition) throws SQLException {
+        return null;
+    }
+
+    /** Gives a session a mark like another session's. It reads no table, and may run in a transaction. */
+    SessionMark copy(Connection connection, SessionMark other) throws SQLException;
+
+    /** Removes a mark. A transaction may be open. */
+    Removal unmark(Connection connection, SessionMark mark) throws SQLException;
+
+    /** Whether {@link #unmark} would begin a transaction if auto-commit were off. */
+    default boolean unmarksInTransaction() {
+        return true;
+    }
+
+    /** Sets the session's isolation level where single statements can fail by it, and returns the level before. */
+    default String replaceIsolation(Connection connection, String level) throws SQLException {
+        return level;
+    }
+
+    /** Returns the ids of the other sessions whose marks have this stamp. */
+    List<Long> holders(FenceTable table, long stamp) throws SQLException;
+
+    /** Ends the sessions whose marks have this stamp. Returns the obstacle with its remedy if it may not. */
+    Optional<String> end(FenceTable table, long stamp) throws SQLException;
+
+    /** Returns the schema in which the session finds the fence or would create it. A transaction may be open. */
+    @Nullable
+    String home(Connection connection) throws SQLException;
+
+    /** Whether the server takes no writes, or has made this login read-only. */
+    boolean isReplica(Connection connection) throws SQLException;
+
+    /** Returns why a successor could not find or end all marked sessions of this server, if that is so. */
+    Optional<String> flaw(Connection connection) throws SQLException;
+
+    /** Returns the id of the session that answers; empty if no proxy can be in between. A transaction may be open. */
+    Optional<Long> sessionId(Connection connection) throws SQLException;
+}

@@ -1,0 +1,209 @@
+package io.mandate.election.internal.jdbc.fence.expiry;
+
+import io.mandate.election.internal.jdbc.fence.FenceTable;
+import io.mandate.election.internal.jdbc.fence.GuardSchema;
+import io.mandate.election.internal.jdbc.fence.HolderRow;
+import io.mandate.election.internal.jdbc.sql.Dialect;
+import io.mandate.election.internal.jdbc.sql.Sql;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.sql.Savepoint;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Reads and writes the bookkeeping rows of {@link FenceExpiry} within one transaction. A "due" row says when an unused
+ * fence may be deleted. The "horizon" row holds a time; a per-key lock's term that dates from before it may neither
+ * create a fence nor take one over from another counter, because the fence that would refuse it may be gone.
+ *
+ * <p>The rows are kept in the fence table, because an application may lack the right to add a table or an index. Their
+ * names begin with a space, which no resource name does, so older releases never read them.
+ *
+ * <pre>
+ * resource                   election       token            version
+ * " due TIME LIFE RANDOM"    a resource     of its fence     of its fence
+ * " horizon"                 "-"            a time           counts writes
+ * </pre>
+ *
+ * <p>Times are milliseconds by the database's clock. Those in a name have 14 digits, so that the primary key orders the
+ * entries in every collation.
+ */
+final class ExpiryTable {
+    private static final String DUE = " due ";
+    private static final String HORIZON = " horizon";
+    private static final int DIGITS = 14;
+
+    /** Says that a fence may be deleted after a time, if it still has this token and version. */
+    record Entry(String name, String resource, long token, long version) {
+        static Entry of(String resource, long token, long version, long nowMillis, long lifeMillis) {
+            String name = DUE + digits(nowMillis + lifeMillis) + " " + digits(lifeMillis) + " "
+                    + Long.toHexString(ThreadLocalRandom.current().nextLong());
+            return new Entry(name, resource, token, version);
+        }
+
+        long lifeMillis() {
+            return number(1);
+        }
+
+        long horizonMillis() {
+            return number(0) - lifeMillis() / 2;
+        }
+
+        private long number(int position) {
+            int start = DUE.length() + position * (DIGITS + 1);
+            return Long.parseLong(name, start, start + DIGITS, 10);
+        }
+    }
+
+    private final Connection connection;
+    private final Dialect dialect;
+    private final String table;
+    private final Duration timeout;
+
+    ExpiryTable(Connection connection, GuardSchema schema, Duration timeout) throws SQLException {
+        this.connection = connection;
+        this.dialect = Dialect.of(connection);
+        this.table = schema.table(connection, FenceTable.NAME);
+        this.timeout = timeout;
+    }
+
+    private static String digits(long millis) {
+        String text = Long.toString(millis);
+        return "0".repeat(DIGITS - text.length()) + text;
+    }
+
+    /**
+     * Reads the clock. PostgreSQL's CURRENT_TIMESTAMP is the begin of the transaction, and MySQL's has no zone. The
+     * count makes one row without reading any: not every database has a SELECT without a table.
+     */
+    long nowMillis() throws SQLException {
+        String now = switch (dialect) {
+            case POSTGRESQL -> "clock_timestamp()";
+            case MYSQL -> "UNIX_TIMESTAMP() * 1000";
+            default -> dialect.now();
+        };
+        return Sql.of("SELECT " + now + ", COUNT(*) FROM " + table + " WHERE 1 = 0")
+                .rows(
+                        connection,
+                        Sql.UNTIMED,
+                        row -> dialect == Dialect.MYSQL ? row.getLong(1) : dialect.millis(row, 1))
+                .get(0);
+    }
+
+    /**
+     * Returns the horizon as last committed; 0 if no fence was deleted. All resources share its row, so a writer must
+     * not keep it locked against the others.
+     */
+    long horizonMillis(boolean mayHaveSnapshot) throws SQLException {
+        if (dialect == Dialect.MYSQL) {
+            return readHorizon(mayHaveSnapshot ? " LOCK IN SHARE MODE" : "");
+        }
+        if (connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED) {
+            // Only a write fails on an old snapshot. On PostgreSQL, undoing it releases the row.
+            Savepoint before = dialect == Dialect.POSTGRESQL ? connection.setSavepoint() : null;
+            raiseHorizon(0);
+            if (before != null) {
+                connection.rollback(before);
+                connection.releaseSavepoint(before);
+            }
+        }
+        return readHorizon("");
+    }
+
+    private long readHorizon(String locking) throws SQLException {
+        List<Long> found = Sql.of("SELECT token FROM " + table + FenceTable.whereResource(connection), HORIZON)
+                .plus(locking)
+                .rows(connection, timeout, row -> row.getLong(1));
+        return found.isEmpty() ? 0 : found.get(0);
+    }
+
+    void raiseHorizon(long millis) throws SQLException {
+        Sql update = Sql.of(
+                        "UPDATE " + table + " SET token = CASE WHEN token < ? THEN ? ELSE token END", millis, millis)
+                .plus(", version = version + 1" + FenceTable.whereResource(connection), HORIZON);
+        if (update.write(connection, timeout) == 0) {
+            insert(HORIZON, "-", millis, 0);
+        }
+    }
+
+    void add(Entry entry) throws SQLException {
+        insert(entry.name(), entry.resource(), entry.token(), entry.version());
+    }
+
+    private void insert(String name, String election, long token, long version) throws SQLException {
+        String sql = "INSERT INTO " + table + " (" + dialect.resource() + ", election, token, version)";
+        try {
+            Sql.of(sql + " VALUES (?, ?, ?, ?)", name, election, token, version).write(connection, timeout);
+        } catch (SQLException failure) {
+            if (SqlFailures.isIntegrityViolation(failure)) {
+                throw new SQLTransactionRollbackException(
+                        "another transaction made the row '" + name + "' of " + table + ": run the transaction again",
+                        SqlFailures.SERIALIZATION_FAILURE,
+                        failure);
+            }
+            throw failure;
+        }
+    }
+
+    /** Returns the entries that have been due for longest. A collation may sort names of resources among them. */
+    List<Entry> due(long nowMillis, int countMax) throws SQLException {
+        String name = dialect.resource();
+        String sql = "SELECT " + name + ", election, token, version FROM " + table + " WHERE " + name + " > ? AND "
+                + name + " < ? AND " + name + " LIKE ? ORDER BY " + name;
+        String limit = dialect.limit(countMax);
+        try (PreparedStatement statement = connection.prepareStatement(sql + limit)) {
+            if (limit.isEmpty()) {
+                statement.setMaxRows(countMax);
+            }
+            statement.setString(1, DUE + digits(0));
+            statement.setString(2, DUE + digits(nowMillis));
+            statement.setString(3, DUE + "%");
+            try (ResultSet row = statement.executeQuery()) {
+                List<Entry> entries = new ArrayList<>();
+                while (row.next()) {
+                    entries.add(new Entry(row.getString(1), row.getString(2), row.getLong(3), row.getLong(4)));
+                }
+                return entries;
+            }
+        }
+    }
+
+    /** Returns false if another process has taken the entry. */
+    boolean take(Entry entry) throws SQLException {
+        return delete(entry.name()).write(connection, timeout) > 0;
+    }
+
+    /** Deletes the fence of an entry. Returns false if it has been written since; roll back then. */
+    boolean deleteFence(Entry entry) throws SQLException {
+        if (dialect == Dialect.MYSQL) {
+            // First, because writers lock the two rows in this order.
+            delete(HolderRow.name(entry.resource())).write(connection, timeout);
+        }
+        Sql unchanged = delete(entry.resource()).plus(" AND token = ? AND version = ?", entry.token(), entry.version());
+        return unchanged.write(connection, timeout) > 0;
+    }
+
+    /** Adds an entry for the fence as it is now, if there is any. */
+    void renew(Entry entry) throws SQLException {
+        List<Entry> fences = Sql.of(
+                        "SELECT token, version FROM " + table + FenceTable.whereResource(connection), entry.resource())
+                .rows(
+                        connection,
+                        timeout,
+                        row -> new Entry(entry.name(), entry.resource(), row.getLong(1), row.getLong(2)));
+        // The clock is read after the fence, so the fence's last write precedes that time.
+        for (Entry fence : fences) {
+            add(Entry.of(entry.resource(), fence.token(), fence.version(), nowMillis(), entry.lifeMillis()));
+        }
+    }
+
+    private Sql delete(String name) throws SQLException {
+        return Sql.of("DELETE FROM " + table + FenceTable.whereResource(connection), name);
+    }
+}

@@ -1,0 +1,196 @@
+package io.mandate.election.internal.jdbc.fence.expiry;
+
+import io.mandate.election.internal.jdbc.fence.GuardSchema;
+import io.mandate.election.internal.jdbc.fence.JdbcGuardOptions;
+import io.mandate.election.internal.jdbc.fence.expiry.ExpiryTable.Entry;
+import io.mandate.election.internal.jdbc.fence.operations.OperationPurge;
+import io.mandate.election.internal.jdbc.sql.Dialect;
+import io.mandate.election.internal.jdbc.sql.GuardLog;
+import io.mandate.election.internal.jdbc.sql.Sql;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import io.mandate.election.internal.jdbc.sql.SqlName;
+import io.mandate.election.internal.jdbc.sql.Transaction;
+import io.mandate.election.spi.retry.LogText;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Deletes the fences that have {@linkplain FenceExpiry expired}, with their operations.
+ *
+ * <p>A write starts it, but it runs on a thread and a connection of its own. Within the writer's transaction it would
+ * make the writers of different keys wait for each other, and fail each other's snapshots. Each fence has a short
+ * transaction, and several processes may purge at once.
+ */
+public final class FencePurge {
+    private static final Logger LOG = GuardLog.of("FencePurge");
+
+    private static final int BATCH_MAX = 100;
+    private static final Duration PAUSE = Duration.ofSeconds(30);
+
+    /** One in this many new fences starts the first purge at once, so that short-lived processes purge too. */
+    private static final int FENCES_PER_EARLY_START = 1_000;
+
+    /** The limit of tables whose purge timing is remembered; the map is cleared beyond it. */
+    private static final int PACES_MAX = 1_024;
+
+    private static final Map<Table, Pace> PACES = new ConcurrentHashMap<>();
+
+    /** Names the data source by its identity hash, so that a closed pool is not kept. */
+    private record Table(int dataSource, @Nullable SqlName schema) {}
+
+    /** When the purges of one table start. Thread-safe. */
+    private static final class Pace {
+        private long nextNanos = System.nanoTime() + PAUSE.toNanos();
+        private boolean running;
+        private boolean hasRun;
+
+        synchronized boolean begin() {
+            boolean early = !hasRun && ThreadLocalRandom.current().nextInt(FENCES_PER_EARLY_START) == 0;
+            if (running || (!early && System.nanoTime() - nextNanos < 0)) {
+                return false;
+            }
+            running = true;
+            return true;
+        }
+
+        synchronized void end() {
+            running = false;
+            hasRun = true;
+            nextNanos = System.nanoTime() + PAUSE.toNanos();
+        }
+    }
+
+    private final DataSource dataSource;
+    private final JdbcGuardOptions options;
+    private final GuardSchema schema;
+
+    /** The isolation level of the purge; null for the connection's own. */
+    private @Nullable Integer isolation;
+
+    public FencePurge(DataSource dataSource, JdbcGuardOptions options, GuardSchema schema) {
+        this.dataSource = dataSource;
+        this.options = options;
+        this.schema = schema;
+    }
+
+    /** Called for each new fence that will expire. Does not wait. */
+    static void startIfDue(DataSource dataSource, JdbcGuardOptions options, GuardSchema schema) {
+        if (PACES.size() > PACES_MAX) {
+            PACES.clear();
+        }
+        Pace pace = PACES.computeIfAbsent(
+                new Table(System.identityHashCode(dataSource), options.schema()), first -> new Pace());
+        if (pace.begin()) {
+            FencePurge purge = new FencePurge(dataSource, options, schema);
+            Thread thread = new Thread(() -> purge.runAndLog(pace), "mandate-guard-purge");
+            thread.setDaemon(true);
+            thread.start();
+        }
+    }
+
+    private void runAndLog(Pace pace) {
+        try {
+            run();
+        } catch (SQLException | RuntimeException failure) {
+            // Another process purges too, and goes on.
+            if (!SqlFailures.isConflict(failure)) {
+                LOG.warn(
+                        "fences-not-purged cause=\"{}\" remedy=\"{}\"",
+                        LogText.escaped(SqlFailures.summary(failure)),
+                        "none, unless it repeats; the user needs the right to delete from the guard's two tables");
+            }
+        } finally {
+            pace.end();
+        }
+    }
+
+    /** Returns when no entry is due. */
+    public void run() throws SQLException {
+        if (!lendsConnections()) {
+            return;
+        }
+        isolation = isolationWithoutGapLocks();
+        for (List<Entry> due = nextBatch(); !due.isEmpty(); due = nextBatch()) {
+            for (Entry entry : due) {
+                if (!delete(entry)) {
+                    renew(entry);
+                }
+            }
+        }
+    }
+
+    /** A data source with a single connection keeps it open, and a writer's transaction may be under way on it. */
+    private boolean lendsConnections() throws SQLException {
+        Connection connection = dataSource.getConnection();
+        connection.close();
+        return connection.isClosed();
+    }
+
+    /** MySQL locks no gaps at READ COMMITTED, but refuses writes at that level if it logs statements. */
+    private @Nullable Integer isolationWithoutGapLocks() throws SQLException {
+        try (Connection connection = dataSource.getConnection()) {
+            boolean helps = Dialect.of(connection) == Dialect.MYSQL
+                    && Sql.of("SELECT @@log_bin AND @@binlog_format = 'STATEMENT'")
+                                    .number(connection)
+                            == 0;
+            return helps ? Connection.TRANSACTION_READ_COMMITTED : null;
+        }
+    }
+
+    /** Commits the horizon before any fence of the batch is deleted. */
+    private List<Entry> nextBatch() throws SQLException {
+        try (Transaction transaction = Transaction.begin(dataSource, isolation)) {
+            ExpiryTable table = table(transaction);
+            List<Entry> due = table.due(table.nowMillis(), BATCH_MAX);
+            if (!due.isEmpty()) {
+                table.raiseHorizon(
+                        due.stream().mapToLong(Entry::horizonMillis).max().orElseThrow());
+                transaction.commit();
+            }
+            return due;
+        }
+    }
+
+    /** Returns false if the resource is still in use. */
+    private boolean delete(Entry entry) throws SQLException {
+        try (Transaction transaction = Transaction.begin(dataSource, isolation)) {
+            ExpiryTable table = table(transaction);
+            if (!table.take(entry)) {
+                return true;
+            }
+            boolean deleted = table.deleteFence(entry)
+                    && OperationPurge.deleteAllIfPast(transaction.connection(), schema, entry.resource(), options);
+            if (deleted) {
+                transaction.commit();
+            }
+            return deleted;
+        } catch (SQLException failure) {
+            if (SqlFailures.isTimeout(failure) || SqlFailures.isConflict(failure)) {
+                return false;
+            }
+            throw failure;
+        }
+    }
+
+    private void renew(Entry entry) throws SQLException {
+        try (Transaction transaction = Transaction.begin(dataSource, isolation)) {
+            ExpiryTable table = table(transaction);
+            if (table.take(entry)) {
+                table.renew(entry);
+                transaction.commit();
+            }
+        }
+    }
+
+    private ExpiryTable table(Transaction transaction) throws SQLException {
+        return new ExpiryTable(transaction.connection(), schema, options.lockTimeout());
+    }
+}

@@ -1,0 +1,314 @@
+package io.mandate.election.internal.jdbc.fence.marks;
+
+import io.mandate.election.Term;
+import io.mandate.election.guard.Fence;
+import io.mandate.election.internal.Proxies;
+import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.jdbc.fence.FenceRow;
+import io.mandate.election.internal.jdbc.fence.FenceTable;
+import io.mandate.election.internal.jdbc.fence.FenceVersion;
+import io.mandate.election.internal.jdbc.fence.GuardSchema;
+import io.mandate.election.internal.jdbc.fence.JdbcGuardOptions;
+import io.mandate.election.internal.jdbc.fence.SessionMark;
+import io.mandate.election.internal.jdbc.fence.SessionMarks;
+import io.mandate.election.internal.jdbc.fence.postgres.PostgresServer;
+import io.mandate.election.internal.jdbc.fence.tables.TableCheck;
+import io.mandate.election.internal.jdbc.fence.tables.TableCreation;
+import io.mandate.election.internal.jdbc.sql.AutoCommit;
+import io.mandate.election.internal.jdbc.sql.Dialect;
+import io.mandate.election.internal.jdbc.sql.DriverInternals;
+import io.mandate.election.internal.jdbc.sql.MySqlSession;
+import io.mandate.election.internal.jdbc.sql.Sql;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import io.mandate.election.internal.jdbc.sql.SqlName;
+import io.mandate.election.internal.jdbc.sql.Transaction;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.time.Duration;
+import java.util.Objects;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fences whole database sessions for one term, so that it need not know their transactions (invariant J7).
+ *
+ * <p>The fence is the row {@code sessions/ELECTION} of the fences' table that a session finds, so each tenant has its
+ * own. The row is <em>raised</em> while its {@link FenceVersion} is marked, and <em>drained</em> otherwise.
+ *
+ * <ol>
+ *   <li>A session is admitted if the row is its term's and drained, both before and after the session has got a
+ *       {@link SessionMark} with the row's stamp.
+ *   <li>A new term raises the row to its token, and keeps the stamp. No session is admitted from then on, so all that
+ *       can still commit have a mark with that stamp. The term waits for them or ends them, and then records the row as
+ *       drained, with the next stamp ({@link SessionTakeOver}).
+ *   <li>A session loses its mark when it goes back to its pool.
+ * </ol>
+ *
+ * <p>So no session of a term is admitted while one of an earlier term can commit. A term that freezes in step 2 can
+ * later end only sessions with the stamp that it saw, which are stale for good. Thread-safe.
+ */
+public final class SessionFence {
+    /** Opens further connections to the database of the session in question. */
+    @FunctionalInterface
+    public interface Connections {
+        Connection open() throws SQLException;
+    }
+
+    /**
+     * The settings that all terms share.
+     *
+     * @param schema of the guard's tables; null for the one that each session has
+     * @param timeout how long a successor waits for the sessions of its predecessor
+     */
+    public record Settings(@Nullable SqlName schema, Duration timeout, boolean endsSessions, boolean createsTables) {
+        public Settings {
+            JdbcGuardOptions.requireLockTimeout(timeout);
+        }
+    }
+
+    /** How a session has come back from its job. */
+    public enum Release {
+        CLEAN,
+        /** The job has removed the mark, so a successor would have missed the session. */
+        MARK_LOST,
+        /** The session is in another schema now, whose fence its next user would pass. */
+        SCHEMA_CHANGED
+    }
+
+    /** A further round is needed only if the row changes between the take-over and the mark. */
+    private static final int ROUNDS_MAX = 4;
+
+    /** MySQL's errors for a table that is not among those of LOCK TABLES, and for a session without a database. */
+    private static final int TABLE_NOT_LOCKED = 1100;
+
+    private static final int NO_DATABASE = 1046;
+
+    private final Term term;
+    private final Settings settings;
+    private final String resource;
+    private final GuardSchema schema;
+
+    public SessionFence(Term term, Settings settings) {
+        this.term = term;
+        this.settings = settings;
+        this.resource = SessionTakeOver.resourceOf(term.election());
+        this.schema = new GuardSchema(settings.schema());
+    }
+
+    /**
+     * Checks that the sessions of a database can be fenced, and writes nothing.
+     *
+     * @throws SQLFeatureNotSupportedException with the reason, if they cannot
+     */
+    public static void check(Connections connections) throws SQLException {
+        try (Connection connection = connections.open();
+                AutoCommit idle = AutoCommit.on(connection)) {
+            OwnSessions.require(idle.connection(), connections);
+        }
+    }
+
+    /** Whether the driver knows that the session is in a transaction. */
+    public static boolean isInTransaction(Connection connection) throws SQLException {
+        return Objects.equals(DriverInternals.hasBegunTransaction(DriverInternals.physical(connection)), true);
+    }
+
+    /**
+     * Admits and marks a session, and leaves its settings and an open transaction as they are. After an exception, the
+     * connection must be discarded.
+     *
+     * @param more is needed only for a session in a transaction, and for the first session behind a proxy
+     * @return null on a replica, which needs no fence
+     * @throws io.mandate.election.guard.GuardException as {@link Fence#admit} does
+     * @throws SQLFeatureNotSupportedException with the reason, if the database's sessions cannot be fenced
+     */
+    public @Nullable SessionMark mark(Connection connection, Connections more) throws SQLException {
+        SessionMarks marks = OwnSessions.marksOf(connection);
+        if (!isInTransaction(connection)) {
+            try (AutoCommit idle = AutoCommit.on(connection)) {
+                return markIdle(marks, table(idle.connection(), schema), schema, more);
+            } catch (SQLException failure) {
+                if (!isOfMySql(connection, failure, TABLE_NOT_LOCKED)) {
+                    throw failure;
+                }
+            }
+        } else if (OwnSessions.havePassed(connection)) {
+            FenceTable table = table(connection, schema);
+            SessionMark mark = marks.markInTransactionIf(table, isAdmitting(table));
+            if (mark != null) {
+                return mark;
+            }
+        }
+        return markBusy(marks, connection, more);
+    }
+
+    private @Nullable SessionMark markIdle(SessionMarks marks, FenceTable table, GuardSchema home, Connections more)
+            throws SQLException {
+        if (!OwnSessions.require(table.connection(), more)) {
+            return null;
+        }
+        SQLException lack = null;
+        for (int round = 0; round < ROUNDS_MAX; round++) {
+            lack = null;
+            try {
+                SessionMark mark = marks.markIf(table, isAdmitting(table));
+                if (mark != null) {
+                    TermAccess.stateOf(term).admitted(resource);
+                    return mark;
+                }
+            } catch (SQLException failure) {
+                if (!lacksTableOrRight(table.connection(), failure)) {
+                    throw failure;
+                }
+                lack = failure;
+            }
+            if (marks.isReplica(table.connection())) {
+                return null;
+            }
+            takeOver(marks, table, home, lack == null);
+        }
+        throw lack == null ? table.changedMeanwhile(null) : withRemedy(table, lack);
+    }
+
+    /** A session that must not commit, or cannot read the fence, gets its mark while another session reads. */
+    private @Nullable SessionMark markBusy(SessionMarks marks, Connection busy, Connections more) throws SQLException {
+        String found = settings.schema() == null ? marks.home(busy) : null;
+        GuardSchema home = found == null ? schema : new GuardSchema(new SqlName(found, true));
+        try (Connection other = more.open()) {
+            if (DriverInternals.physical(other) == DriverInternals.physical(busy)
+                    || !MySqlSession.url(other).equals(MySqlSession.url(busy))) {
+                throw new SQLFeatureNotSupportedException("its connection came in an open transaction, and the data"
+                        + " source gives no second one to the same database; begin the transaction within the job");
+            }
+            try (AutoCommit idle = AutoCommit.on(other)) {
+                SessionMark model = markIdle(marks, table(idle.connection(), home), home, more);
+                if (model == null) {
+                    return null;
+                }
+                try {
+                    SessionMark mark = marks.copy(busy, model);
+                    if (!isCurrent(other, mark)) {
+                        throw table(other, home).changedMeanwhile(null);
+                    }
+                    return mark;
+                } finally {
+                    marks.unmark(other, model);
+                }
+            }
+        }
+    }
+
+    private void takeOver(SessionMarks marks, FenceTable table, GuardSchema home, boolean hasTables)
+            throws SQLException {
+        Connection connection = table.connection();
+        boolean wasReadOnly = connection.isReadOnly();
+        if (wasReadOnly) {
+            connection.setReadOnly(false);
+        }
+        // Racing threads would fail each other at a higher level, and Pgpool-II closes a connection for that.
+        String isolation = marks.replaceIsolation(connection, "read committed");
+        try {
+            if (!hasTables && settings.createsTables()) {
+                new TableCreation(lending(connection), home).run();
+            }
+            try (Transaction transaction = Transaction.begin(lending(connection), null)) {
+                new TableCheck(home).requireSafe(connection, term);
+                if (table.dialect() == Dialect.POSTGRESQL) {
+                    PostgresServer.of(connection, table.timeout()).noteRoute(table, transaction);
+                }
+            }
+            new SessionTakeOver(marks, term, settings.endsSessions()).run(table);
+        } catch (SQLException failure) {
+            throw lacksTableOrRight(connection, failure) ? withRemedy(table, failure) : failure;
+        }
+        marks.replaceIsolation(connection, isolation);
+        if (wasReadOnly) {
+            connection.setReadOnly(true);
+        }
+    }
+
+    private static SQLException withRemedy(FenceTable table, SQLException failure) {
+        return new SQLException(
+                "the guard cannot write its table " + table.name() + ": " + SqlFailures.summary(failure)
+                        + ". Create the guard's tables in this database or schema, as by the migration in"
+                        + " META-INF/mandate/sql, and grant SELECT, INSERT and UPDATE on them; or name a schema that"
+                        + " has them (mandate.guard.schema); or leave this data source out, by"
+                        + " Unguarded.run or mandate.jobs.unguarded-data-sources",
+                failure.getSQLState(),
+                failure);
+    }
+
+    /** Removes the mark of a session that is in no transaction, or in one that goes on without the guard. */
+    public Release unmark(Connection connection, SessionMark mark) throws SQLException {
+        SessionMarks marks = OwnSessions.marksOf(connection);
+        SessionMarks.Removal removal;
+        if (marks.unmarksInTransaction() && !connection.getAutoCommit() && !isInTransaction(connection)) {
+            try (AutoCommit idle = AutoCommit.on(connection)) {
+                removal = marks.unmark(idle.connection(), mark);
+            }
+        } else {
+            removal = marks.unmark(connection, mark);
+        }
+        if (!removal.wasMarked()) {
+            return Release.MARK_LOST;
+        }
+        return settings.schema() != null || removal.schema().equals(mark.schema())
+                ? Release.CLEAN
+                : Release.SCHEMA_CHANGED;
+    }
+
+    /** Removes the mark of a session that another thread may be using, whose settings must therefore stay. */
+    public void unmarkInPool(Connection physical, SessionMark mark) throws SQLException {
+        OwnSessions.marksOf(physical).unmark(physical, mark);
+    }
+
+    /** Whether the fence is still as it was when it admitted a mark, so that no successor has looked for that mark. */
+    public boolean isCurrent(Connection connection, SessionMark mark) throws SQLException {
+        try (AutoCommit idle = AutoCommit.on(connection)) {
+            FenceRow row = table(idle.connection(), mark.table()).read(" FOR UPDATE");
+            return row != null && row.token() == term.token() && row.version() == mark.version();
+        }
+    }
+
+    /** Moves the fence on to its next stamp, so that no successor looks for this mark or for others like it. */
+    public void retire(Connection connection, SessionMark mark) throws SQLException {
+        long next = FenceVersion.of(mark.version()).following().bits();
+        try (AutoCommit idle = AutoCommit.on(connection)) {
+            Sql.of("UPDATE " + mark.table() + " SET version = ? WHERE resource = ?", next, resource)
+                    .plus(" AND token = ? AND version = ?", term.token(), mark.version())
+                    .write(idle.connection(), settings.timeout());
+        }
+    }
+
+    /** An SQL condition: the row is the term's, and drained. */
+    private Sql isAdmitting(FenceTable table) {
+        return Sql.of("token = ? AND ", term.token())
+                .plus(new FenceVersion(Fence.of(term).writer(), false, 1, 0).hasSameWriter(table.dialect(), false));
+    }
+
+    private FenceTable table(Connection connection, GuardSchema home) throws SQLException {
+        return table(connection, home.table(connection, FenceTable.NAME));
+    }
+
+    private FenceTable table(Connection connection, String name) throws SQLException {
+        return new FenceTable(connection, Dialect.of(connection), name, resource, settings.timeout());
+    }
+
+    /** MySQL does not tell a user without rights on a table whether it exists. */
+    private static boolean lacksTableOrRight(Connection connection, SQLException failure) throws SQLException {
+        return SqlFailures.isNotAllowed(failure) || isOfMySql(connection, failure, NO_DATABASE);
+    }
+
+    private static boolean isOfMySql(Connection connection, SQLException failure, int error) throws SQLException {
+        return failure.getErrorCode() == error && Dialect.of(connection) == Dialect.MYSQL;
+    }
+
+    /** Returns a data source that lends this connection, because another one could be another tenant's. */
+    private static DataSource lending(Connection connection) {
+        Connection lent = Proxies.of(
+                Connection.class,
+                (method, arguments) ->
+                        method.getName().equals("close") ? null : Proxies.forward(connection, method, arguments));
+        return Proxies.of(DataSource.class, (method, arguments) -> lent);
+    }
+}

@@ -1,0 +1,204 @@
+package io.mandate.election.internal.jdbc.fence.marks;
+
+import io.mandate.election.Term;
+import io.mandate.election.TermEndedException;
+import io.mandate.election.guard.Fence;
+import io.mandate.election.guard.Guard;
+import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermOrigin;
+import io.mandate.election.internal.jdbc.fence.Eviction;
+import io.mandate.election.internal.jdbc.fence.FenceRow;
+import io.mandate.election.internal.jdbc.fence.FenceTable;
+import io.mandate.election.internal.jdbc.fence.FenceVersion;
+import io.mandate.election.internal.jdbc.fence.SessionMarks;
+import io.mandate.election.internal.jdbc.sql.GuardLog;
+import io.mandate.election.internal.jdbc.sql.Sql;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import io.mandate.election.spi.retry.LogText;
+import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Makes a {@link SessionFence} a term's own: raises it, drains the marked sessions, and records that. Each write is one
+ * compare-and-set that commits by itself, so a successor that freezes here holds no lock. Several threads of the term
+ * may do the same at once. Confined to its thread.
+ */
+final class SessionTakeOver {
+    private static final Logger LOG = GuardLog.of("SessionFence");
+
+    private static final String PREFIX = "sessions/";
+
+    /** A round fails only if another thread or term has changed the row. */
+    private static final int ROUNDS_MAX = 32;
+
+    /** Each look reads all locks of the server, so a long wait looks less often. */
+    private static final Duration POLL_MAX = Duration.ofMillis(100);
+
+    /** In auto-commit this keeps no lock. It makes a proxy ask the primary. */
+    private static final String LATEST = " FOR UPDATE";
+
+    private final SessionMarks marks;
+    private final Term term;
+    private final boolean endsSessions;
+
+    SessionTakeOver(SessionMarks marks, Term term, boolean endsSessions) {
+        this.marks = marks;
+        this.term = term;
+        this.endsSessions = endsSessions;
+    }
+
+    /** Returns the name of an election's row. */
+    static String resourceOf(String election) {
+        return PREFIX.length() + election.length() <= Guard.NAME_CHARS_MAX
+                ? PREFIX + election
+                : PREFIX + "#" + HexFormat.of().formatHex(Eviction.hash(election));
+    }
+
+    /**
+     * @param table the term's fence, on a connection with auto-commit
+     * @throws io.mandate.election.guard.GuardException as {@link Fence#admit} does
+     */
+    void run(FenceTable table) throws SQLException {
+        // A refused term must not touch the fences of former names.
+        requireAdmitted(table, table.read(LATEST));
+        TermOrigin origin = TermAccess.stateOf(term).origin();
+        for (String former : formerNames(origin)) {
+            take(table.of(resourceOf(former)), new Fence(former, origin.since(), origin.writer()));
+        }
+        take(table, Fence.of(term));
+    }
+
+    /** Returns the names that the election had before moves. An election below a moved name has moved with it. */
+    private List<String> formerNames(TermOrigin origin) {
+        String election = term.election();
+        String below = origin.formerElections().stream()
+                .filter(name -> TermOrigin.isWithin(election, name))
+                .max(Comparator.comparingInt(String::length))
+                .map(name -> election.substring(name.length()))
+                .orElse("");
+        return origin.formerElections().stream()
+                .map(name -> name + below)
+                .filter(name -> !name.equals(election))
+                .toList();
+    }
+
+    /** Returns when the row is drained, and has this fence. The row of a former name may also have a later one. */
+    private void take(FenceTable table, Fence wanted) throws SQLException {
+        boolean isOwn = wanted.election().equals(term.election());
+        for (int round = 0; round < ROUNDS_MAX; round++) {
+            FenceRow row = table.read(LATEST);
+            if (isOwn) {
+                requireAdmitted(table, row);
+            }
+            if (row == null) {
+                // No session was ever admitted, so there is none to drain.
+                insert(table, wanted);
+                continue;
+            }
+            FenceVersion version = FenceVersion.of(row.version());
+            if (isOwn ? !row.fence().equals(wanted) : row.token() < wanted.token()) {
+                replace(table, row, wanted, new FenceVersion(wanted.writer(), true, version.stamp(), 0));
+            } else if (version.isMarked() && row.token() == wanted.token()) {
+                drain(table, version.stamp());
+                replace(table, row, row.fence(), version.following());
+            } else {
+                return;
+            }
+        }
+        throw table.changedMeanwhile(null);
+    }
+
+    /** Only a successor refuses a term. One that has merely run out goes on, as it would without the guard. */
+    private void requireAdmitted(FenceTable table, @Nullable FenceRow row) {
+        try {
+            (row == null ? Fence.NONE : row.fence()).admit(table.resource(), term);
+        } catch (TermEndedException admittedByItsToken) {
+            LOG.debug("session-fence-taken-late resource=\"{}\"", LogText.escaped(table.resource()));
+        }
+    }
+
+    private static void insert(FenceTable table, Fence fence) throws SQLException {
+        write(table, table.inserting(fence, FenceVersion.next(fence.writer(), false)));
+    }
+
+    private static void replace(FenceTable table, FenceRow found, Fence fence, FenceVersion version)
+            throws SQLException {
+        write(
+                table,
+                Sql.of("UPDATE " + table.name() + " SET election = ?, token = ?,", fence.election(), fence.token())
+                        .plus(" version = ? WHERE resource = ?", version.bits(), table.resource())
+                        .plus(" AND token = ? AND version = ?", found.token(), found.version()));
+    }
+
+    /** If another writer has come first, the next round reads what it wrote. */
+    private static void write(FenceTable table, Sql statement) throws SQLException {
+        try {
+            table.write(statement);
+        } catch (SQLException failure) {
+            if (!SqlFailures.isConflict(failure) && !SqlFailures.isIntegrityViolation(failure)) {
+                throw failure;
+            }
+        }
+    }
+
+    /** Returns when no session has a mark with this stamp. A mark outlasts its session's last commit or rollback. */
+    private void drain(FenceTable table, long stamp) throws SQLException {
+        long startNanos = System.nanoTime();
+        long pauseNanos = Eviction.POLL.toNanos();
+        Optional<String> obstacle = endsSessions
+                ? Optional.empty()
+                : Optional.of("this guard is set not to end stale sessions; end them yourself, or turn that on");
+        Set<Long> ended = new LinkedHashSet<>();
+        boolean interrupted = false;
+        try {
+            for (List<Long> stale = marks.holders(table, stamp);
+                    !stale.isEmpty();
+                    stale = marks.holders(table, stamp)) {
+                long waitedNanos = System.nanoTime() - startNanos;
+                if (waitedNanos >= table.timeout().toNanos() && (obstacle.isPresent() || ended.containsAll(stale))) {
+                    throw timedOut(table, stale, obstacle);
+                }
+                if (waitedNanos >= Eviction.GRACE.toNanos() && obstacle.isEmpty()) {
+                    obstacle = marks.end(table, stamp);
+                    if (obstacle.isEmpty() && ended.addAll(stale)) {
+                        logEnded(table, stale);
+                    }
+                }
+                // A connection is lent to an interrupted thread too.
+                interrupted |= Thread.interrupted();
+                LockSupport.parkNanos(pauseNanos);
+                pauseNanos = Math.min(Math.max(pauseNanos, waitedNanos / 10), POLL_MAX.toNanos());
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private void logEnded(FenceTable table, List<Long> sessions) {
+        LOG.info(
+                "stale-sessions-ended resource=\"{}\" token={} sessions=\"{}\"",
+                LogText.escaped(table.resource()),
+                term.token(),
+                sessions);
+    }
+
+    private SQLException timedOut(FenceTable table, List<Long> sessions, Optional<String> obstacle) {
+        return new SQLTimeoutException(
+                "the sessions " + sessions + " of a former leader of election " + term.election()
+                        + " could still commit after " + table.timeout().toSeconds() + " s, so this leader must not"
+                        + " begin: " + obstacle.orElse("they are being ended; raise the guard's lock timeout"),
+                "55P03");
+    }
+}

@@ -1,0 +1,56 @@
+package io.mandate.election.internal.jdbc.fence.mysql;
+
+import java.math.BigDecimal;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+
+/**
+ * Ends a session of MySQL or MariaDB that was seen to be a former leader's. KILL can name only a session, which may
+ * have moved on to other work. So the server refuses a KILL that comes much later than the sighting, and one that has
+ * reached another server or a replica.
+ */
+final class MySqlKill {
+    /** The error of a user who may not end the session. */
+    static final int DENIED = 1095;
+
+    static final String GRANT = "let all candidates log in as one user, or on MariaDB GRANT CONNECTION ADMIN; on MySQL,"
+            + " CONNECTION_ADMIN also lets unguarded writes pass read_only, so grant it only where switchovers set"
+            + " super_read_only";
+
+    /** The server's clock, in seconds with six decimals. */
+    static final String NOW = "UNIX_TIMESTAMP(NOW(6))";
+
+    /** How long after a sighting its KILL may arrive: the first try gets the least, and each further one twice that. */
+    static final long DELAY_MICROS_MIN = 250;
+
+    static final long DELAY_MICROS_MAX = 1_024_000;
+
+    private static final int NO_SUCH_SESSION = 1094;
+
+    private MySqlKill() {}
+
+    /**
+     * Returns false if the session is gone, or the KILL was refused as too late.
+     *
+     * @param server the {@code server_id} at the sighting
+     * @param seenAt {@link #NOW} at the sighting
+     */
+    static boolean within(Connection connection, long session, long server, BigDecimal seenAt, long delayMicros)
+            throws SQLException {
+        String until = seenAt.add(BigDecimal.valueOf(delayMicros, 6)).toPlainString();
+        try (Statement statement = connection.createStatement()) {
+            // With a fetch size and useCursorFetch, Connector/J would have the server prepare the statement.
+            statement.setFetchSize(0);
+            // Only compare numbers here: MySQL 9.6 crashes when it prepares a KILL with some other expressions.
+            statement.execute("KILL CONNECTION IF(NOT @@read_only AND @@server_id = " + server + " AND " + NOW + " < "
+                    + until + ", " + session + ", 0)");
+            return true;
+        } catch (SQLException failure) {
+            if (failure.getErrorCode() != NO_SUCH_SESSION) {
+                throw failure;
+            }
+            return false;
+        }
+    }
+}

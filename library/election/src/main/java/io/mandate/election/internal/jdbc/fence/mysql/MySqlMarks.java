@@ -1,0 +1,228 @@
+package io.mandate.election.internal.jdbc.fence.mysql;
+
+import io.mandate.election.internal.jdbc.fence.Eviction;
+import io.mandate.election.internal.jdbc.fence.FenceTable;
+import io.mandate.election.internal.jdbc.fence.FenceVersion;
+import io.mandate.election.internal.jdbc.fence.SessionMark;
+import io.mandate.election.internal.jdbc.fence.SessionMarks;
+import io.mandate.election.internal.jdbc.sql.MySqlSession;
+import io.mandate.election.internal.jdbc.sql.Sql;
+import java.math.BigDecimal;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Marks a session of MySQL or MariaDB with a named lock. Such a lock is exclusive, and no user without privileges can
+ * list them. So a fence has {@value #SLOTS} names for each stamp, of which a session takes any free one, and a
+ * successor asks for all. The names belong to the whole server, and therefore contain a hash of the database too.
+ */
+public final class MySqlMarks implements SessionMarks {
+    /** The limit of sessions that one term can have marked in a database at a time. Pools are far smaller. */
+    private static final int SLOTS = 1_024;
+
+    private static final int ROOT_OF_SLOTS = 32;
+
+    private static final String DIGITS = IntStream.range(0, ROOT_OF_SLOTS)
+            .mapToObj(digit -> "SELECT " + digit + " AS digit")
+            .collect(Collectors.joining(" UNION ALL ", "(", ")"));
+
+    private record Taken(SessionMark mark, boolean isLocked) {}
+
+    private record Held(String name, long session) {}
+
+    private record Sighting(long session, long server, BigDecimal seconds) {}
+
+    /** The shared lock on the row lasts for the statement, so no successor can come between the read and the mark. */
+    @Override
+    public @Nullable SessionMark markIf(FenceTable table, Sql condition) throws SQLException {
+        for (long shift = 0; shift < SLOTS; shift++) {
+            Sql name = name(table, Sql.of(FenceVersion.stampOfRow()), slot(shift));
+            List<Taken> rows = Sql.of("SELECT GET_LOCK(")
+                    .plus(name)
+                    .plus(", 0), ")
+                    .plus(name)
+                    .plus(", version, DATABASE() FROM " + table.name() + " WHERE resource = ? AND ", table.resource())
+                    .plus(condition)
+                    // A driver may move the connection from a replica to the primary, away from a mark.
+                    .plus(" AND " + MySqlSession.IS_WRITABLE + " LOCK IN SHARE MODE")
+                    .rows(table.connection(), Sql.UNTIMED, row -> taken(table, row));
+            if (rows.isEmpty() || rows.get(0).isLocked()) {
+                return rows.isEmpty() ? null : rows.get(0).mark();
+            }
+        }
+        throw noFreeSlot();
+    }
+
+    private static Taken taken(FenceTable table, ResultSet row) throws SQLException {
+        String database = database(row, 4);
+        String qualified = table.name().equals(FenceTable.NAME)
+                ? "`" + database.replace("`", "``") + "`." + FenceTable.NAME
+                : table.name();
+        return new Taken(new SessionMark(row.getString(2), qualified, row.getLong(3), database), row.getInt(1) == 1);
+    }
+
+    @Override
+    public SessionMark copy(Connection connection, SessionMark other) throws SQLException {
+        String prefix = other.key().substring(0, other.key().lastIndexOf(' ') + 1);
+        for (int slot = 0; slot < SLOTS; slot++) {
+            String name = prefix + slot;
+            Taken taken = Sql.of("SELECT GET_LOCK(?, 0), DATABASE()", name)
+                    .rows(
+                            connection,
+                            Sql.UNTIMED,
+                            row -> new Taken(
+                                    new SessionMark(name, other.table(), other.version(), database(row, 2)),
+                                    row.getInt(1) == 1))
+                    .get(0);
+            if (taken.isLocked()) {
+                return taken.mark();
+            }
+        }
+        throw noFreeSlot();
+    }
+
+    private static SQLException noFreeSlot() {
+        return new SQLException("the guarded jobs of one leader already use " + SLOTS
+                + " connections of this database, which is the limit: close some, or make the pool smaller");
+    }
+
+    @Override
+    public Removal unmark(Connection connection, SessionMark mark) throws SQLException {
+        return Sql.of("SELECT RELEASE_LOCK(?), DATABASE()", mark.key())
+                .rows(connection, Sql.UNTIMED, row -> new Removal(row.getInt(1) == 1, database(row, 2)))
+                .get(0);
+    }
+
+    @Override
+    public boolean unmarksInTransaction() {
+        return false;
+    }
+
+    @Override
+    public List<Long> holders(FenceTable table, long stamp) throws SQLException {
+        return held(table, stamp).stream().map(Held::session).toList();
+    }
+
+    @Override
+    public Optional<String> end(FenceTable table, long stamp) throws SQLException {
+        try {
+            for (Held lock : held(table, stamp)) {
+                endHolder(table.connection(), lock.name());
+            }
+            return Optional.empty();
+        } catch (SQLException failure) {
+            if (failure.getErrorCode() != MySqlKill.DENIED) {
+                throw failure;
+            }
+            return Optional.of(failure.getMessage() + "; " + MySqlKill.GRANT);
+        }
+    }
+
+    /** The session may go back to its pool at any time, so each KILL follows a short look at this lock alone. */
+    private static void endHolder(Connection connection, String name) throws SQLException {
+        for (long delay = MySqlKill.DELAY_MICROS_MIN; delay <= MySqlKill.DELAY_MICROS_MAX; delay *= 2) {
+            Sighting seen = Sql.of("SELECT IS_USED_LOCK(?), @@server_id, " + MySqlKill.NOW + " FOR UPDATE", name)
+                    .rows(
+                            connection,
+                            Sql.UNTIMED,
+                            row -> new Sighting(row.getLong(1), row.getLong(2), row.getBigDecimal(3)))
+                    .get(0);
+            if (seen.session == 0 || MySqlKill.within(connection, seen.session, seen.server, seen.seconds, delay)) {
+                return;
+            }
+        }
+    }
+
+    /** FOR UPDATE makes a proxy ask the primary. */
+    private static List<Held> held(FenceTable table, long stamp) throws SQLException {
+        String prefix = Sql.of("SELECT ")
+                .plus(name(table, Sql.of("?", stamp), Sql.of(Sql.EMPTY_ON_MYSQL)))
+                .rows(table.connection(), Sql.UNTIMED, row -> row.getString(1))
+                .get(0);
+        String name = "CONCAT(?, high.digit * " + ROOT_OF_SLOTS + " + low.digit)";
+        return Sql.of("SELECT " + name + ", IS_USED_LOCK(" + name + ")", prefix, prefix)
+                .plus(" FROM " + DIGITS + " high, " + DIGITS + " low")
+                .plus(" WHERE IS_USED_LOCK(" + name + ") <> CONNECTION_ID() FOR UPDATE", prefix)
+                .rows(table.connection(), table.timeout(), row -> new Held(row.getString(1), row.getLong(2)))
+                .stream()
+                // The lock may have been released between the two calls.
+                .filter(lock -> lock.session > 0)
+                .toList();
+    }
+
+    /** A name has at most 64 characters. */
+    private static Sql name(FenceTable table, Sql stamp, Sql slot) {
+        String prefix = table.name().substring(0, table.name().length() - FenceTable.NAME.length());
+        Sql database = prefix.isEmpty()
+                ? Sql.of("DATABASE()")
+                : Sql.of("?", unquoted(prefix.substring(0, prefix.length() - 1)));
+        return Sql.of(
+                        "CONCAT('mandate ', ?, LEFT(SHA2(LOWER(CONVERT(",
+                        HexFormat.of().formatHex(Eviction.hash(table.resource()), 0, 10))
+                .plus(database)
+                .plus(" USING utf8mb4)), 256), 20), ' ', ")
+                .plus(stamp)
+                .plus(", ' ', ")
+                .plus(slot)
+                .plus(")");
+    }
+
+    private static String unquoted(String identifier) {
+        String quote = identifier.substring(0, 1);
+        return identifier.substring(1, identifier.length() - 1).replace(quote + quote, quote);
+    }
+
+    /** A pool's sessions have nearby ids, so the first try nearly always finds a free slot. */
+    private static Sql slot(long shift) {
+        return Sql.of("MOD(CONNECTION_ID() + " + shift + ", " + SLOTS + ")");
+    }
+
+    @Override
+    public @Nullable String home(Connection connection) throws SQLException {
+        return Sql.of("SELECT DATABASE()")
+                .rows(connection, Sql.UNTIMED, row -> row.getString(1))
+                .get(0);
+    }
+
+    @Override
+    public boolean isReplica(Connection connection) throws SQLException {
+        // Aurora's replicas have only the second setting.
+        return Sql.of("SELECT " + MySqlSession.IS_WRITABLE + " AND NOT @@innodb_read_only FOR UPDATE")
+                        .number(connection)
+                == 0;
+    }
+
+    @Override
+    public Optional<String> flaw(Connection connection) throws SQLException {
+        String version = String.valueOf(connection.getMetaData().getDatabaseProductVersion());
+        if (List.of("vitess", "tidb").stream().anyMatch(version.toLowerCase(Locale.ROOT)::contains)) {
+            return Optional.of("it is " + version + ", whose sessions are spread over several servers");
+        }
+        List<String> settings = Sql.of("SHOW GLOBAL VARIABLES WHERE Variable_name IN ('wsrep_on', 'wsrep_provider',"
+                        + " 'group_replication_single_primary_mode')")
+                .rows(connection, Sql.UNTIMED, row -> row.getString(1) + "=" + row.getString(2));
+        boolean isGalera = settings.contains("wsrep_on=ON") && !settings.contains("wsrep_provider=none");
+        return isGalera || settings.contains("group_replication_single_primary_mode=OFF")
+                ? Optional.of("it is one of several primaries (" + (isGalera ? "Galera" : "Group Replication")
+                        + "), which do not see each other's sessions")
+                : Optional.empty();
+    }
+
+    @Override
+    public Optional<Long> sessionId(Connection connection) throws SQLException {
+        return Optional.of(Sql.of("SELECT CONNECTION_ID() FOR UPDATE").number(connection));
+    }
+
+    private static String database(ResultSet row, int column) throws SQLException {
+        return Objects.requireNonNullElse(row.getString(column), "");
+    }
+}

@@ -1,0 +1,39 @@
+package io.mandate.election.internal.jdbc.fence.operations;
+
+import io.mandate.election.internal.jdbc.fence.operations.OperationTable.Found;
+import io.mandate.election.internal.jdbc.sql.Sql;
+
+/**
+ * The condition that selects which recorded {@code once} operations may be deleted: those with a given
+ * {@link Retention} that are too old, or are followed by too many newer ones.
+ *
+ * @param base the {@link Retention#base} that identifies the retention
+ * @param numberMax operations up to this sequence number exceed the retained count
+ * @param beforeMillis operations recorded before this time exceed the retained age
+ */
+record Expired(long base, long numberMax, long beforeMillis) {
+    /** Returns those that are past a retention once the next operation is recorded. */
+    static Expired of(long base, Retention kept, Found before) {
+        return new Expired(base, before.last() + 1 - kept.count(), before.nowMillis() - kept.ageMillis());
+    }
+
+    /** Whether an operation has this retention. */
+    boolean concerns(long recordedMillis) {
+        return recordedMillis >= base && recordedMillis - base < Retention.TIMES;
+    }
+
+    /** Whether an operation would be past this retention if it had it. */
+    boolean wouldInclude(long number, long recordedMillis) {
+        return number <= numberMax || recordedMillis % Retention.TIMES < beforeMillis;
+    }
+
+    boolean includes(long number, long recordedMillis) {
+        return concerns(recordedMillis) && wouldInclude(number, recordedMillis);
+    }
+
+    /** As {@link #includes}, as the end of an SQL condition. */
+    Sql condition() {
+        return Sql.of(" AND recorded_millis BETWEEN ? AND ?", base, base + Retention.TIMES - 1)
+                .plus(" AND (operation_number <= ? OR recorded_millis < ?)", numberMax, base + beforeMillis);
+    }
+}

@@ -1,0 +1,184 @@
+package io.mandate.election.internal.jdbc.fence.operations;
+
+import io.mandate.election.internal.jdbc.fence.FenceTable;
+import io.mandate.election.internal.jdbc.fence.GuardSchema;
+import io.mandate.election.internal.jdbc.fence.JdbcGuardOptions;
+import io.mandate.election.internal.jdbc.fence.operations.OperationTable.Found;
+import io.mandate.election.internal.jdbc.fence.postgres.PostgresServer;
+import io.mandate.election.internal.jdbc.sql.Dialect;
+import io.mandate.election.internal.jdbc.sql.GuardLog;
+import io.mandate.election.internal.jdbc.sql.Sql;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import io.mandate.election.spi.retry.LogText;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Deletes the records of completed {@code once} operations that have exceeded their {@link Retention}. It deletes small
+ * batches within the transactions that record new operations. Thread-safe.
+ */
+public final class OperationPurge {
+    /**
+     * How many rows one operation deletes at most: more than the one it adds, so that a backlog shrinks, and few enough
+     * to be fast.
+     */
+    private static final int ROWS_MAX = 100;
+
+    /**
+     * A purge by count waits until the count is exceeded by a thousandth, or by one batch if that is less, so that few
+     * calls pay for one.
+     */
+    private static final int SLACK = 1_000;
+
+    /** Scatters consecutive numbers: 2^64 divided by the golden ratio (Knuth, TAOCP 6.4). */
+    private static final long SCATTER = 0x9E37_79B9_7F4A_7C15L;
+
+    private static final Logger LOG = GuardLog.of("OperationTable");
+
+    /** Once for a process, which may have a guard for each key of a lock. */
+    private static final AtomicBoolean WARNED = new AtomicBoolean();
+
+    private record Latest(long nowMillis, long count, long recordedMillis) {}
+
+    private final Retention retention;
+
+    /** Whether the last purge was allowed. */
+    private volatile boolean hasDeleted;
+
+    OperationPurge(Retention retention) {
+        this.retention = retention;
+    }
+
+    /**
+     * Deletes a batch of expired operations after one was recorded: those with the oldest row's retention if that row
+     * has expired, otherwise those with this guard's.
+     */
+    void run(OperationTable table, @Nullable MySqlOperations mySql, Found before) throws SQLException {
+        if (before.first() == 0) {
+            return;
+        }
+        long baseOfFirst = before.firstMillis() - before.firstMillis() % Retention.TIMES;
+        Expired likeFirst = Expired.of(baseOfFirst, retention.forRow(table.resource(), before.firstMillis()), before);
+        Expired own = Expired.of(retention.base(), retention, before);
+        long number = before.first() + Math.min(retention.count() / SLACK, ROWS_MAX - 1);
+        if (likeFirst.wouldInclude(number, before.firstMillis())) {
+            delete(table, mySql, before.first(), before, likeFirst);
+        } else if (own.wouldInclude(number, before.firstMillis())) {
+            delete(table, mySql, somewhere(table, mySql, before), before, own);
+        }
+    }
+
+    /**
+     * Deletes the operations of a resource whose fence this transaction has deleted. Returns false if one is still to
+     * be kept; roll back then. The largest {@code recorded_millis} is that of the latest operation with its retention.
+     */
+    public static boolean deleteAllIfPast(
+            Connection connection, GuardSchema schema, String resource, JdbcGuardOptions options) throws SQLException {
+        Dialect dialect = Dialect.of(connection);
+        Retention own = Retention.of(options.retentionAge(), options.retentionCount());
+        Sql rows = Sql.of(
+                " FROM " + schema.table(connection, OperationTable.NAME) + FenceTable.whereResource(connection),
+                resource);
+        while (true) {
+            Latest found = Sql.of("SELECT " + dialect.now() + ", COUNT(*), MAX(recorded_millis)")
+                    .plus(rows)
+                    .rows(
+                            connection,
+                            Sql.UNTIMED,
+                            row -> new Latest(dialect.millis(row, 1), row.getLong(2), row.getLong(3)))
+                    .get(0);
+            if (found.count() == 0) {
+                return true;
+            }
+            long millis = found.recordedMillis() % Retention.TIMES;
+            if (millis
+                    >= found.nowMillis()
+                            - own.forRow(resource, found.recordedMillis()).ageMillis()) {
+                return false;
+            }
+            Sql.of("DELETE")
+                    .plus(rows)
+                    .plus(" AND recorded_millis >= ?", found.recordedMillis() - millis)
+                    .write(connection, options.lockTimeout());
+        }
+    }
+
+    /**
+     * Returns the number of some operation. No index finds those of this guard behind others that are kept for longer,
+     * so each purge tries another place. The gap that earlier purges have left leads to the oldest ones.
+     */
+    private static long somewhere(OperationTable table, @Nullable MySqlOperations mySql, Found before)
+            throws SQLException {
+        long numbers = before.last() - before.first() + 1;
+        if (numbers <= ROWS_MAX) {
+            return before.first();
+        }
+        long from = before.first() + Math.floorMod((before.last() * SCATTER) >>> 1, numbers);
+        if (mySql != null) {
+            return mySql.numberFrom(from);
+        }
+        Sql later = table.rows().plus(" AND operation_number >= ?", from);
+        Sql next = table.dialect() == Dialect.POSTGRESQL
+                ? Sql.of("SELECT operation_number").plus(later).plus(" ORDER BY operation_number LIMIT 1")
+                : Sql.of("SELECT MIN(operation_number)").plus(later);
+        return next.number(table.connection());
+    }
+
+    private void delete(OperationTable table, @Nullable MySqlOperations mySql, long from, Found before, Expired expired)
+            throws SQLException {
+        Connection connection = table.connection();
+        long to = Math.min(from + ROWS_MAX - 1, before.last());
+        // On PostgreSQL a refusal aborts the transaction, so set a savepoint until a purge has succeeded.
+        boolean aborts = table.dialect() == Dialect.POSTGRESQL;
+        Savepoint undo = aborts && !hasDeleted ? connection.setSavepoint() : null;
+        try {
+            if (mySql != null) {
+                mySql.delete(from, to, expired);
+            } else {
+                Sql.of("DELETE")
+                        .plus(numbered(table, from, to))
+                        .plus(expired.condition())
+                        .write(connection, Sql.UNTIMED);
+            }
+            hasDeleted = true;
+        } catch (SQLException failure) {
+            hasDeleted = false;
+            if (!SqlFailures.isNotAllowed(failure) || (aborts && undo == null)) {
+                throw failure;
+            }
+            if (undo != null) {
+                connection.rollback(undo);
+            }
+            warnOfNoPurge(table.name(), failure);
+        }
+        if (undo != null) {
+            connection.releaseSavepoint(undo);
+        }
+    }
+
+    /** Selects a range of operations. On PostgreSQL it uses ORDER BY to get the right index, and deletes by ctid. */
+    private static Sql numbered(OperationTable table, long from, long to) throws SQLException {
+        Sql rows = table.rows().plus(" AND operation_number BETWEEN ? AND ?", from, to);
+        if (!PostgresServer.has(table.fence())) {
+            return rows;
+        }
+        // Rows of other partitions can have the same places.
+        return Sql.of(" FROM " + table.name() + " WHERE ctid = ANY (ARRAY(SELECT ctid")
+                .plus(rows)
+                .plus(" ORDER BY operation_number LIMIT " + ROWS_MAX + ")) AND resource || '' = ?", table.resource());
+    }
+
+    private static void warnOfNoPurge(String table, SQLException refusal) {
+        if (WARNED.compareAndSet(false, true)) {
+            LOG.warn(
+                    "operations-not-purged cause=\"{}\" remedy=\"GRANT DELETE ON {} to this user; until then the table"
+                            + " grows\"",
+                    LogText.escaped(SqlFailures.summary(refusal)),
+                    LogText.escaped(table));
+        }
+    }
+}

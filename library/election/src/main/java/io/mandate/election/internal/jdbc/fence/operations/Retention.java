@@ -1,0 +1,94 @@
+package io.mandate.election.internal.jdbc.fence.operations;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.LongStream;
+
+/**
+ * How long, and up to what count, the records of completed {@code once} operations are kept. Each record carries the
+ * retention of the guard that wrote it, so that a guard with a shorter retention does not delete it.
+ *
+ * <p>The table has no column for it, so it is stored in the high bits of {@code recorded_millis}. Earlier releases take
+ * such a time for the far future. Their own rows have 0 there.
+ *
+ * <pre>
+ * 51..62  the age, as an index of {@link #AGES_MILLIS}
+ * 42..50  the count, as an index of {@link #COUNTS}
+ *  0..41  milliseconds since 1970, until 2109
+ * </pre>
+ */
+public record Retention(long ageMillis, long count) {
+    /** The time is the remainder of a division of {@code recorded_millis} by this. */
+    public static final long TIMES = 1L << 42;
+
+    private static final int COUNT_BITS = 9;
+
+    /** Whole seconds up to 2 minutes, minutes up to 2 hours, hours up to 5 days, and days. Stored: only append. */
+    private static final long[] AGES_MILLIS = Arrays.stream(
+                    new long[][] {{1_000, 0, 120}, {60_000, 3, 120}, {3_600_000, 3, 120}, {86_400_000, 6, 3_653}})
+            .flatMapToLong(unit -> LongStream.rangeClosed(unit[1], unit[2]).map(units -> units * unit[0]))
+            .toArray();
+
+    /** Every count below 200; then those whose first two digits are even, and the others 0. Stored: only append. */
+    private static final long[] COUNTS = LongStream.concat(
+                    LongStream.range(0, 200),
+                    LongStream.iterate(200, count -> count <= 100_000_000, count -> count + 2 * secondDigit(count)))
+            .toArray();
+
+    /** Resources whose longest retention is remembered; those beyond have only that of each guard. */
+    private static final int RESOURCES_MAX = 10_000;
+
+    private static final Map<String, Retention> LONGEST = new ConcurrentHashMap<>();
+
+    /** Rounds a retention up to one that can be stored. */
+    static Retention of(Duration age, int count) {
+        return new Retention(AGES_MILLIS[ceiling(AGES_MILLIS, age.toMillis())], COUNTS[ceiling(COUNTS, count)]);
+    }
+
+    /** As {@link #of}, for a new guard. */
+    static Retention declare(String resource, Duration age, int count) {
+        Retention own = of(age, count);
+        if (LONGEST.size() < RESOURCES_MAX || LONGEST.containsKey(resource)) {
+            LONGEST.merge(resource, own, Retention::max);
+        }
+        return own;
+    }
+
+    /**
+     * Returns how long this guard keeps an operation. One of an earlier release may be that of any guard, and gets the
+     * longest retention that this process knows for the resource.
+     */
+    Retention forRow(String resource, long recordedMillis) {
+        long code = recordedMillis / TIMES;
+        Retention recorded = code <= 0
+                ? LONGEST.getOrDefault(resource, this)
+                : new Retention(at(AGES_MILLIS, code >> COUNT_BITS), at(COUNTS, code % (1 << COUNT_BITS)));
+        // Frequent operations must not push out those that are to be kept for longer.
+        return recorded.ageMillis > ageMillis ? new Retention(recorded.ageMillis, Long.MAX_VALUE) : max(recorded);
+    }
+
+    /** Returns {@code recorded_millis} of an operation of this guard at the time 0. */
+    long base() {
+        return (((long) ceiling(AGES_MILLIS, ageMillis) << COUNT_BITS) | ceiling(COUNTS, count)) * TIMES;
+    }
+
+    private Retention max(Retention other) {
+        return new Retention(Math.max(ageMillis, other.ageMillis), Math.max(count, other.count));
+    }
+
+    private static long at(long[] values, long index) {
+        return values[(int) Math.min(index, values.length - 1)];
+    }
+
+    private static int ceiling(long[] ascending, long value) {
+        int found = Arrays.binarySearch(ascending, value);
+        return found >= 0 ? found : -found - 1;
+    }
+
+    /** Returns the value of the second digit's place: 10 for 200, 100 for 1,000. */
+    private static long secondDigit(long number) {
+        return number < 100 ? 1 : 10 * secondDigit(number / 10);
+    }
+}

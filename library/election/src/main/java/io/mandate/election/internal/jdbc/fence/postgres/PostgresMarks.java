@@ -1,0 +1,237 @@
+package io.mandate.election.internal.jdbc.fence.postgres;
+
+import io.mandate.election.internal.jdbc.fence.Eviction;
+import io.mandate.election.internal.jdbc.fence.FenceTable;
+import io.mandate.election.internal.jdbc.fence.FenceVersion;
+import io.mandate.election.internal.jdbc.fence.SessionMark;
+import io.mandate.election.internal.jdbc.fence.SessionMarks;
+import io.mandate.election.internal.jdbc.sql.Sql;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import java.nio.ByteBuffer;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Marks a session of PostgreSQL with a shared advisory lock, which every role can see in {@code pg_locks}. The lock's
+ * number combines a hash of the resource, the OID of the fence's table and the stamp, so tenants do not share it.
+ */
+public final class PostgresMarks implements SessionMarks {
+    /** The comment keeps Pgpool-II from sending a query to a standby. */
+    private static final String SELECT = "/*NO LOAD BALANCE*/ SELECT ";
+
+    private static final String READS_COMMITTED = "current_setting('transaction_isolation') LIKE 'read %committed'";
+
+    /** The first of two answers has the mark, and the second one says whether its snapshot was a new one. */
+    private record Answer(@Nullable SessionMark mark, long version, boolean isFresh) {}
+
+    @Override
+    public @Nullable SessionMark markIf(FenceTable table, Sql condition) throws SQLException {
+        // Both statements travel together. The second one's snapshot is taken after the lock, at READ COMMITTED.
+        List<Answer> answers = Sql.of(SELECT + "version, pg_try_advisory_lock_shared(key), key, current_schema(),")
+                .plus(" (pg_identify_object('pg_catalog.pg_class'::regclass, relation, 0)).identity")
+                .plus(" FROM (SELECT version, tableoid AS relation, ")
+                .plus(key(table, "tableoid", Sql.of(FenceVersion.stampOfRow())))
+                .plus(" AS key FROM " + table.name() + " WHERE resource = ? AND ", table.resource())
+                .plus(condition)
+                .plus(" OFFSET 0) fence; ")
+                .plus(rereading(table))
+                .rowsOfAll(table.connection(), PostgresMarks::answer);
+        SessionMark mark = answers.isEmpty() ? null : answers.get(0).mark();
+        if (mark == null) {
+            return null;
+        }
+        List<Answer> later = answers.subList(1, answers.size());
+        if (later.stream().noneMatch(Answer::isFresh) && table.connection().getAutoCommit()) {
+            later = rereading(table).rows(table.connection(), Sql.UNTIMED, PostgresMarks::answer);
+        }
+        if (later.stream().anyMatch(row -> row.version() == mark.version())) {
+            return mark;
+        }
+        unmark(table.connection(), mark);
+        return null;
+    }
+
+    private static Sql rereading(FenceTable table) {
+        return Sql.of(
+                SELECT + "version, " + READS_COMMITTED + " FROM " + table.name() + " WHERE resource = ?",
+                table.resource());
+    }
+
+    private static Answer answer(ResultSet row) throws SQLException {
+        long version = row.getLong(1);
+        if (row.getMetaData().getColumnCount() == 2) {
+            return new Answer(null, version, row.getBoolean(2));
+        }
+        requireLocked(row.getBoolean(2), row.getString(3));
+        return new Answer(new SessionMark(row.getString(3), row.getString(5), version, schema(row, 4)), version, false);
+    }
+
+    @Override
+    public @Nullable SessionMark markInTransactionIf(FenceTable table, Sql condition) throws SQLException {
+        Connection connection = table.connection();
+        if (connection.getAutoCommit() || !isTrue(connection, READS_COMMITTED)) {
+            return null;
+        }
+        Savepoint before = connection.setSavepoint();
+        SessionMark mark = null;
+        try {
+            mark = markIf(table, condition);
+        } catch (SQLException failure) {
+            if (!SqlFailures.isMissingTable(failure)) {
+                throw failure;
+            }
+        }
+        // This keeps the advisory lock, and releases the lock on the table.
+        connection.rollback(before);
+        connection.releaseSavepoint(before);
+        return mark;
+    }
+
+    @Override
+    public SessionMark copy(Connection connection, SessionMark other) throws SQLException {
+        return Sql.of(SELECT + "pg_try_advisory_lock_shared(?), current_schema()", Long.parseLong(other.key()))
+                .rows(connection, Sql.UNTIMED, row -> {
+                    requireLocked(row.getBoolean(1), other.key());
+                    return new SessionMark(other.key(), other.table(), other.version(), schema(row, 2));
+                })
+                .get(0);
+    }
+
+    private static void requireLocked(boolean isLocked, String key) throws SQLException {
+        if (!isLocked) {
+            throw new SQLException("another session has the advisory lock " + key + " exclusively: release it");
+        }
+    }
+
+    @Override
+    public Removal unmark(Connection connection, SessionMark mark) throws SQLException {
+        return Sql.of(SELECT + "pg_advisory_unlock_shared(?), current_schema()", Long.parseLong(mark.key()))
+                .rows(connection, Sql.UNTIMED, row -> new Removal(row.getBoolean(1), schema(row, 2)))
+                .get(0);
+    }
+
+    /** The driver's own question could be answered by a standby behind Pgpool-II, whose level differs. */
+    @Override
+    public String replaceIsolation(Connection connection, String level) throws SQLException {
+        return Sql.of(SELECT + "was, set_config('default_transaction_isolation', ?, false)", level)
+                .plus(" FROM (SELECT current_setting('default_transaction_isolation') AS was OFFSET 0) level")
+                .rows(connection, Sql.UNTIMED, row -> row.getString(1))
+                .get(0);
+    }
+
+    @Override
+    public List<Long> holders(FenceTable table, long stamp) throws SQLException {
+        return Sql.of(SELECT + "pid")
+                .plus(locks(table, stamp))
+                .rows(table.connection(), table.timeout(), row -> row.getLong(1));
+    }
+
+    /** One statement finds the sessions and ends them, so that none can go back to its pool during a pause. */
+    @Override
+    public Optional<String> end(FenceTable table, long stamp) throws SQLException {
+        Connection connection = table.connection();
+        // The question for Pgpool-II needs a savepoint.
+        connection.setAutoCommit(false);
+        PostgresServer.Route route =
+                PostgresServer.of(connection, table.timeout()).route();
+        connection.setAutoCommit(true);
+        if (route == PostgresServer.Route.UNKNOWN) {
+            return Optional.of(PostgresServer.ROUTE_UNKNOWN);
+        }
+        if (route == PostgresServer.Route.FAILS_OVER
+                || table.of(PostgresServer.PGPOOL_ROW).read("") != null) {
+            return Optional.of("sessions come through Pgpool-II, which would take an ended one for a shutdown; set"
+                    + " idle_in_transaction_session_timeout and idle_session_timeout, or connect directly and delete"
+                    + " the row '" + PostgresServer.PGPOOL_ROW + "' of " + table.name());
+        }
+        String refusal = "";
+        for (String termination : PostgresServer.TERMINATIONS) {
+            try {
+                var unused = Sql.of(SELECT + termination)
+                        .plus(locks(table, stamp))
+                        .rows(connection, table.timeout(), row -> row.getBoolean(1));
+                return Optional.empty();
+            } catch (SQLException failure) {
+                if (!SqlFailures.isNotAllowed(failure)) {
+                    throw failure;
+                }
+                refusal = SqlFailures.summary(failure);
+            }
+        }
+        return Optional.of(refusal + "; GRANT pg_signal_backend to this role, or let all instances log in as one role;"
+                + " only a superuser can end a superuser's session");
+    }
+
+    private static Sql locks(FenceTable table, long stamp) {
+        return Sql.of(" FROM pg_catalog.pg_locks WHERE locktype = 'advisory' AND objsubid = 1")
+                .plus(" AND pid <> pg_backend_pid()")
+                .plus(" AND database = (SELECT oid FROM pg_catalog.pg_database WHERE datname = current_database())")
+                .plus(" AND ((classid::bigint << 32) | objid::bigint) = (SELECT ")
+                .plus(key(table, "relation", Sql.of("?", stamp)))
+                .plus(" FROM (SELECT ?::text::regclass::oid AS relation) fence)", table.name());
+    }
+
+    private static Sql key(FenceTable table, String relation, Sql stamp) {
+        long hash = ByteBuffer.wrap(Eviction.hash(table.resource())).getLong();
+        return Sql.of("(?::bigint # (" + relation + "::bigint << 16) # (", hash)
+                .plus(stamp)
+                .plus(")::bigint)");
+    }
+
+    @Override
+    public @Nullable String home(Connection connection) throws SQLException {
+        return Sql.of(SELECT + "coalesce((SELECT nspname FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n")
+                .plus(" ON n.oid = relnamespace WHERE c.oid = to_regclass(?)), current_schema())", FenceTable.NAME)
+                .rows(connection, Sql.UNTIMED, row -> row.getString(1))
+                .get(0);
+    }
+
+    @Override
+    public boolean isReplica(Connection connection) throws SQLException {
+        // The value from the login counts, and not what the driver has set for a read-only transaction.
+        return isTrue(
+                connection,
+                "pg_is_in_recovery() OR (SELECT reset_val = 'on' FROM pg_catalog.pg_settings"
+                        + " WHERE name = 'default_transaction_read_only')");
+    }
+
+    @Override
+    public Optional<String> flaw(Connection connection) throws SQLException {
+        if (!PostgresServer.isPostgres(connection, Sql.UNTIMED)) {
+            return Optional.of("it speaks PostgreSQL's protocol, but is another product");
+        }
+        if (isTrue(
+                connection,
+                "EXISTS (SELECT FROM pg_catalog.pg_extension WHERE extname IN ('bdr', 'pgactive', 'spock'))")) {
+            return Optional.of("it has an extension for several primaries, which do not see each other's sessions");
+        }
+        return isTrue(
+                        connection,
+                        "has_table_privilege('pg_catalog.pg_locks', 'SELECT')"
+                                + " AND has_function_privilege('pg_lock_status()', 'EXECUTE')"
+                                + " AND has_function_privilege('pg_try_advisory_lock_shared(bigint)', 'EXECUTE')")
+                ? Optional.empty()
+                : Optional.of("its role may not read pg_locks, or not call pg_try_advisory_lock_shared");
+    }
+
+    @Override
+    public Optional<Long> sessionId(Connection connection) throws SQLException {
+        return Optional.of(Sql.of(SELECT + "pg_backend_pid()").number(connection));
+    }
+
+    private static boolean isTrue(Connection connection, String condition) throws SQLException {
+        return Sql.of(SELECT + condition)
+                .rows(connection, Sql.UNTIMED, row -> row.getBoolean(1))
+                .get(0);
+    }
+
+    private static String schema(ResultSet row, int column) throws SQLException {
+        return Objects.requireNonNullElse(row.getString(column), "");
+    }
+}

@@ -1,0 +1,150 @@
+package io.mandate.election.internal.jdbc.fence.postgres;
+
+import io.mandate.election.internal.jdbc.fence.FenceTable;
+import io.mandate.election.internal.jdbc.sql.Dialect;
+import io.mandate.election.internal.jdbc.sql.DriverInternals;
+import io.mandate.election.internal.jdbc.sql.Recent;
+import io.mandate.election.internal.jdbc.sql.Sql;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import io.mandate.election.internal.jdbc.sql.Transaction;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the guard has detected about a server that the driver reports as PostgreSQL: whether it really is PostgreSQL,
+ * and whether stale sessions can be found and safely terminated. The result is cached for each URL and user.
+ *
+ * @param isPostgres false for another product that speaks its protocol
+ * @param showsLocks whether the user may take advisory locks and read {@code pg_locks}
+ */
+public record PostgresServer(boolean isPostgres, boolean showsLocks, Route route, TagBudget budget) {
+    /**
+     * The row of the fences' table that keeps every guard and function from ending sessions. A function cannot see that
+     * its caller came through Pgpool-II, and nobody can see that of another session.
+     */
+    static final String PGPOOL_ROW = " pgpool";
+
+    /** Why no session is ended on the route {@link Route#UNKNOWN}. */
+    static final String ROUTE_UNKNOWN =
+            "the connection does not unwrap to PostgreSQL's driver, which can check for Pgpool-II";
+
+    /**
+     * The expressions that end the backend {@code pid}, to be tried in turn. A session belongs to its login, so after
+     * {@code SET ROLE} only the login may have the right. The second one changes the role until the transaction ends.
+     */
+    static final List<String> TERMINATIONS = List.of(
+            "pg_terminate_backend(pid)",
+            "CASE WHEN set_config('role', 'none', true) IS NOT NULL THEN pg_terminate_backend(pid) END");
+
+    /** Whether Pgpool-II is between the application and the server, and how it reacts when a session is terminated. */
+    public enum Route {
+        /** No Pgpool-II, but perhaps another pooler. */
+        DIRECT,
+        /** Pgpool-II ignores an ended session. */
+        UNAFFECTED,
+        /** Pgpool-II takes an ended session for a shutdown of the server, and detaches the primary. */
+        FAILS_OVER,
+        UNKNOWN
+    }
+
+    private static final Recent<String, PostgresServer> ASKED = new Recent<>(256);
+
+    public static PostgresServer of(Connection connection, Duration timeout) throws SQLException {
+        DatabaseMetaData metaData = connection.getMetaData();
+        String login = metaData.getUserName() + " " + metaData.getURL();
+        // If one kind of connection cannot be asked for its route, another kind may.
+        String ofKind = login + " " + connection.getClass().getName();
+        PostgresServer ofLogin = ASKED.get(login);
+        PostgresServer known = ofLogin != null ? ofLogin : ASKED.get(ofKind);
+        if (known != null) {
+            return known;
+        }
+        PostgresServer asked = ask(connection, timeout);
+        return ASKED.computeIfAbsent(asked.route == Route.UNKNOWN ? ofKind : login, first -> asked);
+    }
+
+    /** Whether a transaction is in PostgreSQL itself, and may read {@code pg_locks}. */
+    public static boolean showsLocksTo(Connection connection) throws SQLException {
+        return Dialect.of(connection) == Dialect.POSTGRESQL && of(connection, Sql.UNTIMED).showsLocks;
+    }
+
+    /** Whether a table is in PostgreSQL itself, for whose planner some statements are shaped. */
+    public static boolean has(FenceTable table) throws SQLException {
+        return table.dialect() == Dialect.POSTGRESQL
+                && of(table.connection(), table.timeout()).isPostgres();
+    }
+
+    /** Commits the {@link #PGPOOL_ROW} if it is due. A user who may not write does not end sessions either. */
+    public void noteRoute(FenceTable table, Transaction transaction) throws SQLException {
+        if (route != Route.FAILS_OVER || table.of(PGPOOL_ROW).read("") != null) {
+            return;
+        }
+        try {
+            table.write(Sql.of("INSERT INTO " + table.name() + " (resource, election, token, version)")
+                    .plus(" VALUES (?, '-', 0, 0) ON CONFLICT DO NOTHING", PGPOOL_ROW));
+            transaction.commit();
+        } catch (SQLException failure) {
+            if (!SqlFailures.isConflict(failure) && !SqlFailures.isNotAllowed(failure)) {
+                throw failure;
+            }
+        }
+    }
+
+    /** Asks whether the server is PostgreSQL itself. */
+    static boolean isPostgres(Connection connection, Duration timeout) throws SQLException {
+        String version = Sql.of("SELECT version()")
+                .rows(connection, timeout, row -> row.getString(1))
+                .get(0);
+        return version.startsWith("PostgreSQL ")
+                && version.contains(", compiled by ")
+                && !version.contains("-YB-")
+                && !version.contains("Redshift");
+    }
+
+    private static PostgresServer ask(Connection connection, Duration timeout) throws SQLException {
+        if (!isPostgres(connection, timeout)) {
+            return new PostgresServer(false, false, Route.DIRECT, new TagBudget());
+        }
+        boolean showsLocks = Sql.of("SELECT has_table_privilege('pg_catalog.pg_locks', 'SELECT') AND count(*) = 3"
+                        + " FROM pg_catalog.pg_proc WHERE has_function_privilege(oid, 'EXECUTE') AND pronargs < 2"
+                        + " AND proname IN ('pg_try_advisory_xact_lock_shared', 'pg_try_advisory_xact_lock',"
+                        + " 'pg_lock_status')")
+                .rows(connection, timeout, row -> row.getBoolean(1))
+                .get(0);
+        return new PostgresServer(true, showsLocks, route(connection), new TagBudget());
+    }
+
+    private static Route route(Connection connection) throws SQLException {
+        String pgpool =
+                show(connection, "SHOW pool_version /* Mandate looks for Pgpool-II; an error here is normal */");
+        if (pgpool == null) {
+            return Route.UNKNOWN;
+        }
+        if (pgpool.isEmpty()) {
+            return Route.DIRECT;
+        }
+        boolean isHarmless = "off".equals(show(connection, "PGPOOL SHOW failover_on_backend_shutdown"))
+                && "off".equals(show(connection, "PGPOOL SHOW failover_on_backend_error"));
+        return isHarmless ? Route.UNAFFECTED : Route.FAILS_OVER;
+    }
+
+    /** Returns the empty text if nobody knows the setting, and null if the driver cannot ask. */
+    private static @Nullable String show(Connection connection, String sql) throws SQLException {
+        Savepoint before = connection.setSavepoint();
+        String value;
+        try {
+            value = DriverInternals.simpleQuery(connection, sql);
+        } catch (SQLException unknown) {
+            // If the connection has failed instead, so does this.
+            connection.rollback(before);
+            value = "";
+        }
+        connection.releaseSavepoint(before);
+        return value;
+    }
+}

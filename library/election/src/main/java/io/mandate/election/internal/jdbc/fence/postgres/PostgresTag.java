@@ -1,0 +1,79 @@
+package io.mandate.election.internal.jdbc.fence.postgres;
+
+import io.mandate.election.Term;
+import io.mandate.election.guard.Fence;
+import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermOrigin;
+import io.mandate.election.internal.jdbc.fence.Eviction;
+import io.mandate.election.internal.jdbc.sql.Sql;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Labels a transaction with its resource and term, so that a new leader can find the transactions of former leaders.
+ * The label consists of four shared advisory locks, which every role can see in {@code pg_locks} and which end with the
+ * transaction.
+ *
+ * <p>The upper 32 bits of each lock key come from a hash of the resource's name. The lower 32 bits hold, in order: the
+ * upper half of the fencing token; its lower half; a hash of the election, followed by the id of the token's issuer;
+ * and 0. Release 0.0.4 takes and reads only the first three locks.
+ */
+record PostgresTag(long highKey, long lowKey, long originKey) {
+    static final long HALF = 0xFFFF_FFFFL;
+
+    private static final int COUNTER_BITS = 14;
+
+    static PostgresTag ofResource(String resource) {
+        ByteBuffer hash = ByteBuffer.wrap(Eviction.hash(resource));
+        // The two lowest bits keep the four keys apart.
+        return new PostgresTag(
+                hash.getInt() & (HALF - 3), (hash.getInt() & (HALF - 3)) + 1, (hash.getInt() & (HALF - 3)) + 2);
+    }
+
+    /** Returns the tag that stands for all further resources of a transaction that has fenced many. */
+    static PostgresTag ofBatch(Term term) {
+        return ofResource(" batch " + term.election());
+    }
+
+    /**
+     * An SQL condition that is always true. It only tries, so that an application's own lock with one of the keys
+     * cannot block a write. It uses every result, because a planner may skip the calls within {@code ARRAY[…] IS NOT
+     * NULL}.
+     */
+    Sql take(Term term) {
+        String lock = "pg_try_advisory_xact_lock_shared(?)";
+        return Sql.of(
+                "cardinality(ARRAY[" + String.join(", ", lock, lock, lock, lock) + "]) > 0",
+                high(term),
+                (lowKey << 32) | (term.token() & HALF),
+                (originKey << 32) | (electionOf(term) << COUNTER_BITS) | Eviction.counterOf(term),
+                ofAnyTerm());
+    }
+
+    /** An SQL condition: no other session has this tag. It takes exclusive locks, which must be released at once. */
+    Sql isNobodyElses(Term term) {
+        return Sql.of("pg_try_advisory_xact_lock(?) AND pg_try_advisory_xact_lock(?)", ofAnyTerm(), high(term));
+    }
+
+    /** Reads a tag. It has no room for the name of another election, which is taken for the term's former one. */
+    static Fence fenceOf(long token, long origin, Term term) {
+        List<String> former = TermAccess.stateOf(term).origin().formerElections();
+        String otherElection = former.isEmpty() ? "" : former.get(0);
+        return new Fence(
+                origin >>> COUNTER_BITS == electionOf(term) ? term.election() : otherElection,
+                token,
+                (origin % (1 << COUNTER_BITS)) << TermOrigin.TERM_BITS);
+    }
+
+    private long high(Term term) {
+        return (highKey << 32) | (term.token() >>> 32);
+    }
+
+    private long ofAnyTerm() {
+        return (highKey + 3) << 32;
+    }
+
+    private static long electionOf(Term term) {
+        return Integer.toUnsignedLong(term.election().hashCode() * 0x9E37_79B9) >>> COUNTER_BITS;
+    }
+}

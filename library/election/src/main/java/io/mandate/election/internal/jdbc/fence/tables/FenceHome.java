@@ -1,0 +1,75 @@
+package io.mandate.election.internal.jdbc.fence.tables;
+
+import io.mandate.election.internal.jdbc.sql.Dialect;
+import io.mandate.election.internal.jdbc.sql.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The schema in which a transaction has passed its fence. The work may move on to another one, as by {@code SET
+ * search_path} or {@code USE}, and the guard's later statements must still find the same tables. Confined to the
+ * transaction's thread.
+ */
+public final class FenceHome {
+    private final Connection connection;
+
+    /** Null until the work may have left it. */
+    private @Nullable String home;
+
+    private @Nullable String ofWork;
+
+    public FenceHome(Connection connection) {
+        this.connection = connection;
+    }
+
+    /** To be called before anything that may change the schema. */
+    public void remember() throws SQLException {
+        if (home == null) {
+            home = current();
+        }
+    }
+
+    /** Goes to the fence's schema until {@link #leave}. */
+    public void enter() throws SQLException {
+        String current = home == null ? null : current();
+        if (home != null && !home.equals(current)) {
+            ofWork = current;
+            moveTo(home);
+        }
+    }
+
+    /** Goes back to the schema that the work has chosen. */
+    public void leave() throws SQLException {
+        if (ofWork != null) {
+            moveTo(ofWork);
+            ofWork = null;
+        }
+    }
+
+    private @Nullable String current() throws SQLException {
+        return switch (Dialect.of(connection)) {
+            case POSTGRESQL -> value(Sql.of("SELECT current_setting('search_path')"));
+            case MYSQL -> value(Sql.of("SELECT DATABASE()"));
+            default -> connection.getSchema();
+        };
+    }
+
+    /** On PostgreSQL the move ends with the transaction, so that the session keeps what the work has set. */
+    private void moveTo(String schema) throws SQLException {
+        switch (Dialect.of(connection)) {
+            case POSTGRESQL -> value(Sql.of("SELECT set_config('search_path', ?, true)", schema));
+            case MYSQL -> {
+                try (Statement statement = connection.createStatement()) {
+                    statement.execute("USE " + MySqlHome.quoted(schema));
+                }
+            }
+            default -> connection.setSchema(schema);
+        }
+    }
+
+    private @Nullable String value(Sql query) throws SQLException {
+        return query.rows(connection, Sql.UNTIMED, row -> row.getString(1)).get(0);
+    }
+}

@@ -1,0 +1,131 @@
+package io.mandate.election.internal.jdbc.fence.tables;
+
+import io.mandate.election.internal.jdbc.fence.FenceTable;
+import io.mandate.election.internal.jdbc.fence.GuardSchema;
+import io.mandate.election.internal.jdbc.fence.TableDefinitions;
+import io.mandate.election.internal.jdbc.fence.operations.OperationTable;
+import io.mandate.election.internal.jdbc.sql.Dialect;
+import io.mandate.election.internal.jdbc.sql.Sql;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import io.mandate.election.internal.jdbc.sql.Transaction;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.function.Function;
+import javax.sql.DataSource;
+
+/**
+ * Creates the JDBC guard's tables if they are missing. It queries them first, because {@code CREATE TABLE IF NOT
+ * EXISTS} needs the right to create tables, and not every database supports it. Each DDL statement runs in its own
+ * transaction, as most databases require. Thread-safe.
+ */
+public final class TableCreation {
+    /** When several processes start together, all but one may lose a race in the catalogue, each time. */
+    private static final int TRIES_MAX = 20;
+
+    private interface Text {
+        String on(Connection connection) throws SQLException;
+    }
+
+    private final DataSource dataSource;
+    private final GuardSchema schema;
+
+    public TableCreation(DataSource dataSource, GuardSchema schema) {
+        this.dataSource = dataSource;
+        this.schema = schema;
+    }
+
+    /** Also warns of a {@link SecondFence}. */
+    public void run() throws SQLException {
+        for (int tries = 1; ; tries++) {
+            try {
+                boolean isNew = createMissing();
+                SecondFence.survey(dataSource, schema.name(), isNew);
+                return;
+            } catch (SQLException failure) {
+                if (!SqlFailures.isLostCreation(failure) || tries == TRIES_MAX) {
+                    throw failure;
+                }
+            }
+        }
+    }
+
+    /** Returns whether the fence was missing. */
+    private boolean createMissing() throws SQLException {
+        TableDefinitions definitions;
+        try (Connection connection = dataSource.getConnection()) {
+            definitions = new TableDefinitions(Dialect.of(connection));
+        }
+        boolean isNew = !has(FenceTable.NAME);
+        if (isNew) {
+            execute(connection -> definitions.fence(newTable(connection, FenceTable.NAME)));
+        }
+        if (!has(OperationTable.NAME)) {
+            execute(connection -> definitions.operations(newTable(connection, OperationTable.NAME)));
+        }
+        if (definitions.needsIndex() && !hasIndex()) {
+            execute(on(OperationTable.NAME, definitions::index));
+        }
+        return isNew;
+    }
+
+    /**
+     * PostgreSQL creates a table in the first schema of the search path, where it would hide one in a later schema that
+     * this user could not read. So both tables go where the search path finds a fence.
+     */
+    private String newTable(Connection connection, String table) throws SQLException {
+        if (schema.name() != null || Dialect.exactlyOf(connection) != Dialect.POSTGRESQL) {
+            return schema.table(connection, table);
+        }
+        List<String> found = Sql.of("SELECT relnamespace::regnamespace::text FROM pg_catalog.pg_class"
+                        + " WHERE oid = to_regclass('mandate_fence')")
+                .rows(connection, Sql.UNTIMED, row -> row.getString(1));
+        return found.isEmpty() ? table : found.get(0) + "." + table;
+    }
+
+    private boolean has(String table) {
+        return succeeds(on(table, name -> "SELECT token FROM " + name + " WHERE 1 = 0"));
+    }
+
+    /** On Spanner, where a hint that names a missing index is an error. */
+    private boolean hasIndex() {
+        return succeeds(connection -> {
+            String table = schema.table(connection, OperationTable.NAME);
+            String hint = Dialect.of(connection) == Dialect.SPANNER
+                    ? "@{FORCE_INDEX=`" + table.replace("`", "") + "_number`}"
+                    : " /*@ FORCE_INDEX=" + OperationTable.NAME + "_number */";
+            return "SELECT operation_number FROM " + table + hint + " WHERE resource = ''";
+        });
+    }
+
+    private Text on(String table, Function<String, String> statement) {
+        return connection -> statement.apply(schema.table(connection, table));
+    }
+
+    private boolean succeeds(Text query) {
+        try (Transaction transaction = Transaction.begin(dataSource, null);
+                Statement statement = transaction.connection().createStatement()) {
+            statement.executeQuery(query.on(transaction.connection())).close();
+            return true;
+        } catch (SQLException missing) {
+            return false;
+        }
+    }
+
+    private void execute(Text text) throws SQLException {
+        try (Transaction transaction = Transaction.begin(dataSource, null)) {
+            Connection connection = transaction.connection();
+            String sql = text.on(connection);
+            // A creator that froze before its commit would block all others.
+            boolean commitsAtOnce = Dialect.of(connection) == Dialect.POSTGRESQL;
+            connection.setAutoCommit(commitsAtOnce);
+            try (Statement statement = connection.createStatement()) {
+                statement.execute(sql);
+            } finally {
+                connection.setAutoCommit(false);
+            }
+            transaction.commit();
+        }
+    }
+}

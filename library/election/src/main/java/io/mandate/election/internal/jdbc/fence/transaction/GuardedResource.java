@@ -1,0 +1,158 @@
+package io.mandate.election.internal.jdbc.fence.transaction;
+
+import io.mandate.election.Term;
+import io.mandate.election.TermEndedException;
+import io.mandate.election.guard.Fence;
+import io.mandate.election.guard.GuardException;
+import io.mandate.election.internal.jdbc.fence.Eviction;
+import io.mandate.election.internal.jdbc.fence.FenceRow;
+import io.mandate.election.internal.jdbc.fence.FenceTable;
+import io.mandate.election.internal.jdbc.fence.GuardSchema;
+import io.mandate.election.internal.jdbc.fence.JdbcGuardOptions;
+import io.mandate.election.internal.jdbc.fence.expiry.FencePurge;
+import io.mandate.election.internal.jdbc.fence.operations.Operations;
+import io.mandate.election.internal.jdbc.fence.tables.TableCreation;
+import io.mandate.election.internal.jdbc.sql.AutoCommit;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import io.mandate.election.internal.jdbc.sql.Transaction;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import javax.sql.DataSource;
+
+/**
+ * A resource in a database, with its fence and its record of operations. It is the inside of a {@code JdbcGuard}, and
+ * creates the {@link GuardedTransaction}s. Thread-safe.
+ */
+public final class GuardedResource {
+    /** How often a write that has lost its session asks whether a successor has come. */
+    private static final int PROBES_MAX = 5;
+
+    final DataSource dataSource;
+    final JdbcGuardOptions options;
+    final GuardSchema schema;
+    final Fencing fence;
+    final Operations operations;
+
+    public GuardedResource(DataSource dataSource, JdbcGuardOptions options) {
+        this.dataSource = dataSource;
+        this.options = options;
+        this.schema = new GuardSchema(options.schema());
+        this.fence = new Fencing(dataSource, options, schema);
+        this.operations = new Operations(options, schema);
+    }
+
+    public String name() {
+        return options.resource();
+    }
+
+    public JdbcGuardOptions options() {
+        return options;
+    }
+
+    public DataSource dataSource() {
+        return dataSource;
+    }
+
+    /** Whether a successor ends the transactions of its predecessors; false while the database is unknown. */
+    public boolean evicts() {
+        return fence.evicts();
+    }
+
+    /** Creates missing tables, and detects the database. */
+    public void createTables() throws SQLException {
+        new TableCreation(dataSource, schema).run();
+        fence.prepare();
+    }
+
+    /** Reads the fence without locking it. */
+    public Fence readFence() throws SQLException {
+        try (Connection connection = dataSource.getConnection();
+                AutoCommit alone = AutoCommit.on(connection)) {
+            FenceRow row = FenceTable.of(alone.connection(), schema, options).read("");
+            return row == null ? Fence.NONE : row.fence();
+        }
+    }
+
+    /** See {@link LaterWrites#observe}. */
+    public boolean observe() throws SQLException {
+        try (Transaction neverCommitted = Transaction.begin(dataSource, null)) {
+            return LaterWrites.observe(FenceTable.of(neverCommitted.connection(), schema, options));
+        }
+    }
+
+    /** Deletes the expired fences of all resources. */
+    public void purge() throws SQLException {
+        new FencePurge(dataSource, options, schema).run();
+    }
+
+    /** Returns a transaction that has yet to pass the fence. */
+    public GuardedTransaction transaction(Term term) {
+        return new GuardedTransaction(this, fence, term);
+    }
+
+    /** Passes the fence in the caller's transaction, and leaves nothing to confirm. */
+    public void fence(Term term, Connection connection) throws SQLException {
+        prepare(term, connection);
+        fence.advance(connection, term);
+    }
+
+    void prepare(Term term, Connection connection) throws SQLException {
+        if (connection.getAutoCommit()) {
+            throw new IllegalArgumentException(
+                    "the connection commits after every statement, which would unlock the fence of " + name()
+                            + " before the write: begin a transaction, or let the guard do so by update(…)");
+        }
+        term.requireValid(Duration.ZERO);
+        limitIdleness(connection);
+    }
+
+    void limitIdleness(Connection connection) throws SQLException {
+        Duration timeout = options.idleTransactionTimeout();
+        if (timeout == null) {
+            return;
+        }
+        String product = connection.getMetaData().getDatabaseProductName();
+        if (!product.equals("PostgreSQL")) {
+            throw new SQLFeatureNotSupportedException("the idle transaction timeout is PostgreSQL's, and this is "
+                    + product + "; omit it, and have the server end idle transactions or sessions by its own settings");
+        }
+        try (Statement statement = connection.createStatement()) {
+            // The setting ends with the transaction. Pgpool-II would send a SET to its standby too, which then idles.
+            statement.execute("/*NO LOAD BALANCE*/ SELECT set_config('idle_in_transaction_session_timeout', '"
+                    + timeout.toMillis() + "', true)");
+        }
+    }
+
+    /** Asks on a new connection whether a successor has come, and adds the failure to what it throws then. */
+    void throwIfEvicted(Term term, Exception failure) {
+        if (!fence.evicts()) {
+            return;
+        }
+        try {
+            // The successor may still be on its way to the row, and may end the session of a probe too.
+            for (int probes = 1; probe(term) && probes < PROBES_MAX; probes++) {
+                LockSupport.parkNanos(Eviction.GRACE.toNanos());
+            }
+        } catch (GuardException | TermEndedException over) {
+            over.addSuppressed(failure);
+            throw over;
+        }
+    }
+
+    /** Throws if the fence refuses a term, and writes nothing. Returns whether it is worth asking again. */
+    private boolean probe(Term term) {
+        term.requireValid(Duration.ZERO);
+        boolean connected = false;
+        try (Transaction neverCommitted = Transaction.begin(dataSource, null)) {
+            connected = true;
+            fence.advance(neverCommitted.connection(), term);
+            return true;
+        } catch (SQLException noAnswer) {
+            return connected && !SqlFailures.isTimeout(noAnswer);
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package io.mandate.election.internal.jdbc.fence.transaction;
+
+import io.mandate.election.Term;
+import io.mandate.election.internal.LockReleases;
+import io.mandate.election.internal.Ticks;
+import io.mandate.election.internal.jdbc.fence.Claim;
+import io.mandate.election.internal.jdbc.fence.FenceRow;
+import io.mandate.election.internal.jdbc.fence.FenceTable;
+import io.mandate.election.internal.jdbc.fence.FenceVersion;
+import io.mandate.election.internal.jdbc.fence.PostgresSnapshot;
+import io.mandate.election.internal.jdbc.fence.ReadPoint;
+import io.mandate.election.internal.jdbc.fence.expiry.FenceExpiry;
+import io.mandate.election.internal.jdbc.fence.postgres.PostgresServer;
+import io.mandate.election.internal.jdbc.sql.Dialect;
+import io.mandate.election.internal.jdbc.sql.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides for one passage of a fence whether the application's earlier reads can lack a guarded write of the resource
+ * (invariant E14). The answer is no only if one of these facts proves it:
+ *
+ * <ul>
+ *   <li>The fence had no row, and none can have expired since the reads.
+ *   <li>This process knew the row before the reads: see {@link KnownRows}.
+ *   <li>On PostgreSQL, the row's writer had committed in a {@link PostgresSnapshot} from before the reads.
+ *   <li>The reads came from this transaction's snapshot, so that reading again would find nothing newer.
+ * </ul>
+ *
+ * <p>Each rests on an order of events, and not on the time of a write. So a writer that was paused just before its
+ * commit counts as later. Confined to the transaction's thread.
+ */
+final class LaterWrites {
+    private record Sighting(FenceRow row, long xmin, PostgresSnapshot snapshot) {}
+
+    private final ReadPoint reads;
+    private final FenceTable table;
+    private final String place;
+    private final long stampsBefore = FenceVersion.stampsIssued();
+
+    /** The row as it was before the lock, if PostgreSQL has shown that it precedes the reads. */
+    private @Nullable FenceRow earlier;
+
+    private @Nullable FenceRow written;
+
+    LaterWrites(ReadPoint reads, FenceTable table) throws SQLException {
+        this.reads = reads;
+        this.table = table;
+        this.place = nameOf(table) + " " + table.resource();
+    }
+
+    /** Takes a snapshot for the reads that follow. Returns false if the database has none that would help. */
+    static boolean observe(FenceTable table) throws SQLException {
+        if (!PostgresServer.has(table) || mayReadFromStandby(table)) {
+            return false;
+        }
+        // The subquery fails here, and not in the application's transaction, if the table shows no xmin.
+        PostgresSnapshot snapshot = Sql.of("SELECT " + PostgresSnapshot.COLUMNS)
+                .plus(", (SELECT xmin::text FROM " + table.name() + " WHERE false)")
+                .rows(table.connection(), Sql.UNTIMED, row -> PostgresSnapshot.of(row.getString(1), row.getString(2)))
+                .get(0);
+        ReadPoint.saw(nameOf(table), snapshot);
+        return true;
+    }
+
+    /** Whether the answer depends on the row that the transaction replaces. */
+    boolean needsRow() {
+        return reads.tick != Ticks.NEVER;
+    }
+
+    /** Called before the fence is locked, because the transaction's own write hides the row's writer. */
+    void beforeLock() throws SQLException {
+        PostgresSnapshot then = reads.snapshotOf(nameOf(table));
+        if (then == null) {
+            return;
+        }
+        List<Sighting> found = Sql.of("SELECT " + FenceRow.COLUMNS + ", xmin::text, " + PostgresSnapshot.COLUMNS)
+                .plus(" FROM " + table.name() + " WHERE resource = ?", table.resource())
+                .rows(
+                        table.connection(),
+                        table.timeout(),
+                        row -> new Sighting(
+                                FenceRow.of(row),
+                                Long.parseLong(row.getString(4)),
+                                PostgresSnapshot.of(row.getString(5), row.getString(6))));
+        for (Sighting each : found) {
+            earlier = then.includes(each.xmin, each.snapshot) ? each.row : null;
+        }
+    }
+
+    /** Returns false if the reads have every guarded write, now that a claim has locked the row. */
+    boolean mayExist(Claim claim, FenceExpiry expiry) throws SQLException {
+        Term term = claim.term();
+        FenceRow found = claim.readsRow() ? claim.found() : null;
+        boolean lacksNone = claim.readsRow()
+                && !LockReleases.mayHaveReleasedAfter(reads.tick, term.election())
+                && precedesReads(found, term, expiry);
+        // If this transaction fails, its repetition finds the same row.
+        if (found != null) {
+            KnownRows.note(place, found, stampsBefore);
+        }
+        written = new FenceRow(term.election(), term.token(), claim.mark().outer.bits());
+        return mayReadFromStandby(table) || !(lacksNone || areOfSnapshot());
+    }
+
+    /** Notes the row that the transaction has left. */
+    void committed() {
+        if (written != null) {
+            KnownRows.note(place, written, stampsBefore);
+        }
+    }
+
+    private boolean precedesReads(@Nullable FenceRow found, Term term, FenceExpiry expiry) throws SQLException {
+        if (found == null || found.token() == 0) {
+            return !expiry.mayHaveDeletedSince(reads, table.connection());
+        }
+        return found.equals(earlier) || KnownRows.precedes(place, found, reads.tick, term);
+    }
+
+    private boolean areOfSnapshot() throws SQLException {
+        return reads.isWithinTransaction
+                && (table.dialect() == Dialect.POSTGRESQL || table.dialect() == Dialect.MYSQL)
+                && table.connection().getTransactionIsolation() >= Connection.TRANSACTION_REPEATABLE_READ;
+    }
+
+    /** Pgpool-II sends a transaction's first reads to a standby, which can lack a write of any age. */
+    private static boolean mayReadFromStandby(FenceTable table) throws SQLException {
+        return table.dialect() == Dialect.POSTGRESQL
+                && PostgresServer.of(table.connection(), table.timeout()).route() != PostgresServer.Route.DIRECT;
+    }
+
+    private static String nameOf(FenceTable table) throws SQLException {
+        return table.connection().getMetaData().getURL() + " " + table.name();
+    }
+}

@@ -1,0 +1,111 @@
+package io.mandate.election.internal.jdbc.loan;
+
+import io.mandate.election.internal.jdbc.sql.Dialect;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lends the guard's JDBC connection to the application's work, through restricting {@linkplain LentObject proxies}. The
+ * work cannot commit or roll back, which would unlock the fence row between two of its writes. Once the work has
+ * returned, the connection and all objects obtained from it stop working, so no later write bypasses the guard.
+ *
+ * <p>SQL that is {@linkplain SqlText recognized} as ending the transaction is refused. For SQL whose effect is unknown,
+ * {@link Continuity} checks afterwards, where the database can tell. Thread-safe.
+ */
+public final class Loan {
+    private final Connection real;
+    private final Connection connection;
+    private final Continuity continuity;
+
+    /**
+     * Shared by calls, so that the end waits for those of other threads, which would otherwise come after the commit.
+     */
+    private final ReentrantReadWriteLock calls = new ReentrantReadWriteLock();
+
+    private volatile boolean over;
+    private @Nullable SQLException failure;
+
+    public Loan(Connection real) {
+        this.real = real;
+        this.continuity = new Continuity(real);
+        this.connection = (Connection) LentObject.of(this, real, null);
+    }
+
+    /** For the work. */
+    public Connection connection() {
+        return connection;
+    }
+
+    /** Ends the loan, after the calls that are under way. */
+    public void end() {
+        Lock end = calls.writeLock();
+        end.lock();
+        try {
+            over = true;
+        } finally {
+            end.unlock();
+        }
+    }
+
+    boolean isOver() {
+        return over;
+    }
+
+    /** Begins a call, which the caller ends by unlocking. */
+    Lock beginCall() throws SQLException {
+        Lock call = calls.readLock();
+        call.lock();
+        if (over) {
+            call.unlock();
+            throw over();
+        }
+        return call;
+    }
+
+    static SQLException over() {
+        return new SQLException("the guarded write that lent this object is over: use it only inside of the work");
+    }
+
+    /** Checks a statement before the driver gets it. */
+    void check(String sql) throws SQLException {
+        SqlText text = SqlText.of(sql);
+        if (text.effect() == SqlText.Effect.ENDS_TRANSACTION) {
+            throw LentObject.refusal("execute " + text.name());
+        }
+        if (text.effect() == SqlText.Effect.DEFINES && SqlText.definitionsCommit(real)) {
+            throw new SQLException("a guarded write cannot execute " + text.name()
+                    + ": on this database it commits the transaction, and the guard with it; do it "
+                    + "outside of the work");
+        }
+        if (text.effect() != SqlText.Effect.NONE
+                || (Dialect.of(real) == Dialect.SQL_SERVER && SqlText.mayEndBatch(sql))) {
+            continuity.beforePossibleCommit();
+        } else if (text.name().equals("SAVEPOINT")) {
+            continuity.anchor();
+        }
+    }
+
+    public Continuity continuity() {
+        return continuity;
+    }
+
+    /** Notes a failure of the driver that the work gets, and may catch. */
+    synchronized void failed(SQLException thrown) {
+        if (!hasLostAConflict() && !SqlFailures.isOfAbortedTransaction(thrown)) {
+            failure = thrown;
+        }
+    }
+
+    /** What explains best why the transaction was aborted, if it was: the first conflict, or else the last failure. */
+    public synchronized @Nullable SQLException failure() {
+        return failure;
+    }
+
+    public synchronized boolean hasLostAConflict() {
+        return failure != null && SqlFailures.isConflict(failure);
+    }
+}

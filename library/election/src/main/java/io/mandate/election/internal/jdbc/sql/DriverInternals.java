@@ -1,0 +1,172 @@
+package io.mandate.election.internal.jdbc.sql;
+
+import io.mandate.election.spi.retry.LogText;
+import java.lang.reflect.InvocationTargetException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Statement;
+import java.sql.Wrapper;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Calls vendor-specific methods of JDBC drivers by reflection, for example to find out whether a transaction is open.
+ * Each public method returns null if the driver is unknown, lacks the method or cannot be unwrapped; the caller must
+ * then make the safe assumption.
+ */
+public final class DriverInternals {
+    /** The constant {@code QueryExecutor.QUERY_EXECUTE_AS_SIMPLE} of PostgreSQL's driver. */
+    private static final int AS_SIMPLE_QUERY = 1024;
+
+    /** The flag {@code SERVER_STATUS_IN_TRANS} of MySQL's protocol. */
+    private static final int IN_TRANSACTION = 1;
+
+    private static final Set<String> UNANSWERED = ConcurrentHashMap.newKeySet();
+
+    private DriverInternals() {}
+
+    /** Whether the last answer of MySQL said that a transaction is under way, as Connector/J has noted it. */
+    public static @Nullable Boolean isInTransaction(Connection connection) throws SQLException {
+        Object own = unwrapped(connection, "com.mysql.cj.jdbc.JdbcConnection");
+        try {
+            return own == null
+                    ? null
+                    : (Boolean) get(get(get(own, "getSession"), "getServerSession"), "inTransactionOnServer");
+        } catch (ReflectiveOperationException | ClassCastException otherVersion) {
+            warnOnce("transaction-state", otherVersion);
+            return null;
+        }
+    }
+
+    /** As {@link #isInTransaction}, and also for the drivers of MariaDB and PostgreSQL. */
+    public static @Nullable Boolean hasBegunTransaction(Connection connection) throws SQLException {
+        try {
+            Object own = innermost(connection);
+            return switch (own.getClass().getPackageName()) {
+                case "org.postgresql.jdbc" ->
+                    Boolean.valueOf(!get(own, "getTransactionState").toString().equals("IDLE"));
+                case "org.mariadb.jdbc" ->
+                    Boolean.valueOf(((Integer) get(get(own, "getContext"), "getServerStatus") & IN_TRANSACTION) != 0);
+                default -> isInTransaction(connection);
+            };
+        } catch (ReflectiveOperationException | ClassCastException otherVersion) {
+            warnOnce("transaction-state", otherVersion);
+            return null;
+        }
+    }
+
+    /** Returns the first value of a query that is sent in PostgreSQL's simple protocol, where proxies answer SHOW. */
+    public static @Nullable String simpleQuery(Connection connection, String sql) throws SQLException {
+        if (!(unwrapped(connection, "org.postgresql.PGConnection") instanceof Connection own)) {
+            return null;
+        }
+        try (Statement statement = own.createStatement()) {
+            statement
+                    .getClass()
+                    .getMethod("executeWithFlags", String.class, int.class)
+                    .invoke(statement, sql, AS_SIMPLE_QUERY);
+            ResultSet row = statement.getResultSet();
+            return row != null && row.next() ? row.getString(1) : null;
+        } catch (InvocationTargetException thrown) {
+            if (thrown.getCause() instanceof SQLException failure) {
+                throw failure;
+            }
+            return null;
+        } catch (ReflectiveOperationException otherVersion) {
+            warnOnce("simple-query", otherVersion);
+            return null;
+        }
+    }
+
+    /** A method that exists and throws, as on a closed connection, says nothing about the driver's version. */
+    private static void warnOnce(String question, Exception cause) {
+        if (!(cause instanceof InvocationTargetException) && UNANSWERED.add(question)) {
+            LoggerFactory.getLogger(DriverInternals.class)
+                    .warn(
+                            "driver-not-understood question={} cause=\"{}\" consequence=\"it counts as an"
+                                    + " unknown driver\" remedy=\"upgrade Mandate\"",
+                            question,
+                            LogText.escaped(cause.toString()));
+        }
+    }
+
+    /**
+     * Returns the driver's own connection, which identifies a session through all wrappers. If the driver is unknown,
+     * returns what the outermost wrapper has within it.
+     */
+    public static Connection physical(Connection connection) throws SQLException {
+        String driver = String.valueOf(connection.getMetaData().getDriverName());
+        String type = switch (Dialect.of(connection)) {
+            case POSTGRESQL -> "org.postgresql.PGConnection";
+            case H2 -> "org.h2.jdbc.JdbcConnection";
+            default -> driver.contains("MariaDB") ? "org.mariadb.jdbc.Connection" : "com.mysql.cj.jdbc.JdbcConnection";
+        };
+        return unwrapped(connection, type) instanceof Connection own ? own : innermost(connection);
+    }
+
+    /** Returns the id that the driver was given for its session at the login. A proxy gives an id of its own. */
+    public static @Nullable Long idAtLogin(Connection connection) throws SQLException {
+        Object own = physical(connection);
+        String getter = switch (own.getClass().getPackageName()) {
+            case "org.postgresql.jdbc" -> "getBackendPID";
+            case "org.mariadb.jdbc" -> "getThreadId";
+            case "com.mysql.cj.jdbc" -> "getId";
+            default -> null;
+        };
+        try {
+            return getter == null ? null : ((Number) get(own, getter)).longValue();
+        } catch (ReflectiveOperationException | ClassCastException otherVersion) {
+            warnOnce("session-id", otherVersion);
+            return null;
+        }
+    }
+
+    /** Has HikariCP replace its connections as they become idle. Does nothing to other pools. */
+    public static void renewConnections(DataSource pool) throws SQLException {
+        Object hikari = unwrapped(pool, "com.zaxxer.hikari.HikariDataSource");
+        try {
+            if (hikari != null) {
+                Object unused = get(get(hikari, "getHikariPoolMXBean"), "softEvictConnections");
+            }
+        } catch (ReflectiveOperationException otherVersion) {
+            warnOnce("pool-eviction", otherVersion);
+        }
+    }
+
+    /** Returns the connection within a pool's wrapper, or the given one if that cannot be unwrapped. */
+    static Connection innermost(Connection connection) throws SQLException {
+        try {
+            return connection.isWrapperFor(Connection.class) ? connection.unwrap(Connection.class) : connection;
+        } catch (SQLFeatureNotSupportedException opaque) {
+            return connection;
+        }
+    }
+
+    private static Object get(Object target, String method) throws ReflectiveOperationException {
+        return target.getClass().getMethod(method).invoke(target);
+    }
+
+    /** The driver may be visible to the pool, to the application or to the guard alone. */
+    private static @Nullable Object unwrapped(Wrapper wrapper, String typeName) throws SQLException {
+        for (ClassLoader loader : new ClassLoader[] {
+            wrapper.getClass().getClassLoader(),
+            Thread.currentThread().getContextClassLoader(),
+            DriverInternals.class.getClassLoader()
+        }) {
+            try {
+                Class<?> type = Class.forName(typeName, false, loader);
+                if (wrapper.isWrapperFor(type)) {
+                    return wrapper.unwrap(type);
+                }
+            } catch (ClassNotFoundException | SQLFeatureNotSupportedException notHere) {
+                // The next loader may have it.
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,43 @@
+package io.mandate.election.internal.jdbc.sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.regex.Pattern;
+
+/**
+ * Follows whether the open transaction of a connection has sent a query without locks, which begins its snapshot on
+ * MySQL, MariaDB and H2. These databases tell that only to an administrator, so the words of a statement decide. A
+ * proxy of the connection offers this object through {@code unwrap}. Confined to the connection's thread.
+ */
+public final class SnapshotReads {
+    /** A procedure is taken to read. The queries within a write take locks. */
+    private static final Pattern READ = Pattern.compile("(?is)(?:[\\s(]|/\\*.*?\\*/|(?:--|#)[^\\n]*+)*+"
+            + "(?:(?:SELECT|WITH|SET)\\b.*?\\bFROM\\b|(?:TABLE|CALL|EXECUTE)\\b|\\{)");
+
+    private static final Pattern LOCKS =
+            Pattern.compile("(?i)\\b(?:FOR\\s++(?:UPDATE|SHARE)|IN\\s++SHARE\\s++MODE)\\b");
+
+    /** A locking clause does not apply to the other query blocks of its statement. */
+    private static final Pattern TWO_BLOCKS = Pattern.compile("(?is)\\bSELECT\\b.*?\\bSELECT\\b");
+
+    private boolean exist;
+
+    /** Notes a statement of the application. */
+    public void sent(String sql, Connection connection) throws SQLException {
+        exist = exist || (usesSnapshot(sql) && !connection.getAutoCommit());
+    }
+
+    /** Whether a statement reads a table without locks. */
+    public static boolean usesSnapshot(String sql) {
+        return READ.matcher(sql).lookingAt()
+                && (!LOCKS.matcher(sql).find() || TWO_BLOCKS.matcher(sql).find());
+    }
+
+    public void transactionEnded() {
+        exist = false;
+    }
+
+    public boolean exist() {
+        return exist;
+    }
+}

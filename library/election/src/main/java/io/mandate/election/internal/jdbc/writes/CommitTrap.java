@@ -1,0 +1,68 @@
+package io.mandate.election.internal.jdbc.writes;
+
+import io.mandate.election.internal.jdbc.fence.postgres.PostgresServer;
+import io.mandate.election.internal.jdbc.sql.Sql;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+
+/**
+ * Makes PostgreSQL refuse any commit within a script, however that is spelled. A commit runs the query of each cursor
+ * {@code WITH HOLD}, and the query of this one fails. That needs no privilege, and leaves nothing in the session. On
+ * other databases this class does nothing. Confined to the transaction's thread.
+ */
+public final class CommitTrap implements AutoCloseable {
+    private static final String CURSOR = "mandate_commit_trap";
+
+    /** The server names this missing setting in its error, in every language. */
+    private static final String SETTING = "mandate.script_may_not_commit";
+
+    private final Connection connection;
+    private final boolean isSet;
+
+    /** Sets the trap in the connection's transaction, if it is wanted. */
+    public CommitTrap(Connection connection, boolean isWanted) throws SQLException {
+        this.connection = connection;
+        this.isSet = isWanted && PostgresServer.showsLocksTo(connection) && set();
+    }
+
+    /** An aborted transaction takes no cursor, but a script may still roll it back to a savepoint. */
+    private boolean set() throws SQLException {
+        try {
+            execute("DECLARE " + CURSOR + " CURSOR WITH HOLD FOR SELECT current_setting('" + SETTING + "')");
+            return true;
+        } catch (SQLException failure) {
+            if (SqlFailures.isOfAbortedTransaction(failure)) {
+                return false;
+            }
+            throw failure;
+        }
+    }
+
+    /** Whether a statement has failed because it has tried to commit. Its transaction is rolled back then. */
+    public static boolean hasCaught(SQLException failure) {
+        return String.valueOf(failure.getMessage()).contains(SETTING);
+    }
+
+    /** The cursor is gone if the script has rolled back, or will go with the rollback if the script has failed. */
+    @Override
+    public void close() throws SQLException {
+        Sql count = Sql.of("/*NO LOAD BALANCE*/ SELECT count(*) FROM pg_catalog.pg_cursors WHERE name = ?", CURSOR);
+        try {
+            if (isSet && count.number(connection) > 0) {
+                execute("CLOSE " + CURSOR);
+            }
+        } catch (SQLException failure) {
+            if (!SqlFailures.isOfAbortedTransaction(failure)) {
+                throw failure;
+            }
+        }
+    }
+
+    private void execute(String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+}

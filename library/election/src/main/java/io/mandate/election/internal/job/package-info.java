@@ -1,5 +1,0 @@
-/** Runs the jobs of a candidate in its terms, watches them while it follows, and keeps their records. */
-@NullMarked
-package io.mandate.election.internal.job;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,118 @@
+package io.mandate.election.internal.jobs.driver;
+
+import io.mandate.election.internal.elections.origin.Origins;
+import io.mandate.election.internal.elections.queue.ElectionQueue;
+import io.mandate.election.internal.jobs.rules.JobFamily;
+import io.mandate.election.internal.jobs.rules.PartitionRecords;
+import io.mandate.election.internal.jobs.stored.Control;
+import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.store.RequestLimits;
+import io.mandate.election.store.StoreException;
+import io.mandate.election.store.StoreGuarantees;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the count of partitions that an operator's request should make run. While the job is paused, that is the count
+ * of the instances that are alive, so a deployment that was broken off resumes the former count. Thread-safe.
+ *
+ * @param delays runs a task after so many nanoseconds
+ */
+record DeployedCount(JobAdmin admin, BiConsumer<Long, Runnable> delays) {
+    private static final long PROBE_POLL_NANOS = 100_000_000;
+    private static final int PROBE_POLLS_MAX = 30;
+
+    /** Fails with a {@link StoreException} that says what to do, unless exactly one count may run. */
+    CompletionStage<PartitionRecords> among(JobFamily family) {
+        if (!family.shown().isPaused()) {
+            return CompletableFuture.completedFuture(family.shown());
+        }
+        // Finding the instances can take a TTL, so the records are read again.
+        return onlyCount(family)
+                .thenCompose(count -> requireAnswer(family, count)
+                        .thenCompose(answered -> admin.wholeFamily(family.name()))
+                        .thenApply(again -> {
+                            again.obstacleToRun(count).ifPresent(why -> {
+                                throw new StoreException(why);
+                            });
+                            return again.of(count);
+                        }));
+    }
+
+    private CompletionStage<Integer> onlyCount(JobFamily family) {
+        return RequestLimits.oneByOne(
+                        List.copyOf(family.counts().keySet()),
+                        count -> hasInstance(family, count)
+                                .thenApply(has -> Optional.of(count).filter(same -> has)))
+                .thenApply(found -> {
+                    List<Integer> alive =
+                            found.stream().flatMap(Optional::stream).toList();
+                    if (alive.size() > 1) {
+                        throw new StoreException("job '" + family.name() + "' has instances with "
+                                + alive.stream().map(JobFamily::words).collect(Collectors.joining(" and with "))
+                                + ": finish the deployment or its rollback first");
+                    }
+                    return alive.stream().findFirst().orElseThrow(() -> noInstance(family));
+                });
+    }
+
+    private static StoreException noInstance(JobFamily family) {
+        return new StoreException("no instance of job '" + family.name() + "' answers, so its count of partitions is"
+                + " unknown: start an instance first, or try again in some seconds");
+    }
+
+    /** An instance without partitions shows itself by taking the job's own record, as it does even in a pause. */
+    private CompletionStage<Boolean> hasInstance(JobFamily family, int count) {
+        if (count > 1) {
+            return ElectionQueue.livingLeader(
+                            admin.store(), admin.keys(family.name()).membersElection(count))
+                    .thenApply(Optional::isPresent);
+        }
+        JobRecord.Holder holder = family.own().holder();
+        if (holder.token() == 0) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return ElectionQueue.livingLeader(admin.store(), holder.election())
+                .thenCombine(
+                        Origins.readOrNone(admin.store()),
+                        (leader, origins) -> leader.isPresent()
+                                && origins.of(holder.election())
+                                                .token(leader.get().creation())
+                                        == holder.token());
+    }
+
+    /**
+     * A store with leases keeps the keys of a dead instance for a TTL, in which the others may be waiting behind them.
+     * So an instance has to answer. On other stores, reading the leader has already waited for a renewal that was due.
+     */
+    private CompletionStage<?> requireAnswer(JobFamily family, int count) {
+        if (admin.store().guarantees().expiry() != StoreGuarantees.Expiry.STORE) {
+            return CompletableFuture.completedFuture(count);
+        }
+        // A partition answers only between its runs. A run in a pause is an operator's, and counts as an answer.
+        String idle = family.of(count).statuses().stream()
+                .min((one, other) -> Boolean.compare(
+                        one.running().isPresent(), other.running().isPresent()))
+                .orElseThrow()
+                .name();
+        return admin.change(admin.keys(idle), Control::withProbe)
+                .thenCompose(written -> awaitAnswer(family, idle, PROBE_POLLS_MAX));
+    }
+
+    private CompletionStage<Boolean> awaitAnswer(JobFamily family, String probed, int polls) {
+        if (polls == 0) {
+            return CompletableFuture.failedFuture(noInstance(family));
+        }
+        CompletableFuture<Boolean> later = new CompletableFuture<>();
+        delays.accept(PROBE_POLL_NANOS, () -> later.complete(true));
+        return later.thenCompose(due -> admin.record(probed))
+                .thenCompose(record -> record.control().hasProbe()
+                                && record.progress().running().isEmpty()
+                        ? awaitAnswer(family, probed, polls - 1)
+                        : CompletableFuture.completedFuture(true));
+    }
+}

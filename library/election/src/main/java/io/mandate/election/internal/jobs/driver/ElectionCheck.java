@@ -1,0 +1,107 @@
+package io.mandate.election.internal.jobs.driver;
+
+import io.mandate.election.guard.Fence;
+import io.mandate.election.internal.TermOrigin;
+import io.mandate.election.internal.elections.origin.Origin;
+import io.mandate.election.internal.elections.origin.Origins;
+import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.store.LeaseStore;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+
+/**
+ * Refuses to start a guarded job in another election than the one that its fence belongs to, where every run would be
+ * refused. Taking the fence over is no way out: the job's slots are recorded in the other election, and another
+ * application's job of the same name looks the same.
+ *
+ * <p>A job passes if its whole election may have been renamed, because a move repairs that while the instances run. It
+ * was not renamed if this process still joins it, or if the new election has been running other jobs than it.
+ *
+ * @param fence of the job's resource; {@link Fence#NONE} if it is unknown
+ */
+public record ElectionCheck(String job, Fence fence) {
+    /** How long a start waits for the store, which is asked only about a fence of another election. */
+    private static final long STORE_SECONDS_MAX = 10;
+
+    /** Work that is checked when its schedule starts. */
+    public interface Checked {
+        ElectionCheck check();
+    }
+
+    /**
+     * Returns unless the job is sure to be refused in this election.
+     *
+     * @param isJoined whether this process takes part in an election
+     * @throws IllegalStateException with the remedies
+     */
+    public void require(LeaseStore store, String election, Predicate<String> isJoined) {
+        String owner = JobKeys.withoutSpreading(fence.election(), job);
+        if (fence.token() == 0 || owner.isEmpty() || owner.equals(election)) {
+            return;
+        }
+        try {
+            Optional<String> refusal = Origins.read(store)
+                    .thenCompose(origins -> inherits(origins.of(election))
+                            ? CompletableFuture.completedFuture(Optional.<String>empty())
+                            : judge(store, election, owner, isJoined))
+                    .toCompletableFuture()
+                    .get(STORE_SECONDS_MAX, TimeUnit.SECONDS);
+            if (refusal.isPresent()) {
+                throw new IllegalStateException(refusal.get());
+            }
+        } catch (ExecutionException | TimeoutException unanswered) {
+            // The guard judges each run, and logs its refusal.
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean inherits(Origin origin) {
+        return new TermOrigin(0, 0, origin.since(), origin.formerElections()).inherits(fence.election(), fence.token());
+    }
+
+    private CompletableFuture<Optional<String>> judge(
+            LeaseStore store, String election, String owner, Predicate<String> isJoined) {
+        if (isJoined.test(owner)) {
+            return CompletableFuture.completedFuture(Optional.of(refusal(election, owner)));
+        }
+        return jobs(store, owner).thenCombine(jobs(store, election), (there, here) -> {
+            boolean runsOthers = here.entrySet().stream()
+                    .anyMatch(other -> !there.containsKey(other.getKey())
+                            && other.getValue().totals().lastSuccess().isPresent());
+            if (!there.containsKey(job) || !runsOthers) {
+                return Optional.empty();
+            }
+            return Optional.of(refusal(election, owner) + merger(election, owner, there.keySet()));
+        });
+    }
+
+    private static CompletableFuture<Map<String, JobRecord>> jobs(LeaseStore store, String election) {
+        return new JobAdmin(store, election, Instant::now).records();
+    }
+
+    private String refusal(String election, String owner) {
+        return "job '" + job + "' cannot commit in election '" + election + "', because it has committed in election '"
+                + owner + "': start it there. To give it an election of its own, spread it there with a move: in"
+                + " Spring Boot by spread = true on the job, mandate.move.name=ANY and mandate.move.spread=true, and"
+                + " otherwise by ElectionMove.spread(true) and ScheduleBuilder.spread(true). A rollback needs a move"
+                + " too. If the job in '" + owner
+                + "' is another application's, give this one another name";
+    }
+
+    /** A move closes the former election, so it is advised only if that has no other job. */
+    private String merger(String election, String owner, Set<String> itsJobs) {
+        return itsJobs.equals(Set.of(job))
+                ? ". If nothing else uses '" + owner + "', you can instead merge it into '" + election
+                        + "' for good, by 'mandate move " + election + " --former-name " + owner
+                        + " --name ANY --store URL' or ElectionMove.formerName"
+                : "";
+    }
+}

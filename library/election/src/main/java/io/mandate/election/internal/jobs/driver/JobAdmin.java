@@ -1,0 +1,322 @@
+package io.mandate.election.internal.jobs.driver;
+
+import io.mandate.election.JobStatus;
+import io.mandate.election.NumberedRun;
+import io.mandate.election.UnfinishedSlots;
+import io.mandate.election.internal.PartitionName;
+import io.mandate.election.internal.elections.queue.Names;
+import io.mandate.election.internal.jobs.rules.JobFamily;
+import io.mandate.election.internal.jobs.stored.Control;
+import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.internal.jobs.stored.JobRecordText;
+import io.mandate.election.internal.jobs.stored.Unfinished;
+import io.mandate.election.internal.stores.requests.CheckedStore;
+import io.mandate.election.store.CasResult;
+import io.mandate.election.store.Entry;
+import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.StoreException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Lists, pauses, resumes and triggers the jobs of an election by reading and updating their records in the store. Here
+ * each partition is a job; {@link WholeJobs} puts them together. The caller need not be the leader. Thread-safe.
+ */
+public final class JobAdmin {
+    /** The leader writes a record twice for each run, so nearly every second try wins even at the shortest period. */
+    private static final int TRIES_MAX = 50;
+
+    /** Most names in a message. */
+    private static final int NAMES_SHOWN_MAX = 20;
+
+    private final LeaseStore store;
+    private final String election;
+    private final Supplier<Instant> clock;
+
+    public JobAdmin(LeaseStore store, String election, Supplier<Instant> clock) {
+        Names.requireElection(election);
+        this.store = CheckedStore.of(store);
+        this.election = election;
+        this.clock = clock;
+    }
+
+    LeaseStore store() {
+        return store;
+    }
+
+    Instant now() {
+        return clock.get();
+    }
+
+    /** Returns the records in the order of their names. Reads one batch after the other. */
+    public CompletableFuture<Map<String, JobRecord>> records() {
+        return names().thenCompose(this::records);
+    }
+
+    private CompletableFuture<Map<String, JobRecord>> records(List<String> names) {
+        CompletableFuture<Map<String, JobRecord>> all = CompletableFuture.completedFuture(new TreeMap<>());
+        for (int from = 0; from < names.size(); from += LeaseStore.BATCH_MAX) {
+            List<String> batch = names.subList(from, Math.min(names.size(), from + LeaseStore.BATCH_MAX));
+            all = all.thenCompose(before -> add(batch, before));
+        }
+        return all;
+    }
+
+    /**
+     * Reads a job with its partitions; empty if its own record is missing or unreadable.
+     *
+     * @param always false to look for partitions only if that record is paused, as it is while they run
+     */
+    CompletableFuture<Optional<JobFamily>> family(String job, boolean always) {
+        return store.read(keys(job).record())
+                .thenCompose(own -> own.flatMap(JobAdmin::parseIfRecord)
+                        .filter(record -> always || record.control().paused())
+                        .map(record -> withPartitions(job, record).thenApply(Optional::of))
+                        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())))
+                .toCompletableFuture();
+    }
+
+    /** As {@link #family}, but fails if the job's own record is missing or unreadable. */
+    CompletableFuture<JobFamily> wholeFamily(String job) {
+        return existing(keys(job)).thenCompose(own -> withPartitions(job, parse(own)));
+    }
+
+    private CompletableFuture<JobFamily> withPartitions(String job, JobRecord own) {
+        return names().thenCompose(names -> records(names.stream()
+                        .filter(name -> !name.equals(job)
+                                && PartitionName.of(name).job().equals(job))
+                        .toList()))
+                .thenApply(records -> {
+                    records.put(job, own);
+                    return Objects.requireNonNull(JobFamily.group(records).get(job));
+                });
+    }
+
+    private static Optional<JobRecord> parseIfRecord(Entry entry) {
+        try {
+            return Optional.of(JobRecordText.read(entry.value()));
+        } catch (IllegalArgumentException foreign) {
+            return Optional.empty();
+        }
+    }
+
+    private CompletableFuture<List<String>> names() {
+        return store.list(JobKeys.listings(election), LeaseStore.LIST_MAX)
+                .thenApply(listings -> listings.stream()
+                        .flatMap(listing -> JobKeys.nameOfListing(election, listing.key()).stream())
+                        .sorted()
+                        .toList())
+                .toCompletableFuture();
+    }
+
+    private CompletionStage<Map<String, JobRecord>> add(List<String> names, Map<String, JobRecord> jobs) {
+        List<String> keys = names.stream().map(name -> keys(name).record()).toList();
+        return store.readAll(keys).thenApply(found -> {
+            for (int i = 0; i < names.size(); i++) {
+                String name = names.get(i);
+                found.get(i).ifPresent(entry -> jobs.put(name, parse(entry)));
+            }
+            return jobs;
+        });
+    }
+
+    JobKeys keys(String job) {
+        return new JobKeys(election, Objects.requireNonNull(job, "job"));
+    }
+
+    private static JobRecord parse(Entry entry) {
+        try {
+            return JobRecordText.read(entry.value());
+        } catch (IllegalArgumentException foreign) {
+            throw new StoreException(entry.key() + ": " + foreign.getMessage(), foreign);
+        }
+    }
+
+    /**
+     * What the record of a job says.
+     *
+     * @throws IllegalArgumentException if the text is no record that this version knows
+     */
+    public static JobStatus statusOf(String job, String record) {
+        return JobRecordText.read(record).status(job);
+    }
+
+    /** Returns the runs that a record has; throws as {@link #statusOf}. */
+    public static List<NumberedRun> historyOf(String record) {
+        return JobRecordText.read(record).totals().history();
+    }
+
+    /**
+     * Hands the election and the token of the term that has taken a job to a function, and returns its result.
+     *
+     * @throws IllegalArgumentException as {@link #statusOf}
+     */
+    public static <T> T holderOf(String record, BiFunction<String, Long, T> term) {
+        JobRecord.Holder holder = JobRecordText.read(record).holder();
+        return term.apply(holder.election(), holder.token());
+    }
+
+    /** Returns the unfinished slots that a record has; throws as {@link #statusOf}. */
+    public static UnfinishedSlots unfinishedOf(String record) {
+        return JobRecordText.read(record).unfinishedSlots();
+    }
+
+    public CompletableFuture<UnfinishedSlots> unfinished(String job) {
+        return existing(keys(job)).thenApply(entry -> parse(entry).unfinishedSlots());
+    }
+
+    CompletableFuture<JobRecord> record(String job) {
+        return existing(keys(job)).thenApply(JobAdmin::parse);
+    }
+
+    public CompletableFuture<JobStatus> status(String job) {
+        return existing(keys(job)).thenApply(entry -> parse(entry).status(job));
+    }
+
+    public CompletableFuture<List<NumberedRun>> history(String job) {
+        return existing(keys(job)).thenApply(entry -> parse(entry).totals().history());
+    }
+
+    private CompletableFuture<Entry> existing(JobKeys keys) {
+        return store.read(keys.record())
+                .thenCompose(
+                        found -> found.map(CompletableFuture::completedFuture).orElseGet(() -> unknown(keys)))
+                .toCompletableFuture();
+    }
+
+    private CompletableFuture<Entry> unknown(JobKeys keys) {
+        return names().thenCompose(names -> CompletableFuture.failedFuture(new NoSuchElementException("election "
+                + election + " has no job '" + keys.name() + "' in this store: "
+                + (names.isEmpty()
+                        ? "no candidate has started one"
+                        : "name one of "
+                                + names.stream()
+                                        .map(name -> PartitionName.of(name).job())
+                                        .distinct()
+                                        .limit(NAMES_SHOWN_MAX)
+                                        .toList()))));
+    }
+
+    public CompletableFuture<JobStatus> runNow(String job) {
+        Instant now = clock.get();
+        return change(keys(job), control -> control.request(now));
+    }
+
+    public CompletableFuture<JobStatus> pause(String job) {
+        return change(keys(job), control -> control.pause(clock.get()));
+    }
+
+    public CompletableFuture<JobStatus> resume(String job) {
+        return change(keys(job), control -> control.resume(clock.get()));
+    }
+
+    public CompletableFuture<JobStatus> retry(String job, Instant slot) {
+        Objects.requireNonNull(slot, "slot");
+        return steer(keys(job), stored -> {
+            requireRetriable(job, stored, slot);
+            return stored.with(stored.control().retry(slot, clock.get()));
+        });
+    }
+
+    static UnfinishedSlots.Slot requireUnfinished(String job, List<UnfinishedSlots.Slot> slots, Instant slot) {
+        return slots.stream()
+                .filter(each -> each.slot().equals(slot))
+                .findFirst()
+                .orElseThrow(() -> new NoSuchElementException("job '" + job + "' has no unfinished slot at " + slot
+                        + (slots.isEmpty()
+                                ? ", and no other one"
+                                : ": name one of "
+                                        + slots.stream()
+                                                .map(UnfinishedSlots.Slot::slot)
+                                                .toList())));
+    }
+
+    private static void requireRetriable(String job, JobRecord stored, Instant slot) {
+        List<UnfinishedSlots.Slot> slots = stored.unfinishedSlots().slots();
+        UnfinishedSlots.Slot found = requireUnfinished(job, slots, slot);
+        long open =
+                slots.stream().filter(each -> each.nextAttempt().isPresent()).count();
+        if (found.nextAttempt().isEmpty() && open >= Unfinished.SLOTS_MAX) {
+            throw new StoreException("job '" + job + "' has " + open + " slots that wait for an attempt, and may have "
+                    + Unfinished.SLOTS_MAX + ": try again when one of them has ended");
+        }
+    }
+
+    CompletableFuture<JobStatus> change(JobKeys keys, UnaryOperator<Control> change) {
+        return steer(keys, job -> job.with(change.apply(job.control())));
+    }
+
+    private CompletableFuture<JobStatus> steer(JobKeys keys, UnaryOperator<JobRecord> change) {
+        return write(keys, change).thenCompose(job -> tellLeader(keys).thenApply(told -> job.status(keys.name())));
+    }
+
+    /** Changes a job's record by compare-and-set, and returns it. The leader is not told. */
+    CompletableFuture<JobRecord> write(JobKeys keys, UnaryOperator<JobRecord> change) {
+        return write(keys, change, TRIES_MAX);
+    }
+
+    private CompletableFuture<JobRecord> write(JobKeys keys, UnaryOperator<JobRecord> change, int tries) {
+        if (tries == 0) {
+            return CompletableFuture.failedFuture(new StoreException("the leader of job '" + keys.name()
+                    + "' was faster in each of " + TRIES_MAX + " tries to change it: try again"));
+        }
+        return existing(keys).thenCompose(entry -> {
+            JobRecord job = parse(entry);
+            JobRecord changed = change.apply(job);
+            if (changed.equals(job)) {
+                return CompletableFuture.completedFuture(job);
+            }
+            return store.compareAndSet(keys.record(), entry.version(), JobRecordText.write(changed), 0)
+                    .thenCompose(result -> result instanceof CasResult.Written
+                            ? CompletableFuture.completedFuture(changed)
+                            : write(keys, change, tries - 1));
+        });
+    }
+
+    /**
+     * Changes the job's listing, which the leader watches. A missing listing is created first, because its creation
+     * tells the leader nothing. If this is lost, the leader finds the change by its own next reading.
+     */
+    private CompletionStage<Boolean> tellLeader(JobKeys keys) {
+        return touch(keys.listing())
+                .thenCompose(existed -> existed ? CompletableFuture.completedStage(true) : touch(keys.listing()))
+                .handle((existed, failure) -> failure == null);
+    }
+
+    /** Writes the key unless another writer is faster, and answers whether it existed before. */
+    private CompletionStage<Boolean> touch(String key) {
+        return store.read(key)
+                .thenCompose(entry -> store.compareAndSet(
+                                key, entry.map(Entry::version).orElse(0L), "", 0)
+                        .thenApply(result -> entry.isPresent()));
+    }
+
+    /**
+     * Deletes the listing last, because that makes a leader read the record. If a leader has written the record again
+     * meanwhile, the job gets its listing back.
+     */
+    public CompletableFuture<Void> forget(String job) {
+        JobKeys keys = keys(job);
+        return existing(keys)
+                .thenCompose(this::delete)
+                .thenCompose(deleted -> store.read(keys.listing()))
+                .thenCompose(listing -> listing.map(this::delete).orElse(CompletableFuture.completedStage(false)))
+                .thenCompose(unlisted -> store.read(keys.record()))
+                .thenCompose(again -> again.isEmpty() ? CompletableFuture.completedStage(false) : touch(keys.listing()))
+                .thenAccept(done -> {});
+    }
+
+    private CompletionStage<Boolean> delete(Entry entry) {
+        return store.delete(entry.key(), entry.creation());
+    }
+}

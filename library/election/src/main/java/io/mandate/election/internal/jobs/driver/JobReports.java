@@ -1,0 +1,244 @@
+package io.mandate.election.internal.jobs.driver;
+
+import io.mandate.election.ElectionMonitor;
+import io.mandate.election.JobRun;
+import io.mandate.election.JobStatus;
+import io.mandate.election.SkippedSlots;
+import io.mandate.election.internal.jobs.machine.JobLog;
+import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.internal.jobs.stored.SlotRecord;
+import io.mandate.election.internal.jobs.stored.Unfinished;
+import io.mandate.election.internal.time.Moment;
+import io.mandate.election.internal.time.Seldom;
+import io.mandate.election.spi.retry.LogText;
+import io.mandate.election.store.StoreException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports the events of one scheduled job to the log and to the {@link ElectionMonitor}s, and remembers its last
+ * failures for the health report. Runs on the loop.
+ */
+public final class JobReports implements JobLog {
+    private static final Logger LOG = LoggerFactory.getLogger(JobReports.class);
+
+    /** What a job waits for whose {@code notBefore} has failed. */
+    static final String NEVER_READY = "nothing: what it had to wait for has failed, so it is closed";
+
+    private final ElectionMonitor.Job job;
+    private final String fields;
+    private final Consumer<Consumer<ElectionMonitor>> monitors;
+    private final Seldom handOverWarnings = new Seldom();
+    private volatile String storeFailure = "";
+    private volatile String runFailure = "";
+    private @Nullable Instant loggedAhead;
+    private @Nullable JobStatus reported;
+
+    /** @param monitors makes a call of each monitor, later */
+    public JobReports(JobKeys keys, Consumer<Consumer<ElectionMonitor>> monitors) {
+        this.job = new ElectionMonitor.Job(keys.election(), keys.name());
+        this.fields = keys.logFields();
+        this.monitors = monitors;
+    }
+
+    /** The last failure of the store; empty if it has answered since. From any thread. */
+    public String storeFailure() {
+        return storeFailure;
+    }
+
+    /** The failure of the last run here; empty if it succeeded. From any thread. */
+    public String runFailure() {
+        return runFailure;
+    }
+
+    @Override
+    public void storeFailed(Throwable cause) {
+        boolean first = storeFailure.isEmpty();
+        storeFailure = String.valueOf(cause.getMessage());
+        if (first && cause instanceof StoreException) {
+            LOG.warn("schedule-waits-for-store {} cause=\"{}\"", fields, LogText.escaped(storeFailure));
+        } else if (first) {
+            LOG.error("schedule-waits-for-store {}", fields, cause);
+        }
+    }
+
+    @Override
+    public void storeAnswered() {
+        if (!storeFailure.isEmpty()) {
+            LOG.info("schedule-goes-on {}", fields);
+            storeFailure = "";
+        }
+    }
+
+    @Override
+    public void recordDeleted(String key) {
+        LOG.warn("schedule-record-deleted {} key={}", fields, LogText.word(key));
+    }
+
+    @Override
+    public void recordRolledBack(Instant ran, Optional<SlotRecord> stored) {
+        LOG.warn(
+                "schedule-record-went-back {} ran={} stored={} cause=\"{}\" consequence=\"{}\"",
+                fields,
+                ran,
+                stored.map(slot -> slot.slot().toString()).orElse("none"),
+                "the store has lost acknowledged writes, as after a restore or an asynchronous failover",
+                "this candidate goes on after its own run; others may repeat slots");
+    }
+
+    @Override
+    public void found(JobRecord record) {
+        JobStatus status = record.status(job.name());
+        if (!status.equals(reported)) {
+            if (status.paused() != (reported != null && reported.paused())) {
+                LOG.info(status.paused() ? "schedule-paused {}" : "schedule-resumed {}", fields);
+            }
+            reported = status;
+            monitors.accept(monitor -> monitor.jobChanged(job, status));
+        }
+    }
+
+    @Override
+    public void ahead(Instant stored, Instant now, boolean believed) {
+        if (!stored.equals(loggedAhead)) {
+            loggedAhead = stored;
+            LOG.warn(
+                    "schedule-slot-ahead {} stored={} clock={} believed={} remedy=\"{}\"",
+                    fields,
+                    stored,
+                    now,
+                    believed,
+                    "compare the clocks of the candidates");
+        }
+    }
+
+    @Override
+    public void superseded(long token, long by) {
+        LOG.warn("schedule-superseded {} token={} by={}", fields, token, by);
+    }
+
+    public void held(String waitsFor) {
+        LOG.info("schedule-not-started {} waits-for=\"{}\"", fields, LogText.escaped(waitsFor));
+    }
+
+    public void hasOtherPartitions(String why) {
+        LOG.error("schedule-has-other-partitions {} cause=\"{}\"", fields, LogText.escaped(why));
+    }
+
+    @Override
+    public void scheduleChanged(String from, String to, Instant since) {
+        LOG.info(
+                "schedule-changed {} from=\"{}\" to=\"{}\" since={}",
+                fields,
+                LogText.escaped(from),
+                LogText.escaped(to),
+                since);
+    }
+
+    @Override
+    public void requestsHandOver(Instant due, Moment now) {
+        if (handOverWarnings.allows(now)) {
+            LOG.warn(
+                    "schedule-asks-for-turn {} due={} cause=\"the leader does not run this job\" remedy=\"{}\"",
+                    fields,
+                    due,
+                    "unless this is a rollout, spread the job, with a move if it uses a guard");
+        }
+    }
+
+    @Override
+    public void skipped(SkippedSlots slots) {
+        String line = "schedule-skipped {} slots={} first={} last={} reason={}";
+        if (slots.reason() == SkippedSlots.Reason.PAUSED) {
+            LOG.info(line, fields, slots.count(), slots.first(), slots.last(), slots.reason());
+        } else {
+            LOG.warn(line, fields, slots.count(), slots.first(), slots.last(), slots.reason());
+        }
+        monitors.accept(monitor -> monitor.slotsSkipped(job, slots));
+    }
+
+    @Override
+    public void givenUp(Unfinished.GivenUp slot) {
+        LOG.warn(
+                "schedule-slot-given-up {} slot={} attempts={} remedy=\"{}\"",
+                fields,
+                slot.slot(),
+                slot.attempts(),
+                "to run it again, choose Retry in the console, or use mandate jobs --retry");
+        monitors.accept(monitor -> monitor.slotGivenUp(job, slot.slot()));
+    }
+
+    public void waits() {
+        monitors.accept(monitor -> monitor.runWaits(job));
+    }
+
+    public void waited(Duration took) {
+        monitors.accept(monitor -> monitor.runWaited(job, took));
+    }
+
+    public void began(JobRun run) {
+        LOG.debug("scheduled-run-began {} slot={} attempt={}", fields, run.slot(), run.attempt());
+        monitors.accept(monitor -> monitor.runBegan(job, run));
+    }
+
+    @Override
+    public void returned(JobRun run, @Nullable Throwable thrown) {
+        runFailure = run.failure();
+        if (run.result() != JobRun.Result.SUCCEEDED) {
+            LOG.error(
+                    "scheduled-run-failed {} slot={} attempt={} result={}",
+                    fields,
+                    run.slot(),
+                    run.attempt(),
+                    run.result(),
+                    thrown);
+        }
+        monitors.accept(monitor -> monitor.runEnded(job, run));
+    }
+
+    @Override
+    public void returnedUncounted(JobRun run, String cause) {
+        LOG.warn("scheduled-run-cut-off {} slot={} cause=\"{}\"", fields, run.slot(), cause);
+    }
+
+    @Override
+    public void refused(String why) {
+        runFailure = why;
+    }
+
+    @Override
+    public void cutOff(JobRun run) {
+        LOG.warn(
+                "scheduled-run-unfinished {} slot={} attempt={} candidate={}",
+                fields,
+                run.slot(),
+                run.attempt(),
+                LogText.word(run.candidate()));
+        monitors.accept(monitor -> monitor.runEnded(job, run));
+    }
+
+    public void timedOut(JobRun run, Duration limit) {
+        LOG.warn("scheduled-run-interrupted {} slot={} time-limit={}", fields, run.slot(), limit);
+    }
+
+    /** A run does not return; {@code where} is the top of its stack. */
+    public void stuck(JobRun run, String cause, String where) {
+        LOG.warn(
+                "scheduled-run-stuck {} slot={} began={} cause=\"{}\" consequence=\"{}\" at=\"{}\"",
+                fields,
+                run.slot(),
+                run.began(),
+                LogText.escaped(cause),
+                "this candidate begins no other run of this job until it returns",
+                LogText.escaped(where));
+    }
+
+    public void closed() {
+        monitors.accept(monitor -> monitor.jobClosed(job));
+    }
+}

@@ -1,0 +1,408 @@
+package io.mandate.election.internal.jobs.driver;
+
+import io.mandate.election.RunWork;
+import io.mandate.election.TermAction;
+import io.mandate.election.TermEnd;
+import io.mandate.election.internal.elections.candidate.Campaign;
+import io.mandate.election.internal.elections.candidate.Candidate;
+import io.mandate.election.internal.elections.candidate.ElectionDriver;
+import io.mandate.election.internal.elections.candidate.HeldTerm;
+import io.mandate.election.internal.elections.loop.MachineDriver;
+import io.mandate.election.internal.elections.loop.StoreLoop;
+import io.mandate.election.internal.jobs.machine.JobHealth;
+import io.mandate.election.internal.jobs.machine.JobTerm;
+import io.mandate.election.internal.jobs.machine.JobsEffect;
+import io.mandate.election.internal.jobs.machine.JobsEvent;
+import io.mandate.election.internal.jobs.machine.JobsMachine;
+import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.spi.retry.LogText;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Drives the {@link JobsMachine} of a candidate, and keeps the candidate campaigning for as long as it has work. It
+ * holds what the effects act on: the schedules, their threads and the term. Every field is confined to the loop; the
+ * methods for other threads only post a task there.
+ */
+final class JobsDriver {
+    private static final Logger LOG = LoggerFactory.getLogger(JobsDriver.class);
+
+    /** The delay before campaigning again when the candidate is used for other work. */
+    private static final long CAMPAIGN_AGAIN_NANOS = 1_000_000_000;
+
+    private final ElectionDriver election;
+    private final Candidate candidate;
+    private final StoreLoop loop;
+    private final Scheduler scheduler;
+    private final JobsMachine machine;
+    private final MachineDriver<JobsEvent, JobsEffect> driver;
+    private final JobRequests requests;
+    private final Map<String, ScheduledRun> lastRuns = new HashMap<>();
+    private final Map<String, OpenSchedule> open = new LinkedHashMap<>();
+    /** Completes when the candidate or its store is closed, and no schedule is open. */
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    private @Nullable EveryTermWork everyTerm;
+    private @Nullable HeldTerm lastTerm;
+    private @Nullable JobChanges changes;
+    private boolean closing;
+
+    JobsDriver(ElectionDriver election) {
+        this.election = election;
+        this.candidate = election.candidate();
+        this.loop = election.loop();
+        this.scheduler = loop.scheduler();
+        this.machine = new JobsMachine(
+                election.options().name(), election.ttl(), election.options().drainTimeout(), loop.random());
+        Effects effects = new Effects();
+        this.driver = loop.drive(
+                (event, now) -> machine.on(event, now, termIsOver()),
+                new JobsEvent.Tick(),
+                effect -> effect.accept(effects));
+        this.requests = new JobRequests(loop, driver::on);
+    }
+
+    /**
+     * Starts a schedule. From any thread.
+     *
+     * @param stopped called before the schedule counts as closed
+     */
+    OpenSchedule start(ScheduleSettings settings, RunWork work, Runnable stopped) {
+        OpenSchedule started = new OpenSchedule(election, settings, work, this::close, stopped);
+        if (settings.isReadyAtOnce()) {
+            election.campaignEndlessly(new Round());
+        }
+        if (settings.enabled()) {
+            election.keepJvmAliveUntil(started.whenClosed());
+        }
+        scheduler.execute(() -> open(started));
+        return started;
+    }
+
+    private void open(OpenSchedule schedule) {
+        ScheduleSettings settings = schedule.settings;
+        boolean isReady = settings.isReadyAtOnce();
+        open.put(schedule.name(), schedule);
+        driver.on(new JobsEvent.Opened(settings.spec(), isReady));
+        if (!isReady) {
+            schedule.reports.held(schedule.health().waitsFor());
+        }
+        if (!isReady && settings.enabled()) {
+            settings.ready().whenComplete((unused, failure) -> scheduler.execute(() -> ready(schedule, failure)));
+        }
+        followChanges();
+    }
+
+    private void ready(OpenSchedule schedule, @Nullable Throwable failure) {
+        if (failure != null) {
+            schedule.reports.held(JobReports.NEVER_READY);
+            close(schedule, true);
+        } else if (isOpen(schedule)) {
+            driver.on(new JobsEvent.Ready(schedule.name()));
+        }
+    }
+
+    /** Compares by identity, because the name may belong to a newer schedule by now. */
+    private boolean isOpen(OpenSchedule schedule) {
+        return open.get(schedule.name()) == schedule;
+    }
+
+    private boolean termIsOver() {
+        return lastTerm == null || lastTerm.isOver();
+    }
+
+    /** Adds the work of every term. From any thread. */
+    void runInEveryTerm(TermAction work) {
+        election.campaignEndlessly(new Round());
+        election.keepJvmAliveUntil(ended);
+        scheduler.execute(() -> {
+            everyTerm = new EveryTermWork(election, driver::on, work);
+            if (lastTerm != null && machine.keepsLeading()) {
+                everyTerm.begin(lastTerm);
+            }
+            campaignAgain();
+        });
+    }
+
+    /** Closes all schedules, and completes when they have stopped. From any thread. */
+    CompletableFuture<Void> closeAsync() {
+        scheduler.execute(this::close);
+        return ended;
+    }
+
+    private void close() {
+        closing = true;
+        open.values().forEach(schedule -> close(schedule, true));
+        endIfClosed();
+    }
+
+    /** @param drains false to let a run take its time; the candidate then leaves when the schedule has stopped */
+    private void close(OpenSchedule schedule, boolean drains) {
+        if (isOpen(schedule)) {
+            Optional.ofNullable(lastRuns.get(schedule.name())).ifPresent(ScheduledRun::withdraw);
+            driver.on(new JobsEvent.Closing(schedule.name(), drains));
+            if (drains) {
+                leaveLaterIfIdle();
+            }
+        }
+    }
+
+    private void endIfClosed() {
+        if (closing && open.isEmpty()) {
+            ended.complete(null);
+        }
+    }
+
+    private boolean hasWork() {
+        return everyTerm != null || machine.needsTerms();
+    }
+
+    private void campaignAgain() {
+        if (closing || !hasWork()) {
+            return;
+        }
+        try {
+            election.campaignEndlessly(new Round());
+        } catch (IllegalStateException refused) {
+            if (election.isClosed() || loop.isStoreClosed()) {
+                close();
+            } else {
+                LOG.warn(
+                        "schedules-wait election={} cause=\"{}\"",
+                        LogText.word(election.options().name()),
+                        LogText.escaped(refused.getMessage()));
+                scheduler.schedule(CAMPAIGN_AGAIN_NANOS, this::campaignAgain);
+            }
+        }
+    }
+
+    /** Checks in a later task, so that a schedule that replaces the closed one at once keeps the term. */
+    private void leaveLaterIfIdle() {
+        scheduler.execute(() -> {
+            if (candidate.campaign() instanceof Round round && !hasWork()) {
+                candidate.abandon(round);
+            }
+        });
+    }
+
+    /** Begins to follow what operators change, if the candidate leads and has a job. */
+    private void followChanges() {
+        if (!termIsOver() && !open.isEmpty()) {
+            changes().follow();
+        }
+    }
+
+    private JobChanges changes() {
+        if (changes == null) {
+            // A schedule that is spread keeps its records under the election that it was started in.
+            JobKeys any = open.values().iterator().next().settings.keys();
+            changes = new JobChanges(
+                    loop.lanes().polls(), scheduler, any.election(), job -> driver.on(new JobsEvent.Changed(job)));
+        }
+        return changes;
+    }
+
+    /** One campaign, of one or more terms: turns what happens to the candidate into events for the work. */
+    private final class Round extends Campaign {
+        Round() {
+            super(candidate.threads());
+        }
+
+        @Override
+        protected boolean isEndless() {
+            return true;
+        }
+
+        @Override
+        protected int weight() {
+            return everyTerm != null && everyTerm.standsBack()
+                    ? 0
+                    : election.options().weight();
+        }
+
+        @Override
+        protected void began(HeldTerm begun) {
+            lastTerm = begun;
+            driver.on(new JobsEvent.TermBegan(new JobTerm(begun.candidate(), begun.token(), begun.origin())));
+            if (everyTerm != null) {
+                everyTerm.begin(begun);
+            }
+            scheduler.execute(JobsDriver.this::followChanges);
+        }
+
+        @Override
+        protected void outranked(boolean outranked) {
+            driver.on(new JobsEvent.Outranked(outranked));
+        }
+
+        @Override
+        protected void askedToFinish() {
+            driver.on(new JobsEvent.AskedToFinish());
+            lastRuns.values().forEach(ScheduledRun::withdraw);
+        }
+
+        @Override
+        protected void ended() {
+            driver.on(new JobsEvent.TermEnded());
+            if (changes != null) {
+                changes.stopFollowing();
+            }
+            if (everyTerm != null) {
+                everyTerm.interrupt();
+            }
+        }
+
+        @Override
+        protected void drainOverdue() {
+            if (everyTerm != null) {
+                everyTerm.interrupt();
+            }
+            driver.on(new JobsEvent.DrainOverdue());
+        }
+
+        @Override
+        protected void complete() {
+            scheduler.execute(JobsDriver.this::campaignAgain);
+        }
+    }
+
+    private final class Effects implements JobsEffect.Handler {
+        private OpenSchedule schedule(String job) {
+            return Objects.requireNonNull(open.get(job), "only an open job has effects");
+        }
+
+        private HeldTerm term() {
+            return Objects.requireNonNull(lastTerm, "only a leader has this effect");
+        }
+
+        @Override
+        public void read(JobsEffect.Read effect) {
+            requests.read(effect);
+        }
+
+        @Override
+        public void write(JobsEffect.Write effect) {
+            requests.write(effect);
+        }
+
+        @Override
+        public void findLeader(JobsEffect.FindLeader effect) {
+            requests.findLeader(effect);
+        }
+
+        @Override
+        public void offer(JobsEffect.Offer effect) {
+            OpenSchedule job = schedule(effect.job());
+            requests.offer(job.settings.keys(), effect, job.reports);
+        }
+
+        @Override
+        public void writeListing(JobsEffect.WriteListing effect) {
+            requests.writeListing(schedule(effect.job()).settings.keys());
+        }
+
+        @Override
+        public void touchListing(JobsEffect.TouchListing effect) {
+            requests.touchListing(schedule(effect.job()).settings.keys());
+        }
+
+        @Override
+        public void readListings(JobsEffect.ReadListings effect) {
+            if (!open.isEmpty()) {
+                changes().read();
+            }
+        }
+
+        @Override
+        public void startWork(JobsEffect.StartWork effect) {
+            ScheduledRun run = new ScheduledRun(schedule(effect.job()), term(), effect, election, driver::on);
+            lastRuns.put(effect.job(), run);
+            run.start(effect.overrunAfter());
+        }
+
+        @Override
+        public void interrupt(JobsEffect.Interrupt effect) {
+            ScheduledRun run = Objects.requireNonNull(lastRuns.get(effect.job()), "only work is interrupted");
+            if (effect.isLate()) {
+                run.interrupt("its term is over");
+            } else {
+                run.drainOverdue();
+            }
+        }
+
+        @Override
+        public void report(JobsEffect.Report effect) {
+            effect.line().accept(schedule(effect.job()).reports);
+        }
+
+        @Override
+        public void show(JobsEffect.Show effect) {
+            JobHealth health = effect.health();
+            schedule(effect.job()).show(health.endsWithTerm() ? health.until(term().deadline()) : health);
+        }
+
+        @Override
+        public void stop(JobsEffect.Stop effect) {
+            OpenSchedule schedule = schedule(effect.job());
+            open.remove(effect.job());
+            lastRuns.remove(effect.job());
+            schedule.stopped();
+            if (candidate.campaign() instanceof Round round && !hasWork() && !machine.hasRun()) {
+                // The last schedule is closed only when the candidate has left.
+                candidate.abandon(round);
+                round.left().thenRun(schedule::end);
+            } else {
+                schedule.end();
+            }
+            endIfClosed();
+        }
+
+        @Override
+        public void campaign(JobsEffect.Campaign effect) {
+            campaignAgain();
+        }
+
+        @Override
+        public void requestHandOver(JobsEffect.RequestHandOver effect) {
+            candidate.requestHandOver(effect.asks());
+        }
+
+        @Override
+        public void endTerm(JobsEffect.EndTerm effect) {
+            effect.refusal().ifPresent(term()::refused);
+            term().endHere(TermEnd.SUPERSEDED);
+        }
+
+        @Override
+        public void resign(JobsEffect.Resign effect) {
+            if (candidate.campaign() instanceof Round round) {
+                candidate.abandon(round);
+            }
+        }
+
+        @Override
+        public void release(JobsEffect.Release effect) {
+            candidate.workReturned(term(), false);
+        }
+
+        @Override
+        public void rethrow(JobsEffect.Rethrow effect) {
+            if (effect.defect() instanceof Error error) {
+                throw error;
+            }
+            throw (RuntimeException) effect.defect();
+        }
+
+        @Override
+        public void wakeAt(JobsEffect.WakeAt effect) {
+            driver.wakeAt(effect.when());
+        }
+    }
+}

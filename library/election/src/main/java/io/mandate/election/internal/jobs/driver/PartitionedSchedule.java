@@ -1,0 +1,233 @@
+package io.mandate.election.internal.jobs.driver;
+
+import io.mandate.election.ScheduleHealth;
+import io.mandate.election.internal.elections.candidate.ElectionDriver;
+import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.spi.retry.Causes;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A partitioned job on one candidate. Each partition is a spread job, and this class only decides which of them are
+ * open here: it has their records {@linkplain PartitionsCreation created}, joins the job's {@link JobMembers}, and
+ * opens its share. The methods of the interface are thread-safe; all else is confined to the loop.
+ */
+final class PartitionedSchedule implements StartedSchedule {
+    private static final long RETRY_NANOS = 2_000_000_000;
+
+    private final ElectionDriver election;
+    private final ScheduleSettings settings;
+    private final Function<ScheduleSettings, OpenSchedule> opener;
+    private final Runnable stopped;
+    private final Scheduler loop;
+    private final JobReports reports;
+    private final CompletableFuture<Void> closed;
+
+    /** Includes the partitions that finish a run before they leave. */
+    private final Map<Integer, OpenSchedule> open = new ConcurrentSkipListMap<>();
+
+    private List<Integer> share = List.of();
+    private @Nullable JobMembers members;
+    private Scheduler.@Nullable Timer timer;
+    private boolean closing;
+    private volatile String waitsFor;
+
+    /**
+     * @param opener starts one partition as a spread job
+     * @param stopped called before the schedule counts as closed
+     */
+    PartitionedSchedule(
+            ElectionDriver election,
+            ScheduleSettings settings,
+            Function<ScheduleSettings, OpenSchedule> opener,
+            Runnable stopped) {
+        this.election = election;
+        this.settings = settings;
+        this.opener = opener;
+        this.stopped = stopped;
+        this.loop = election.loop().scheduler();
+        this.reports = new JobReports(settings.keys(), election.monitors()::report);
+        this.closed = election.candidate().threads().afterWork();
+        this.waitsFor = settings.enabled() ? "its start" : "nothing: it is disabled on this candidate";
+    }
+
+    /** From any thread. */
+    void start() {
+        if (settings.enabled()) {
+            election.keepJvmAliveUntil(closed);
+            settings.ready().whenComplete((unused, failure) -> loop.execute(() -> ready(failure)));
+        }
+    }
+
+    private void ready(@Nullable Throwable failure) {
+        if (failure != null) {
+            waitsFor = JobReports.NEVER_READY;
+            reports.held(waitsFor);
+            close();
+        } else if (!closing) {
+            timer = loop.schedule(
+                    settings.initialDelay().toNanos(), () -> create(loop.now().wallTime()));
+        }
+    }
+
+    private void create(Instant started) {
+        if (election.loop().isStoreClosed()) {
+            close();
+            return;
+        }
+        JobAdmin admin = new JobAdmin(
+                election.store(), settings.keys().election(), () -> loop.now().wallTime());
+        new PartitionsCreation(admin, settings, started)
+                .run()
+                .whenComplete((obstacle, failure) -> loop.execute(() -> {
+                    if (closing || election.isClosed()) {
+                        return;
+                    } else if (failure != null) {
+                        reports.storeFailed(Causes.unwrap(failure));
+                    } else {
+                        reports.storeAnswered();
+                        obstacle.ifPresentOrElse(this::refused, this::join);
+                    }
+                    if (members == null && !closing) {
+                        timer = loop.schedule(RETRY_NANOS, () -> create(started));
+                    }
+                }));
+    }
+
+    private void refused(String why) {
+        if (!waitsFor.endsWith(why)) {
+            reports.hasOtherPartitions(why);
+        }
+        waitsFor = "an operator: " + why;
+    }
+
+    private void join() {
+        waitsFor = "a share of the partitions";
+        String queue = settings.keys().membersElection(settings.partitions());
+        unlessClosed(
+                () -> members = new JobMembers(election.openForJob(queue, 0), settings.partitions(), partitions -> {
+                    share = partitions;
+                    followShare();
+                }));
+    }
+
+    /** The store or the runtime can be closed at any moment, and then refuses new candidates. */
+    private void unlessClosed(Runnable opening) {
+        try {
+            opening.run();
+        } catch (IllegalStateException refused) {
+            close();
+        }
+    }
+
+    private void followShare() {
+        if (closing || election.isClosed()) {
+            return;
+        }
+        open.forEach((index, partition) -> {
+            if (!share.contains(index)) {
+                partition.handOver();
+            }
+        });
+        unlessClosed(
+                () -> share.stream().filter(index -> !open.containsKey(index)).forEach(this::open));
+    }
+
+    private void open(int index) {
+        OpenSchedule partition = opener.apply(settings.ofPartition(index));
+        open.put(index, partition);
+        partition.whenClosed().thenRun(() -> loop.execute(() -> left(index)));
+    }
+
+    /** The partition may have become this instance's again while it was leaving. */
+    private void left(int index) {
+        open.remove(index);
+        followShare();
+    }
+
+    private void close() {
+        if (closing) {
+            return;
+        }
+        closing = true;
+        Optional.ofNullable(timer).ifPresent(Scheduler.Timer::cancel);
+        List<CompletableFuture<Void>> parts = new ArrayList<>();
+        Optional.ofNullable(members).ifPresent(queue -> parts.add(queue.closeAsync()));
+        for (OpenSchedule partition : open.values()) {
+            partition.handOver();
+            parts.add(partition.closeAsync());
+        }
+        CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new))
+                .thenRunAsync(
+                        () -> {
+                            stopped.run();
+                            closed.complete(null);
+                        },
+                        election.candidate().workers());
+    }
+
+    @Override
+    public String name() {
+        return settings.name();
+    }
+
+    /** Describes the partition here that is furthest in a run, and the failures of any. */
+    @Override
+    public ScheduleHealth health() {
+        if (closed.isDone() || election.isClosed()) {
+            return new ScheduleHealth(ScheduleHealth.State.CLOSED, "nothing: it is closed", Optional.empty(), "", "");
+        }
+        List<ScheduleHealth> all = open.values().stream()
+                .map(OpenSchedule::health)
+                .filter(each -> each.state() != ScheduleHealth.State.CLOSED)
+                .toList();
+        return all.stream()
+                .max(Comparator.comparing(ScheduleHealth::state))
+                .map(busiest -> new ScheduleHealth(
+                        busiest.state(),
+                        busiest.waitsFor(),
+                        busiest.slot(),
+                        firstOf(all, ScheduleHealth::storeFailure),
+                        firstOf(all, ScheduleHealth::runFailure)))
+                .orElse(new ScheduleHealth(
+                        ScheduleHealth.State.CAMPAIGNING, waitsFor, Optional.empty(), reports.storeFailure(), ""));
+    }
+
+    private static String firstOf(List<ScheduleHealth> all, Function<ScheduleHealth, String> failure) {
+        return all.stream()
+                .map(failure)
+                .filter(text -> !text.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+
+    @Override
+    public CompletableFuture<Void> closeAsync() {
+        return election.isClosed() ? election.closeAsync() : stop();
+    }
+
+    /** Closes this schedule while its candidate's loop still runs. From any thread. */
+    CompletableFuture<Void> stop() {
+        loop.execute(this::close);
+        return closed.copy();
+    }
+
+    @Override
+    public void requireOtherThread(String call) {
+        election.candidate().threads().requireOtherThread(call);
+    }
+
+    @Override
+    public String toString() {
+        return "schedule " + name() + " of election " + election.options().name() + " with the partitions "
+                + open.keySet() + " of " + settings.partitions() + ", which waits for " + health().waitsFor();
+    }
+}

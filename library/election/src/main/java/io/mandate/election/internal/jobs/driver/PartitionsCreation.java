@@ -1,0 +1,49 @@
+package io.mandate.election.internal.jobs.driver;
+
+import io.mandate.election.internal.jobs.rules.JobFamily;
+import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.internal.jobs.stored.JobRecordText;
+import io.mandate.election.store.CasResult;
+import io.mandate.election.store.RequestLimits;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+
+/**
+ * Creates the missing records of a job's partitions, if the {@link JobFamily} admits their count. No record is ever
+ * overwritten, so any number of instances can do this at once, and one can complete what another has begun.
+ *
+ * @param started when the job was started on this instance; a new job has slots from then on
+ */
+record PartitionsCreation(JobAdmin admin, ScheduleSettings settings, Instant started) {
+    /** Returns why the count is not admitted; empty if all records exist now. */
+    CompletionStage<Optional<String>> run() {
+        return create(settings.keys(), JobFamily.placeholder(settings.partitions(), started))
+                .thenCompose(exists -> admin.wholeFamily(settings.name()))
+                .thenCompose(this::complete);
+    }
+
+    private CompletionStage<Optional<String>> complete(JobFamily family) {
+        int count = settings.partitions();
+        Optional<String> obstacle = family.obstacleToStart(count);
+        List<JobKeys> missing = IntStream.range(0, count)
+                .mapToObj(index -> settings.ofPartition(index).keys())
+                .filter(keys -> !family.of(count).records().containsKey(keys.name()))
+                .toList();
+        if (obstacle.isPresent() || missing.isEmpty()) {
+            return CompletableFuture.completedFuture(obstacle);
+        }
+        JobRecord created = family.newPartition(count, settings.policy(), admin.now());
+        return RequestLimits.oneByOne(missing, keys -> create(keys, created)).thenApply(all -> Optional.empty());
+    }
+
+    /** Lists the job first, so that no record exists that an operator's request would miss. */
+    private CompletionStage<CasResult> create(JobKeys keys, JobRecord record) {
+        return admin.store()
+                .compareAndSet(keys.listing(), 0, "", 0)
+                .thenCompose(listed -> admin.store().compareAndSet(keys.record(), 0, JobRecordText.write(record), 0));
+    }
+}

@@ -1,0 +1,197 @@
+package io.mandate.election.internal.jobs.driver;
+
+import io.mandate.election.JobRun;
+import io.mandate.election.MissedRuns;
+import io.mandate.election.internal.RunSignals;
+import io.mandate.election.internal.elections.candidate.ElectionDriver;
+import io.mandate.election.internal.jobs.machine.JobsEffect;
+import io.mandate.election.internal.jobs.rules.Attempts;
+import io.mandate.election.internal.jobs.rules.JobPolicy;
+import io.mandate.election.internal.jobs.rules.JobRuns;
+import io.mandate.election.internal.jobs.rules.JobStep;
+import io.mandate.election.internal.jobs.stored.Unfinished.Wait;
+import io.mandate.election.internal.time.Moment;
+import io.mandate.election.internal.time.Scheduler;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the time of one run: it works until its time limit, and may wait for a connection in between. A long wait is
+ * marked in the job's record, for the console, and so that a successor knows if the work has not begun. The
+ * {@link RunSignals} come from the work's thread; all else is confined to the loop.
+ */
+final class RunClock extends RunSignals {
+    /** A shorter wait is not worth two writes. */
+    private static final long MARKED_AFTER_NANOS = 1_000_000_000;
+
+    private enum Phase {
+        WORKING,
+        BEFORE_WORK,
+        WITHDRAWN
+    }
+
+    private final OpenSchedule job;
+    private final Scheduler loop;
+    private final RunNotes notes;
+    private final Runnable atTimeLimit;
+    private final boolean isResumed;
+    private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.WORKING);
+    private volatile boolean hasAdvanced;
+    private volatile boolean hasYielded;
+    private JobRun run;
+
+    /** When the present wait, or the present stretch of work, began. */
+    private Moment since;
+
+    private long workedNanos;
+    private Wait waits = Wait.NONE;
+    private boolean isMarked;
+    private boolean hasPassedLimit;
+
+    /** For the time limit while the run works, and for the mark while it waits. */
+    private Scheduler.@Nullable Timer timer;
+
+    RunClock(OpenSchedule job, long token, JobsEffect.StartWork start, ElectionDriver election, Runnable atTimeLimit) {
+        JobKeys keys = job.settings.keys();
+        this.job = job;
+        this.loop = election.loop().scheduler();
+        this.run = start.run();
+        this.notes = new RunNotes(
+                new JobAdmin(election.store(), keys.election(), () -> loop.now().wallTime()), keys, token, run);
+        this.atTimeLimit = atTimeLimit;
+        this.isResumed = start.isExtra() && run.attempt() > 1;
+        this.since = loop.now();
+    }
+
+    /** Lets the time of the work run. */
+    void start() {
+        since = loop.now();
+        job.settings
+                .timeLimit()
+                .filter(limit -> !hasPassedLimit)
+                .ifPresent(limit -> timer = loop.schedule(Math.max(0, limit.toNanos() - workedNanos), () -> {
+                    hasPassedLimit = true;
+                    atTimeLimit.run();
+                }));
+    }
+
+    @Override
+    public void waits(boolean beforeWork) {
+        if (beforeWork) {
+            phase.set(Phase.BEFORE_WORK);
+        }
+        loop.execute(() -> beginWait(beforeWork ? Wait.BEFORE_WORK : Wait.WITHIN_WORK));
+    }
+
+    private void beginWait(Wait kind) {
+        cancelTimer();
+        workedNanos += loop.now().nanosSince(since);
+        since = loop.now();
+        waits = kind;
+        job.reports.waits();
+        timer = loop.schedule(MARKED_AFTER_NANOS, () -> {
+            isMarked = true;
+            notes.write(stored -> stored.with(kind));
+        });
+    }
+
+    @Override
+    public void goesOn() throws InterruptedException {
+        CompletableFuture<Boolean> unmarked = new CompletableFuture<>();
+        loop.execute(() -> unmark().thenAccept(unmarked::complete));
+        try {
+            if (phase.get() != Phase.WORKING
+                    && !(unmarked.get() && phase.compareAndSet(Phase.BEFORE_WORK, Phase.WORKING))) {
+                throw new InterruptedException("the run was withdrawn before its work began");
+            }
+        } catch (ExecutionException impossible) {
+            throw new AssertionError(impossible);
+        }
+        loop.execute(() -> {
+            endWait();
+            start();
+        });
+    }
+
+    private CompletableFuture<Boolean> unmark() {
+        cancelTimer();
+        boolean was = isMarked;
+        isMarked = false;
+        return was ? notes.write(stored -> stored.with(Wait.NONE)) : CompletableFuture.completedFuture(true);
+    }
+
+    private void endWait() {
+        if (waits == Wait.BEFORE_WORK) {
+            JobStep.Begin same = new JobStep.Begin(run.slot(), run.attempt(), run.requested());
+            run = JobRuns.running(same, run.candidate(), loop.now().wallTime());
+        }
+        if (waits != Wait.NONE) {
+            job.reports.waited(Duration.ofNanos(loop.now().nanosSince(since)));
+        }
+        waits = Wait.NONE;
+    }
+
+    /** Only a further attempt has setbacks to clear, and a successor must know of that after a crash. */
+    @Override
+    public void advanced() {
+        if (!hasAdvanced) {
+            hasAdvanced = true;
+            loop.execute(() -> {
+                if (run.attempt() > 1) {
+                    JobRun now = run;
+                    notes.write(stored -> Attempts.advanced(stored, now));
+                }
+            });
+        }
+    }
+
+    /** A run yields only if its settings are sure to repeat it. */
+    @Override
+    public boolean yields() {
+        JobPolicy policy = job.settings.policy();
+        if (job.isHandedOver()
+                && policy.missedRuns() == MissedRuns.CATCH_UP
+                && policy.attemptsMax() == Integer.MAX_VALUE) {
+            hasYielded = true;
+        }
+        return hasYielded;
+    }
+
+    boolean hasYielded() {
+        return hasYielded;
+    }
+
+    @Override
+    public boolean isResumed() {
+        return isResumed;
+    }
+
+    boolean hasAdvanced() {
+        return hasAdvanced;
+    }
+
+    boolean hasBegunWork() {
+        return phase.get() == Phase.WORKING;
+    }
+
+    /** Returns true if the work has not begun, and now never will. */
+    boolean withdraw() {
+        return phase.compareAndSet(Phase.BEFORE_WORK, Phase.WITHDRAWN);
+    }
+
+    /** Stops the clock, and returns the run with the time at which its work began. */
+    JobRun end() {
+        cancelTimer();
+        endWait();
+        return run;
+    }
+
+    private void cancelTimer() {
+        if (timer != null) {
+            timer.cancel();
+        }
+    }
+}

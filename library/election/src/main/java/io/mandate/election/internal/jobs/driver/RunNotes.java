@@ -1,0 +1,40 @@
+package io.mandate.election.internal.jobs.driver;
+
+import io.mandate.election.JobRun;
+import io.mandate.election.internal.jobs.stored.JobRecord;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+
+/**
+ * Changes a job's record while one run is in progress, one change after the other. It writes as an operator does, so
+ * the leader finds the change when it records the run's end. Confined to the loop.
+ */
+final class RunNotes {
+    private final JobAdmin admin;
+    private final JobKeys keys;
+    private final long token;
+    private final JobRun run;
+    private CompletableFuture<Boolean> last = CompletableFuture.completedFuture(true);
+
+    RunNotes(JobAdmin admin, JobKeys keys, long token, JobRun run) {
+        this.admin = admin;
+        this.keys = keys;
+        this.token = token;
+        this.run = run;
+    }
+
+    /** Completes with false if the store has failed, or if the record shows this run no longer. */
+    CompletableFuture<Boolean> write(UnaryOperator<JobRecord> change) {
+        last = last.thenCompose(before -> admin.write(keys, job -> hasRun(job) ? change.apply(job) : job))
+                .handle((job, failure) -> failure == null && hasRun(job));
+        return last;
+    }
+
+    private boolean hasRun(JobRecord job) {
+        return job.holder().token() == token
+                && job.progress()
+                        .running()
+                        .filter(it -> it.slot().equals(run.slot()) && it.attempt() == run.attempt())
+                        .isPresent();
+    }
+}

@@ -1,0 +1,78 @@
+package io.mandate.election.internal.jobs.driver;
+
+import io.mandate.election.internal.PartitionName;
+import io.mandate.election.internal.elections.candidate.ElectionOptions;
+import io.mandate.election.internal.elections.queue.Names;
+import io.mandate.election.internal.jobs.machine.JobSpec;
+import io.mandate.election.internal.jobs.rules.JobPolicy;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The settings of a schedule, validated.
+ *
+ * @param timeLimit of one run; empty for none
+ * @param initialDelay counts from when {@code ready} has completed
+ * @param partitions 1 for a job without partitions, and for a single partition
+ * @param dropsLateSlots whether a new leader with {@code MissedRuns.SKIP} skips every slot that is already due, as
+ *     release 0.0.2 did
+ */
+public record ScheduleSettings(
+        JobKeys keys,
+        JobPolicy policy,
+        Optional<Duration> timeLimit,
+        Duration initialDelay,
+        CompletionStage<?> ready,
+        boolean enabled,
+        boolean spread,
+        int partitions,
+        boolean dropsLateSlots) {
+    private static final Duration TIME_LIMIT_MIN = Duration.ofMillis(1);
+
+    public ScheduleSettings {
+        timeLimit.ifPresent(limit -> ElectionOptions.requireDuration("a time limit", limit, TIME_LIMIT_MIN));
+        ElectionOptions.requireDuration("an initial delay", initialDelay, Duration.ZERO);
+        if (spread && keys.name().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "a schedule of election " + keys.election() + " is spread, and has no name: give it one");
+        }
+        PartitionName last = new PartitionName(keys.name(), Math.max(0, partitions - 1), partitions);
+        if (partitions > 1) {
+            if (keys.name().isEmpty() || PartitionName.of(keys.name()).count() > 1) {
+                throw new IllegalArgumentException("a schedule of election " + keys.election() + " has partitions, so"
+                        + " it needs a name, other than one like bill~3of16");
+            }
+            Names.requireElection(new JobKeys(keys.election(), last.text()).spreadElection());
+        }
+    }
+
+    String name() {
+        return keys.name();
+    }
+
+    /** Returns the settings of one partition, which is opened when the whole job is ready. */
+    ScheduleSettings ofPartition(int index) {
+        return new ScheduleSettings(
+                new JobKeys(keys.election(), new PartitionName(name(), index, partitions).text()),
+                policy,
+                timeLimit,
+                Duration.ZERO,
+                CompletableFuture.completedFuture(true),
+                true,
+                true,
+                1,
+                false);
+    }
+
+    JobSpec spec() {
+        return new JobSpec(name(), keys.record(), keys.slot(), policy, initialDelay, enabled, spread, dropsLateSlots);
+    }
+
+    /** Whether the schedule campaigns from its start on. */
+    boolean isReadyAtOnce() {
+        CompletableFuture<?> now = ready.toCompletableFuture();
+        return enabled && initialDelay.isZero() && now.isDone() && !now.isCompletedExceptionally();
+    }
+}

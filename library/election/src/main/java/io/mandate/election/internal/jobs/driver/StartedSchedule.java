@@ -1,0 +1,21 @@
+package io.mandate.election.internal.jobs.driver;
+
+import io.mandate.election.ScheduleHealth;
+import java.util.concurrent.CompletableFuture;
+
+/** The implementation behind a public {@code LeaderSchedule}, which describes the methods. Thread-safe. */
+public interface StartedSchedule {
+    String name();
+
+    ScheduleHealth health();
+
+    CompletableFuture<Void> closeAsync();
+
+    /**
+     * Returns unless the work of this candidate calls it.
+     *
+     * @param call the call that would wait, for the message
+     * @throws IllegalStateException if the work of this candidate calls it
+     */
+    void requireOtherThread(String call);
+}

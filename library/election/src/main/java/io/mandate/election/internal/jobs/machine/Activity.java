@@ -1,0 +1,36 @@
+package io.mandate.election.internal.jobs.machine;
+
+/**
+ * A summary of a job's state, such as idle, running or stuck. {@link HandOver} uses it to decide whether the candidate
+ * can give up its term without cutting off a run.
+ */
+enum Activity {
+    /** The job waits: for its start, for a term, for its next slot, or for a store that has failed. */
+    IDLE,
+    /** The candidate follows, and the leader leaves this job overdue. */
+    REQUESTING_HAND_OVER,
+    /** The job reads or updates its records, and does not know yet which slots are due. */
+    READING,
+    /** A run of this term is being claimed, executed or recorded. */
+    RUNNING,
+    /** A run of this term ignores its interruption. */
+    STUCK,
+    /** A run has outlasted its term, and was interrupted. */
+    LATE,
+    /** A run has outlasted its term, and ignores its interruption. */
+    LATE_AND_STUCK;
+
+    boolean runsInTerm() {
+        return this == RUNNING || this == STUCK;
+    }
+
+    /** Whether the next term must wait for this job. A stuck run of an earlier term blocks only its own job. */
+    boolean keepsTerm() {
+        return runsInTerm() || this == LATE;
+    }
+
+    /** Whether the job cannot be stopped yet. */
+    boolean hasRun() {
+        return keepsTerm() || this == LATE_AND_STUCK;
+    }
+}

@@ -1,0 +1,297 @@
+package io.mandate.election.internal.jobs.machine;
+
+import io.mandate.election.internal.jobs.machine.JobState.Beginning;
+import io.mandate.election.internal.jobs.machine.JobState.Claiming;
+import io.mandate.election.internal.jobs.machine.JobState.Deferred;
+import io.mandate.election.internal.jobs.machine.JobState.Delayed;
+import io.mandate.election.internal.jobs.machine.JobState.Following;
+import io.mandate.election.internal.jobs.machine.JobState.Follows;
+import io.mandate.election.internal.jobs.machine.JobState.Held;
+import io.mandate.election.internal.jobs.machine.JobState.Late;
+import io.mandate.election.internal.jobs.machine.JobState.Reads;
+import io.mandate.election.internal.jobs.machine.JobState.Retired;
+import io.mandate.election.internal.jobs.machine.JobState.Running;
+import io.mandate.election.internal.jobs.machine.JobState.Runs;
+import io.mandate.election.internal.jobs.machine.JobState.Timed;
+import io.mandate.election.internal.jobs.machine.JobState.Unready;
+import io.mandate.election.internal.jobs.machine.JobState.Waiting;
+import io.mandate.election.internal.jobs.machine.JobState.Yielding;
+import io.mandate.election.internal.jobs.rules.JobRules;
+import io.mandate.election.internal.time.Moment;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One scheduled job within the {@link JobsMachine}, from its start until it is closed. It holds the job's
+ * {@link JobState}, and delegates each event to {@link Leader} while the candidate leads, and to {@link Follower}
+ * otherwise.
+ */
+final class Job {
+    final JobSpec spec;
+    final Records records;
+
+    /** The number of the last {@link Sweep} in which it was this job's turn. */
+    long lastTurn;
+
+    private final JobRules rules;
+    private final Step step;
+    private final Predicate<Instant> mayBegin;
+    private final Follower follower;
+    private JobState state = new Unready();
+
+    /** Null without a term. It stays until a run that outlasts its term has returned. */
+    private @Nullable Leader leader;
+
+    private boolean closing;
+    private boolean drains;
+    private Activity activity = Activity.IDLE;
+    private @Nullable Moment wakeAt;
+
+    /** When the run of a closing job is interrupted. */
+    private @Nullable Moment drainAt;
+
+    Job(JobSpec spec, Step step, Predicate<Instant> mayBegin) {
+        this.spec = spec;
+        this.step = step;
+        this.mayBegin = due -> !closing && mayBegin.test(due);
+        this.rules = new JobRules(spec.policy());
+        this.records = new Records(spec, rules, step);
+        this.follower = new Follower(records, rules, step);
+    }
+
+    JobState state() {
+        return state;
+    }
+
+    private void enter(JobState next) {
+        Transitions.require(state, next);
+        state = next;
+    }
+
+    private Leader leader() {
+        return Objects.requireNonNull(leader, "only a leader has this state");
+    }
+
+    void ready() {
+        if (state instanceof Unready) {
+            enter(new Delayed(step.after(spec.initialDelay())));
+        }
+    }
+
+    void start(@Nullable JobTerm term) {
+        records.start();
+        takeRole(term);
+        step.add(new JobsEffect.Campaign());
+    }
+
+    /** @param term null if the last one has ended */
+    void termChanged(@Nullable JobTerm term) {
+        if (state instanceof Running running) {
+            step.add(new JobsEffect.Interrupt(spec.name(), true));
+            enter(new Late(running.run().slot(), running.isStuck()));
+        } else if (state instanceof Late && term == null) {
+            step.add(new JobsEffect.Interrupt(spec.name(), true));
+        } else if (hasStarted() && !(state instanceof Late)) {
+            takeRole(term);
+        }
+    }
+
+    /** As {@link #termChanged} for a job that rests as a follower, but the job is taken only after a pause. */
+    void defer(JobTerm term, Duration pause) {
+        leader = new Leader(spec, term, records, rules, step, mayBegin);
+        records.setOutdated(false);
+        enter(new Deferred(step.after(pause)));
+    }
+
+    /** Whether the job, as a follower, has seen nothing that is due by this time. */
+    boolean followsUntil(Moment time) {
+        return !closing && state instanceof Following && restsBeyond(time);
+    }
+
+    private void takeRole(@Nullable JobTerm term) {
+        records.abandon();
+        records.setOutdated(false);
+        leader = term == null ? null : new Leader(spec, term, records, rules, step, mayBegin);
+        if (closing) {
+            retire();
+        } else {
+            enter(leader == null ? follower.begin() : leader.read());
+        }
+    }
+
+    /** @param answer empty if the request goes on, or has failed */
+    void answered(Optional<Records.Answer> answer) {
+        if (answer.isPresent()) {
+            enter(
+                    state instanceof Follows follows
+                            ? follower.answered(follows, answer.get())
+                            : leader().answered(state, answer.get()));
+        } else if (records.retryAt() != null && isClaiming()) {
+            enter(leader().claimFailed((Runs) state));
+        }
+    }
+
+    /** Returns when the state's timer or the next try of a request is due. */
+    @Nullable
+    Moment wakeAt() {
+        return wakeAt;
+    }
+
+    void woke(@Nullable JobTerm term) {
+        if (state instanceof Delayed) {
+            start(term);
+        } else if (state instanceof Following following) {
+            enter(follower.poll(following));
+        } else if (state instanceof Yielding || state instanceof Deferred) {
+            enter(leader().read());
+        } else if (state instanceof Waiting waiting) {
+            enter(leader().woke(waiting));
+        } else {
+            records.retry();
+        }
+    }
+
+    void changed() {
+        records.setOutdated(true);
+        if (state instanceof Waiting) {
+            enter(leader().refresh());
+        } else if (state instanceof Following following) {
+            enter(follower.poll(following));
+        }
+    }
+
+    /** Null unless the job waits for a time, and for nothing else. */
+    @Nullable
+    Moment restsUntil() {
+        return state instanceof Waiting || state instanceof Following ? wakeAt : null;
+    }
+
+    /** Whether the job, if left alone, may send no request by this time. */
+    boolean restsBeyond(Moment time) {
+        Moment until = restsUntil();
+        return until != null && (until.nanosSince(time) > 0 || (state instanceof Waiting waiting && waiting.paused()));
+    }
+
+    boolean mayResume() {
+        return state instanceof Held held && !step.termIsOver() && mayBegin.test(held.due());
+    }
+
+    void resume() {
+        enter(leader().read());
+    }
+
+    void stuck() {
+        enter(
+                state instanceof Running running
+                        ? new Running(running.due(), running.run(), true)
+                        : new Late(((Late) state).slot(), true));
+    }
+
+    void returned(JobsEvent.Returned work, @Nullable JobTerm term) {
+        if (state instanceof Running running && !work.isLate()) {
+            enter(leader().returned(running, work));
+        } else {
+            leader().returnedLate(work);
+            takeRole(term);
+        }
+    }
+
+    /**
+     * Begins no other run. The job stops when it has none.
+     *
+     * @param drainTimeout null if the present run may take any time
+     */
+    void close(@Nullable Duration drainTimeout) {
+        if (drainTimeout != null && !drains && activity().hasRun()) {
+            drainAt = step.after(drainTimeout);
+        } else if (!hasStarted()) {
+            retire();
+        }
+        closing = true;
+        drains |= drainTimeout != null;
+    }
+
+    @Nullable
+    Moment drainAt() {
+        return drainAt;
+    }
+
+    /** Interrupts the work. Returns true if it gives up a claim or a record instead, which leaves a run cut off. */
+    boolean drainOverdue() {
+        if (step.isDue(drainAt)) {
+            drainAt = null;
+        }
+        if (state instanceof Running || state instanceof Late) {
+            step.add(new JobsEffect.Interrupt(spec.name(), false));
+        } else if (activity().hasRun()) {
+            retire();
+            return true;
+        }
+        return false;
+    }
+
+    void termReleased() {
+        if (leader != null && !(state instanceof Late)) {
+            retire();
+        }
+    }
+
+    void retire() {
+        records.abandon();
+        enter(new Retired());
+    }
+
+    boolean hasStarted() {
+        return !(state instanceof Unready || state instanceof Delayed);
+    }
+
+    boolean isClosing() {
+        return closing;
+    }
+
+    private boolean isClaiming() {
+        return state instanceof Beginning || state instanceof Claiming;
+    }
+
+    /** Caches the activity and the next wake-up, which each tick reads from all jobs. Called after every change. */
+    void summarize() {
+        activity = activityOfState();
+        wakeAt = state instanceof Timed timed ? timed.wakeAt() : records.retryAt();
+    }
+
+    Activity activity() {
+        return activity;
+    }
+
+    /** A read or claim that is waiting for a retry counts as idle, so that it does not delay a hand-over. */
+    private Activity activityOfState() {
+        boolean hasFailed = records.retryAt() != null;
+        if (state instanceof Follows follows && follows.overdue().requestsHandOver()) {
+            return Activity.REQUESTING_HAND_OVER;
+        } else if (state instanceof Reads && !hasFailed) {
+            return Activity.READING;
+        } else if (state instanceof Runs && !(hasFailed && isClaiming())) {
+            return state instanceof Running running && running.isStuck() ? Activity.STUCK : Activity.RUNNING;
+        } else if (state instanceof Late late) {
+            return late.isStuck() ? Activity.LATE_AND_STUCK : Activity.LATE;
+        }
+        return Activity.IDLE;
+    }
+
+    /** Whether the job may still have to finish a run that was due by this time. */
+    boolean owes(Instant time) {
+        return activity() == Activity.READING
+                || (activity().runsInTerm() && !((Runs) state).due().isAfter(time));
+    }
+
+    JobHealth health() {
+        return leader == null
+                ? JobHealth.beforeTerm(spec, step.election, hasStarted())
+                : new LeaderHealth(state, leader.isMine() ? records.job() : Optional.empty(), step.election)
+                        .with(records.failedUntil());
+    }
+}

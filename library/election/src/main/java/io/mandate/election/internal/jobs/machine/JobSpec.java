@@ -1,0 +1,21 @@
+package io.mandate.election.internal.jobs.machine;
+
+import io.mandate.election.internal.jobs.rules.JobPolicy;
+import java.time.Duration;
+
+/**
+ * The settings and store keys of a scheduled job that the {@link JobsMachine} needs.
+ *
+ * @param spread whether the job has an election of its own
+ * @param dropsLateSlots whether a new leader with {@code MissedRuns.SKIP} skips every slot that is already due, as
+ *     release 0.0.2 did
+ */
+public record JobSpec(
+        String name,
+        String recordKey,
+        String slotKey,
+        JobPolicy policy,
+        Duration initialDelay,
+        boolean enabled,
+        boolean spread,
+        boolean dropsLateSlots) {}

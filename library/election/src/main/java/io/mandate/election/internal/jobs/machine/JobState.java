@@ -1,0 +1,102 @@
+package io.mandate.election.internal.jobs.machine;
+
+import io.mandate.election.JobRun;
+import io.mandate.election.internal.jobs.rules.Attempts.Obstacle;
+import io.mandate.election.internal.jobs.stored.Control;
+import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.internal.jobs.stored.SlotRecord;
+import io.mandate.election.internal.time.Moment;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The states of one scheduled job in the {@link JobsMachine}. In each state the job waits for one thing: an answer of
+ * the store, a timer, the return of its work, or a change of leadership. {@code Transitions} lists the legal
+ * transitions.
+ */
+sealed interface JobState {
+    /** A state with a timer. */
+    sealed interface Timed extends JobState {
+        Moment wakeAt();
+    }
+
+    /** A state of a {@code Follower}. */
+    sealed interface Follows extends JobState {
+        Overdue overdue();
+    }
+
+    /** A state in which a leader reads or writes the records, and has no run. */
+    sealed interface Reads extends JobState {}
+
+    /** A state with a run of the present term. */
+    sealed interface Runs extends JobState {
+        /** When the run became due. */
+        Instant due();
+
+        JobRun run();
+    }
+
+    /** What a follower has seen of an overdue job. All of it stays the same unless a leader attends to the job. */
+    record Sight(Optional<JobRecord> job, Optional<SlotRecord> slot, long leader, boolean held) {}
+
+    /** Since when a follower has seen the same {@link Sight} of an overdue job, and whether it requests a hand-over. */
+    record Overdue(@Nullable Sight sight, Moment since, boolean requestsHandOver) {}
+
+    record Unready() implements JobState {}
+
+    record Delayed(Moment wakeAt) implements Timed {}
+
+    record Following(Overdue overdue, Moment wakeAt) implements Follows, Timed {}
+
+    record Polling(Overdue overdue, Optional<SlotRecord> before) implements Follows {}
+
+    record Registering(Overdue overdue) implements Follows {}
+
+    /** Without a slot that is due, the job only waits for a leader to adopt this candidate's schedule. */
+    record FindingLeader(Overdue overdue, JobRecord job, Optional<Instant> due) implements Follows {}
+
+    record FindingHolder(Overdue overdue, JobRecord job, Optional<Instant> due, long leader) implements Follows {}
+
+    /** A term has begun, and the job lets those that are due use the store first. */
+    record Deferred(Moment wakeAt) implements Timed {}
+
+    record Reading() implements Reads {}
+
+    /** A term of another election has taken the job, which is spread on some candidates and not on others. */
+    record CheckingHolder() implements Reads {}
+
+    record Yielding(String election, Moment wakeAt) implements Timed {}
+
+    record Taking(Instant decidedAt) implements Reads {}
+
+    record Waiting(Instant until, Moment wakeAt, boolean paused) implements Timed {}
+
+    record Refreshing() implements Reads {}
+
+    record Noting(JobRecord changed, Control before, Instant decidedAt) implements Reads {}
+
+    /** A run is due, but the candidate hands over, or the job is being closed. */
+    record Held(Instant due) implements JobState {}
+
+    record Beginning(Instant due, JobRun run) implements Runs {}
+
+    record Claiming(Instant due, JobRun run) implements Runs {}
+
+    record Running(Instant due, JobRun run, boolean isStuck) implements Runs {}
+
+    /** The jitter of the pause before a retry is drawn once, for all tries of the write. */
+    record RecordingEnd(Instant due, JobRun run, boolean isExtra, boolean hasAdvanced, Obstacle obstacle, double jitter)
+            implements Runs {}
+
+    record RecordingSlot(Instant due, JobRun run) implements Runs {}
+
+    /** The slot record keeps the claim without an end, as after a crash. */
+    record RecordingCutOff(Instant due, JobRun run, boolean hasBegun, Instant end) implements Runs {}
+
+    /** The term is over, and the work has not returned. */
+    record Late(Instant slot, boolean isStuck) implements JobState {}
+
+    /** The job sends no more requests in this term. */
+    record Retired() implements JobState {}
+}

@@ -1,0 +1,208 @@
+package io.mandate.election.internal.jobs.machine;
+
+import io.mandate.election.JobRun;
+import io.mandate.election.internal.Refusal;
+import io.mandate.election.internal.jobs.rules.JobStep;
+import io.mandate.election.internal.time.Moment;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** What the driver of a {@link JobsMachine} has to do, in the given order. */
+public sealed interface JobsEffect {
+    /** Calls the handler's method of this effect. */
+    void accept(Handler handler);
+
+    /** One method for each effect, so that a new one does not compile until it is handled. */
+    interface Handler {
+        void read(Read effect);
+
+        void write(Write effect);
+
+        void findLeader(FindLeader effect);
+
+        void offer(Offer effect);
+
+        void writeListing(WriteListing effect);
+
+        void touchListing(TouchListing effect);
+
+        void readListings(ReadListings effect);
+
+        void startWork(StartWork effect);
+
+        void interrupt(Interrupt effect);
+
+        void report(Report effect);
+
+        void show(Show effect);
+
+        void stop(Stop effect);
+
+        void campaign(Campaign effect);
+
+        void requestHandOver(RequestHandOver effect);
+
+        void endTerm(EndTerm effect);
+
+        void resign(Resign effect);
+
+        void release(Release effect);
+
+        void rethrow(Rethrow effect);
+
+        void wakeAt(WakeAt effect);
+    }
+
+    /** Read a record. */
+    record Read(String job, long attempt, String key) implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.read(this);
+        }
+    }
+
+    /** Write a record by compare-and-set. */
+    record Write(String job, long attempt, String key, long version, String value) implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.write(this);
+        }
+    }
+
+    /** Read the token of an election's first candidate. */
+    record FindLeader(String job, long attempt, String election) implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.findLeader(this);
+        }
+    }
+
+    /** Try once to write the job's record, and report its skipped slots on success. Nothing waits for the answer. */
+    record Offer(String job, long version, String value, JobStep.Note note) implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.offer(this);
+        }
+    }
+
+    /** Create the key by which operators find the job. */
+    record WriteListing(String job) implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.writeListing(this);
+        }
+    }
+
+    /** Write the job's listing again, so that the other candidates read its record. */
+    record TouchListing(String job) implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.touchListing(this);
+        }
+    }
+
+    /** Read the listings of all jobs, and send {@link JobsEvent.Changed} for each that has changed. */
+    record ReadListings() implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.readListings(this);
+        }
+    }
+
+    /** Run the job's work in the present term, and report it if it keeps the next slot from running. */
+    record StartWork(String job, JobRun run, boolean isExtra, Optional<Duration> overrunAfter) implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.startWork(this);
+        }
+    }
+
+    /** Interrupt the work, because its term is over or else because the drain timeout has passed. */
+    record Interrupt(String job, boolean isLate) implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.interrupt(this);
+        }
+    }
+
+    /** Tell the log and the monitors. */
+    record Report(String job, Consumer<JobLog> line) implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.report(this);
+        }
+    }
+
+    /** Publish the job's health to other threads. */
+    record Show(String job, JobHealth health) implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.show(this);
+        }
+    }
+
+    /** The job is closed, and has no run. */
+    record Stop(String job) implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.stop(this);
+        }
+    }
+
+    /** A job needs terms from now on. */
+    record Campaign() implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.campaign(this);
+        }
+    }
+
+    /** Make or withdraw a hand-over request to the leader. */
+    record RequestHandOver(boolean asks) implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.requestHandOver(this);
+        }
+    }
+
+    /** A job's record shows a later term, so end the present one. */
+    record EndTerm(Optional<Refusal> refusal) implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.endTerm(this);
+        }
+    }
+
+    /** Give up the term for another candidate. */
+    record Resign() implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.resign(this);
+        }
+    }
+
+    /** No work keeps the term any more. */
+    record Release() implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.release(this);
+        }
+    }
+
+    /** A job has failed by a defect, and rests until the term changes. Throw that to the loop's supervisor. */
+    record Rethrow(Throwable defect) implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.rethrow(this);
+        }
+    }
+
+    /** Send a tick then, instead of the one planned before. */
+    record WakeAt(Moment when) implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.wakeAt(this);
+        }
+    }
+}

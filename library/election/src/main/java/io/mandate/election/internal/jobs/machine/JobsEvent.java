@@ -1,0 +1,205 @@
+package io.mandate.election.internal.jobs.machine;
+
+import io.mandate.election.JobRun;
+import io.mandate.election.internal.Refusal;
+import io.mandate.election.store.Entry;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An input of the {@link JobsMachine}: a change of leadership, a call of the application, an answer of the store, the
+ * end of a run, or a timer. An answer carries the attempt number of its request, so that answers to abandoned requests
+ * are ignored.
+ */
+public sealed interface JobsEvent {
+    /** Calls the handler's method of this event. */
+    void accept(Handler handler);
+
+    /** One method for each event, so that a new one does not compile until it is handled. */
+    interface Handler {
+        void termBegan(TermBegan event);
+
+        void outranked(Outranked event);
+
+        void askedToFinish(AskedToFinish event);
+
+        void drainOverdue(DrainOverdue event);
+
+        void termEnded(TermEnded event);
+
+        void termWorkChanged(TermWorkChanged event);
+
+        void opened(Opened event);
+
+        void ready(Ready event);
+
+        void closing(Closing event);
+
+        void changed(Changed event);
+
+        void answered(Answered event);
+
+        void leaderFound(LeaderFound event);
+
+        void failed(Failed event);
+
+        void listingFailed(ListingFailed event);
+
+        void stuck(Stuck event);
+
+        void returned(Returned event);
+
+        void tick(Tick event);
+    }
+
+    /** The candidate leads. */
+    record TermBegan(JobTerm term) implements JobsEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.termBegan(this);
+        }
+    }
+
+    /** A candidate that requests a hand-over, or has a larger weight, has come or gone. */
+    record Outranked(boolean outranked) implements JobsEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.outranked(this);
+        }
+    }
+
+    /** The candidate resigns, and waits for its work. */
+    record AskedToFinish() implements JobsEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.askedToFinish(this);
+        }
+    }
+
+    /** The work has not returned within the drain timeout. */
+    record DrainOverdue() implements JobsEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.drainOverdue(this);
+        }
+    }
+
+    /** The candidate leads no more. */
+    record TermEnded() implements JobsEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.termEnded(this);
+        }
+    }
+
+    /** The work that was given to {@code Election.runInEveryTerm} has begun or returned. */
+    record TermWorkChanged(boolean running) implements JobsEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.termWorkChanged(this);
+        }
+    }
+
+    /** The application has started a job. */
+    record Opened(JobSpec spec, boolean isReady) implements JobsEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.opened(this);
+        }
+    }
+
+    /** What the job had to wait for has happened, and its initial delay begins. */
+    record Ready(String job) implements JobsEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.ready(this);
+        }
+    }
+
+    /**
+     * The application closes a job.
+     *
+     * @param drains whether a run is interrupted after the drain timeout
+     */
+    record Closing(String job, boolean drains) implements JobsEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.closing(this);
+        }
+    }
+
+    /** An operator may have changed the job's record. */
+    record Changed(String job) implements JobsEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.changed(this);
+        }
+    }
+
+    /** The store has answered a read or a write with the key's current entry, if it has one. */
+    record Answered(String job, long attempt, Optional<Entry> entry) implements JobsEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.answered(this);
+        }
+    }
+
+    /** The token of an election's first candidate; 0 if there is none. */
+    record LeaderFound(String job, long attempt, long token) implements JobsEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.leaderFound(this);
+        }
+    }
+
+    /** A request has failed, and may have taken effect. */
+    record Failed(String job, long attempt, Throwable cause) implements JobsEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.failed(this);
+        }
+    }
+
+    /** The write of the key that lists the job has failed, so that key may not exist. */
+    record ListingFailed(String job) implements JobsEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.listingFailed(this);
+        }
+    }
+
+    /** The work ignores its interruption. */
+    record Stuck(String job) implements JobsEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.stuck(this);
+        }
+    }
+
+    /**
+     * The work has returned. {@code hasAdvanced} is true if it has committed a new piece, {@code isLate} is true if its
+     * term had already ended, and {@code refusal} is a guard's latest refusal of a write in that term.
+     */
+    record Returned(
+            String job,
+            JobRun run,
+            @Nullable Throwable thrown,
+            boolean hasBegun,
+            boolean hasAdvanced,
+            boolean isLate,
+            Optional<Refusal> refusal)
+            implements JobsEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.returned(this);
+        }
+    }
+
+    /** Time has passed. */
+    record Tick() implements JobsEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.tick(this);
+        }
+    }
+}

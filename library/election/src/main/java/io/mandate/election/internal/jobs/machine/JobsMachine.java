@@ -1,0 +1,299 @@
+package io.mandate.election.internal.jobs.machine;
+
+import io.mandate.election.internal.time.Moment;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine that schedules all jobs of one candidate. Pure: events in, effects out, no clock, thread or store
+ * of its own. Confined to one thread at a time.
+ *
+ * <p>Each {@link Job} has a {@link JobState}, which changes as {@link Transitions} lists. In a term its {@link Leader}
+ * runs the slots, and otherwise its {@link Follower} watches them. The {@link HandOver} and the {@link Sweep} read
+ * those states.
+ *
+ * <p>Decisions that depend on all jobs, such as releasing the term, are deferred to an immediate tick. Many jobs that
+ * end together then need only one pass, and closing a job and starting its replacement does not end the term.
+ */
+public final class JobsMachine {
+    /** When a term begins, the jobs that may be due within this time have the store to themselves for a moment. */
+    private static final Duration DUE_SOON = Duration.ofSeconds(15);
+
+    private static final Duration HEAD_START = Duration.ofMillis(500);
+
+    /** The open jobs by name, in the order of their opening. */
+    private final Map<String, Job> jobs = new LinkedHashMap<>();
+
+    private final Events events = new Events();
+    private final Step step;
+    private final HandOver handOver;
+    private final Sweep sweep;
+    private final Duration drainTimeout;
+    private @Nullable JobTerm term;
+    private boolean termWorkRuns;
+    private boolean requestsHandOver;
+    private boolean unsettled;
+
+    /** The tick that was asked for. Nothing is due before it. */
+    private @Nullable Moment wakeAt;
+
+    public JobsMachine(String election, Duration ttl, Duration drainTimeout, RandomGenerator random) {
+        this.step = new Step(election, ttl, random);
+        this.handOver = new HandOver(jobs.values(), step);
+        this.sweep = new Sweep(jobs.values(), step);
+        this.drainTimeout = drainTimeout;
+    }
+
+    /**
+     * Returns the effects of an event at this moment.
+     *
+     * @param termIsOver by the clocks or by a guard, of which the event may still be on its way
+     */
+    public List<JobsEffect> on(JobsEvent event, Moment now, boolean termIsOver) {
+        List<JobsEffect> effects = step.begin(now, termIsOver);
+        if (event instanceof JobsEvent.Tick) {
+            wakeAt = null;
+        }
+        Moment planned = wakeAt;
+        event.accept(events);
+        wakeBy(unsettled ? now : handOver.wakeAt());
+        wakeBy(sweep.plan());
+        if (wakeAt != null && !wakeAt.equals(planned)) {
+            effects.add(new JobsEffect.WakeAt(wakeAt));
+        }
+        return effects;
+    }
+
+    /** Returns whether the candidate has a term from which it has not resigned. */
+    public boolean keepsLeading() {
+        return handOver.keepsLeading();
+    }
+
+    /** Returns whether the candidate has to campaign for a job. */
+    public boolean needsTerms() {
+        return jobs.values().stream().anyMatch(job -> job.hasStarted() && !job.isClosing());
+    }
+
+    /** Returns whether a run is being claimed, executed or recorded, in this term or an earlier one. */
+    public boolean hasRun() {
+        return handOver.any(Activity::hasRun);
+    }
+
+    Optional<JobState> stateOf(String job) {
+        return Optional.ofNullable(jobs.get(job)).map(Job::state);
+    }
+
+    private void wakeBy(@Nullable Moment when) {
+        if (when != null && (wakeAt == null || when.nanosSince(wakeAt) < 0)) {
+            wakeAt = when;
+        }
+    }
+
+    /**
+     * Applies a transition to a job, and asks for a tick if a hand-over or a close may be waiting for the change.
+     * Beginning to read needs no tick: it ends no wait, and the job may finish storing its skipped slots.
+     */
+    private void change(@Nullable Job job, Consumer<Job> transition) {
+        if (job == null) {
+            return;
+        }
+        Activity before = job.activity();
+        try {
+            transition.accept(job);
+        } catch (RuntimeException | Error defect) {
+            // The other jobs of this event count on their effects.
+            job.retire();
+            step.add(new JobsEffect.Rethrow(defect));
+        }
+        job.summarize();
+        boolean isAwaited = !handOver.isAtRest() || job.isClosing() || requestsHandOver;
+        unsettled |= isAwaited && job.activity() != before && job.activity() != Activity.READING;
+        step.add(new JobsEffect.Show(job.spec.name(), job.health()));
+        wakeBy(job.wakeAt());
+    }
+
+    private void changeAll(Consumer<Job> transition) {
+        jobs.values().forEach(job -> change(job, transition));
+    }
+
+    /** Taking a job is a write. A run that the last leader has left must not wait behind hundreds of those. */
+    private void takeJobs(JobTerm begun) {
+        Moment soon = step.after(DUE_SOON);
+        boolean anyIsDue = jobs.values().stream().anyMatch(job -> job.hasStarted() && !job.followsUntil(soon));
+        changeAll(job -> {
+            if (anyIsDue && job.followsUntil(soon)) {
+                job.defer(begun, HEAD_START);
+            } else {
+                job.termChanged(begun);
+            }
+        });
+    }
+
+    private List<Job> jobsThat(Predicate<Job> wanted) {
+        return jobs.values().stream().filter(wanted).toList();
+    }
+
+    private @Nullable Job awaiting(String name, long attempt) {
+        Job job = jobs.get(name);
+        return job != null && job.records.awaits(attempt) ? job : null;
+    }
+
+    private void drain(Job job) {
+        if (job.drainOverdue()) {
+            // To the other candidates the run seems to be under way for as long as this term lasts.
+            handOver.outranked(true);
+        }
+    }
+
+    private void settle() {
+        unsettled = false;
+        for (Job closed : jobsThat(job -> job.isClosing() && !job.activity().hasRun())) {
+            jobs.remove(closed.spec.name());
+            step.add(new JobsEffect.Stop(closed.spec.name()));
+        }
+        if (handOver.advance(termWorkRuns)) {
+            changeAll(Job::termReleased);
+            step.add(new JobsEffect.Release());
+        }
+        jobsThat(Job::mayResume).forEach(held -> change(held, Job::resume));
+        if (requestsHandOver != handOver.any(Activity.REQUESTING_HAND_OVER::equals)) {
+            requestsHandOver = !requestsHandOver;
+            step.add(new JobsEffect.RequestHandOver(requestsHandOver));
+        }
+    }
+
+    private final class Events implements JobsEvent.Handler {
+        @Override
+        public void termBegan(JobsEvent.TermBegan event) {
+            handOver.termBegan();
+            sweep.termChanged(true);
+            term = event.term();
+            takeJobs(event.term());
+            unsettled = true;
+        }
+
+        @Override
+        public void outranked(JobsEvent.Outranked event) {
+            handOver.outranked(event.outranked());
+            unsettled = true;
+        }
+
+        @Override
+        public void askedToFinish(JobsEvent.AskedToFinish event) {
+            handOver.askedToFinish();
+            unsettled = true;
+        }
+
+        @Override
+        public void drainOverdue(JobsEvent.DrainOverdue event) {
+            changeAll(JobsMachine.this::drain);
+        }
+
+        @Override
+        public void termEnded(JobsEvent.TermEnded event) {
+            handOver.termEnded();
+            sweep.termChanged(false);
+            term = null;
+            changeAll(job -> job.termChanged(null));
+            unsettled = true;
+        }
+
+        @Override
+        public void termWorkChanged(JobsEvent.TermWorkChanged event) {
+            termWorkRuns = event.running();
+            unsettled = true;
+        }
+
+        @Override
+        public void opened(JobsEvent.Opened event) {
+            String name = event.spec().name();
+            Job opened = new Job(event.spec(), step, due -> handOver.allows(name, due));
+            jobs.put(name, opened);
+            if (event.isReady()) {
+                change(opened, job -> job.start(term));
+            }
+        }
+
+        @Override
+        public void ready(JobsEvent.Ready event) {
+            change(jobs.get(event.job()), Job::ready);
+        }
+
+        @Override
+        public void closing(JobsEvent.Closing event) {
+            change(jobs.get(event.job()), job -> job.close(event.drains() ? drainTimeout : null));
+            unsettled = true;
+        }
+
+        @Override
+        public void changed(JobsEvent.Changed event) {
+            change(jobs.get(event.job()), Job::changed);
+        }
+
+        @Override
+        public void answered(JobsEvent.Answered event) {
+            change(awaiting(event.job(), event.attempt()), job -> job.answered(job.records.answered(event.entry())));
+        }
+
+        @Override
+        public void leaderFound(JobsEvent.LeaderFound event) {
+            change(
+                    awaiting(event.job(), event.attempt()),
+                    job -> job.answered(Optional.of(job.records.leaderFound(event.token()))));
+        }
+
+        @Override
+        public void failed(JobsEvent.Failed event) {
+            change(awaiting(event.job(), event.attempt()), job -> {
+                job.records.failed(event.cause());
+                job.answered(Optional.empty());
+            });
+        }
+
+        @Override
+        public void listingFailed(JobsEvent.ListingFailed event) {
+            change(jobs.get(event.job()), job -> job.records.listingFailed());
+        }
+
+        @Override
+        public void stuck(JobsEvent.Stuck event) {
+            change(jobs.get(event.job()), Job::stuck);
+        }
+
+        @Override
+        public void returned(JobsEvent.Returned event) {
+            if (!event.isLate()) {
+                handOver.workReturned(event.job());
+            }
+            change(jobs.get(event.job()), job -> job.returned(event, term));
+        }
+
+        @Override
+        public void tick(JobsEvent.Tick event) {
+            for (Job job : jobs.values()) {
+                if (step.isDue(job.wakeAt())) {
+                    change(job, due -> due.woke(term));
+                }
+                if (step.isDue(job.drainAt())) {
+                    change(job, JobsMachine.this::drain);
+                }
+            }
+            sweep.advance().forEach(outdated -> change(outdated, Job::changed));
+            if (unsettled || step.isDue(handOver.wakeAt())) {
+                settle();
+            }
+            wakeAt = null;
+            for (Job job : jobs.values()) {
+                wakeBy(job.wakeAt());
+                wakeBy(job.drainAt());
+            }
+        }
+    }
+}

@@ -1,0 +1,402 @@
+package io.mandate.election.internal.jobs.machine;
+
+import io.mandate.election.JobRun;
+import io.mandate.election.MissedRuns;
+import io.mandate.election.internal.Refusal;
+import io.mandate.election.internal.TermOrigin;
+import io.mandate.election.internal.jobs.machine.JobState.Beginning;
+import io.mandate.election.internal.jobs.machine.JobState.CheckingHolder;
+import io.mandate.election.internal.jobs.machine.JobState.Claiming;
+import io.mandate.election.internal.jobs.machine.JobState.Held;
+import io.mandate.election.internal.jobs.machine.JobState.Noting;
+import io.mandate.election.internal.jobs.machine.JobState.Reading;
+import io.mandate.election.internal.jobs.machine.JobState.RecordingCutOff;
+import io.mandate.election.internal.jobs.machine.JobState.RecordingEnd;
+import io.mandate.election.internal.jobs.machine.JobState.RecordingSlot;
+import io.mandate.election.internal.jobs.machine.JobState.Refreshing;
+import io.mandate.election.internal.jobs.machine.JobState.Retired;
+import io.mandate.election.internal.jobs.machine.JobState.Running;
+import io.mandate.election.internal.jobs.machine.JobState.Runs;
+import io.mandate.election.internal.jobs.machine.JobState.Taking;
+import io.mandate.election.internal.jobs.machine.JobState.Waiting;
+import io.mandate.election.internal.jobs.machine.JobState.Yielding;
+import io.mandate.election.internal.jobs.rules.Attempts;
+import io.mandate.election.internal.jobs.rules.Attempts.Obstacle;
+import io.mandate.election.internal.jobs.rules.JobRules;
+import io.mandate.election.internal.jobs.rules.JobRuns;
+import io.mandate.election.internal.jobs.rules.JobStep;
+import io.mandate.election.internal.jobs.stored.Control;
+import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.internal.jobs.stored.SlotRecord;
+import io.mandate.election.store.StoreException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The transitions of a scheduled job while its candidate leads. The methods follow the life of a slot (one due time of
+ * the job), and each returns the next state.
+ *
+ * <p>A leader first writes its token into the job's record, so no earlier term can write there any more. Then it does
+ * what {@link JobRules#step} says. A run takes four compare-and-set writes. The first marks the run as begun in the
+ * {@link JobRecord}, and fails if an operator has paused the job. The second claims the slot in the {@link SlotRecord},
+ * which only one leader of any release can do. After the work, two more record the end in both records, in the same
+ * order. If another term has written in between, the leader reads both again.
+ *
+ * <p>A run on an operator's behalf also begins while the job is paused, and writes only the job's record.
+ *
+ * @param mayBegin whether the hand-over allows a run that became due at a time
+ */
+record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step step, Predicate<Instant> mayBegin) {
+    /** How often to check whether the term of another election still has the job. */
+    private static final Duration OTHER_HOLDER_POLL = Duration.ofSeconds(2);
+
+    /** A change of the job's record is made again if an operator has written first. */
+    JobState answered(JobState state, Records.Answer answer) {
+        boolean written = answer.written();
+        if (state instanceof Reading) {
+            return checkHolder();
+        } else if (state instanceof CheckingHolder) {
+            return holderChecked(answer.leader());
+        } else if (state instanceof Taking taking) {
+            return written ? taken(taking.decidedAt()) : read();
+        } else if (!isMine()) {
+            return lostJob();
+        } else if (state instanceof Refreshing) {
+            return decide(now());
+        } else if (state instanceof Noting noting) {
+            return written ? decide(noting.decidedAt()) : writeNote(noting);
+        } else if (state instanceof Beginning beginning) {
+            return written ? claim(beginning) : writeBegin(beginning);
+        } else if (state instanceof Claiming claiming) {
+            return written ? claimed(claiming) : lostSlot();
+        } else if (state instanceof RecordingEnd recording) {
+            return written ? endSlot(recording) : writeEnd(recording);
+        } else if (state instanceof RecordingSlot) {
+            return written ? decide(now()) : lostSlot();
+        } else if (state instanceof RecordingCutOff recording) {
+            return written ? decide(now()) : writeCutOff(recording);
+        }
+        throw new AssertionError(state + " has sent no request");
+    }
+
+    // 1. Take the job.
+
+    JobState read() {
+        records.readBoth();
+        return new Reading();
+    }
+
+    private JobState checkHolder() {
+        JobRecord.Holder holder = records.job().map(JobRecord::holder).orElse(null);
+        if (holder == null || holder.token() == 0) {
+            return take();
+        } else if (!holder.election().equals(step.election)) {
+            records.findLeader(holder.election());
+            return new CheckingHolder();
+        } else if (holder.token() <= term.token()) {
+            return take();
+        } else if (TermOrigin.counterOf(term.origin().writer()) == 0) {
+            // Another term helps only if this one has begun without knowing the store's moves.
+            return endTerm(Optional.of(new Refusal(
+                    "job " + spec.name(), term.token(), holder.token(), "a later move", true, StoreException.class)));
+        }
+        records.refuse("a term with the larger token " + holder.token() + " has the job; " + Refusal.REMEDY);
+        return new Reading();
+    }
+
+    /**
+     * After a move, the elections that are to run the jobs have the larger tokens, and a resource that they have
+     * written refuses the others. So a job stays with them through a change of their leader. It is taken before a slot
+     * is too late, because a deployment without guards may have changed the spreading without a move.
+     */
+    private JobState holderChecked(long itsLeader) {
+        JobRecord.Holder holder = stored().holder();
+        Instant tooLate = now().minus(spec.policy().lateTolerance().dividedBy(2));
+        boolean awaitsSuccessor = term.token() != term.origin().creation()
+                && holder.token() > term.token()
+                && rules.dueAt(records.current(), now())
+                        .filter(tooLate::isAfter)
+                        .isEmpty();
+        return itsLeader == holder.token() || awaitsSuccessor
+                ? new Yielding(holder.election(), step.after(OTHER_HOLDER_POLL))
+                : take();
+    }
+
+    private JobState take() {
+        Instant now = now();
+        Optional<SlotRecord> slot = records.slot();
+        slot.ifPresent(claim -> reportIfAhead(claim.slot(), now));
+        records.ownRun.lostFrom(slot).ifPresent(own -> records.report(log -> log.recordRolledBack(own.slot(), slot)));
+        JobRecord found = records.current();
+        JobRecord taken =
+                rules.taken(Attempts.afterStart(found, records.started(), now), step.election, term.token(), now);
+        if (rules.changesSchedule(found)) {
+            records.report(log -> log.scheduleChanged(
+                    found.holder().schedule(), taken.holder().schedule(), now));
+        }
+        records.ownRun.decided(taken);
+        records.write(taken);
+        return new Taking(now);
+    }
+
+    private JobState taken(Instant decidedAt) {
+        Optional<JobStep> first =
+                spec.dropsLateSlots() ? rules.withoutLateSlots(stored(), decidedAt) : Optional.empty();
+        return first.isPresent() ? follow(first.get(), decidedAt) : decide(now());
+    }
+
+    // 2. Wait for a slot, and count those that do not run.
+
+    private JobState decide(Instant at) {
+        JobRecord job = stored();
+        if (step.termIsOver()) {
+            return new Retired();
+        } else if (records.ownRun.isAheadOf(job)) {
+            return read();
+        }
+        records.report(log -> log.found(job));
+        reportIfAhead(job.progress().through(), at);
+        return follow(rules.step(job, at), at);
+    }
+
+    private JobState follow(JobStep next, Instant decidedAt) {
+        return next.match(this::rest, note -> note(note, decidedAt), begin -> begin(begin, decidedAt));
+    }
+
+    private JobState rest(JobStep.Rest rest) {
+        if (records.mayBeOutdated()) {
+            return refresh();
+        }
+        return new Waiting(
+                rest.until(),
+                step.afterRest(Duration.between(now(), rest.until())),
+                stored().control().paused());
+    }
+
+    /** A pause may have ended a moment ago, so the record is read before slots are counted as paused. */
+    JobState woke(Waiting state) {
+        return state.paused() && !(rules.step(stored(), now()) instanceof JobStep.Rest) ? refresh() : decide(now());
+    }
+
+    JobState refresh() {
+        records.setOutdated(false);
+        records.readJob();
+        return new Refreshing();
+    }
+
+    /**
+     * Reports first: a slot that is reported twice does less harm than one that is lost in silence. The next decision
+     * has the same time, or a slow store would make each next slot too late in turn.
+     */
+    private JobState note(JobStep.Note note, Instant decidedAt) {
+        records.report(log -> log.noted(note));
+        records.ownRun.decided(note.changed());
+        return writeNote(new Noting(note.changed(), stored().control(), decidedAt));
+    }
+
+    private JobState writeNote(Noting state) {
+        Control control = stored().control();
+        return writes(
+                        control.equals(state.before())
+                                ? state.changed()
+                                : state.changed().with(control))
+                ? state
+                : decide(state.decidedAt());
+    }
+
+    // 3. Claim the slot.
+
+    private JobState begin(JobStep.Begin begin, Instant decidedAt) {
+        Instant due = begin.slot().isBefore(decidedAt) ? begin.slot() : decidedAt;
+        return mayBegin.test(due)
+                ? writeBegin(new Beginning(due, JobRuns.running(begin, term.candidate(), now())))
+                : new Held(due);
+    }
+
+    private JobState writeBegin(Beginning state) {
+        return writes(JobRules.begun(stored(), state.run())) ? state : claim(state);
+    }
+
+    private JobState claim(Beginning state) {
+        JobRecord job = stored();
+        records.report(log -> log.found(job));
+        if (job.progress().running().isEmpty()) {
+            return decide(now());
+        } else if (job.isExtra(state.run())) {
+            return run(state.due(), state.run());
+        }
+        records.write(slotOf(state.run()));
+        return new Claiming(state.due(), state.run());
+    }
+
+    /** A claim that has failed is not repeated if its run may not begin any more. */
+    JobState claimFailed(Runs state) {
+        if (mayBegin.test(state.due())) {
+            return state;
+        }
+        records.abandon();
+        return new Held(state.due());
+    }
+
+    private JobState claimed(Claiming state) {
+        records.ownRun.began(slotOf(state.run()));
+        return run(state.due(), state.run());
+    }
+
+    // 4. Run the work.
+
+    /** The time that the claim has taken is no part of the run. */
+    private JobState run(Instant due, JobRun claimed) {
+        JobStep.Begin begin = new JobStep.Begin(claimed.slot(), claimed.attempt(), claimed.requested());
+        JobRun run = JobRuns.running(begin, term.candidate(), now());
+        step.add(new JobsEffect.StartWork(spec.name(), run, stored().isExtra(run), rules.overrunAfter(run)));
+        return new Running(due, claimed, false);
+    }
+
+    JobState returned(Running state, JobsEvent.Returned work) {
+        JobRun run = work.run();
+        if (run.result() == JobRun.Result.CUT_OFF) {
+            uncounted(work, run.failure());
+            RecordingCutOff cutOff = new RecordingCutOff(state.due(), run, work.hasBegun(), now());
+            JobStep.Note note = noteOf(cutOff);
+            records.report(log -> log.noted(note));
+            return writeCutOff(cutOff);
+        }
+        Throwable thrown = work.thrown();
+        Optional<Refusal> refusal = work.refusal().filter(last -> thrown != null && last.isKindOf(thrown));
+        JobRun ended = refusal.map(by -> JobRuns.ended(run, run.ended(), run.result(), by.text()))
+                .orElse(run);
+        records.report(log -> log.returned(ended, thrown));
+        boolean isExtra = stored().isExtra(run);
+        if (!isExtra && (refusal.isPresent() || rules.attempts().mayRetry(run))) {
+            // If the term ends before this is stored, the next one must not take the slot for done.
+            records.ownRun.undone();
+        } else if (!isExtra) {
+            records.ownRun.ended(slotOf(ended), ended);
+        }
+        Obstacle obstacle = refusal.isPresent() ? Obstacle.REFUSAL : Obstacle.of(thrown);
+        RecordingEnd end = new RecordingEnd(
+                state.due(), ended, isExtra, work.hasAdvanced(), obstacle, step.random.nextDouble(0.5, 1));
+        noteOf(end).givenUp().ifPresent(slot -> records.report(log -> log.givenUp(slot)));
+        return writeEnd(end);
+    }
+
+    // 5. Record its end.
+
+    private JobStep.Note noteOf(RecordingEnd end) {
+        JobRecord job = end.hasAdvanced() ? Attempts.advanced(stored(), end.run()) : stored();
+        return rules.attempts().returned(job, end.run(), end.obstacle(), end.jitter());
+    }
+
+    private JobState writeEnd(RecordingEnd state) {
+        return stored().progress().running().isPresent() && writes(noteOf(state).changed()) ? state : endSlot(state);
+    }
+
+    private JobState endSlot(RecordingEnd state) {
+        if (state.isExtra()) {
+            return decide(now());
+        }
+        records.write(slotOf(state.run()));
+        return new RecordingSlot(state.due(), state.run());
+    }
+
+    // A run can be cut off, and another term can write.
+
+    private JobStep.Note noteOf(RecordingCutOff cut) {
+        return cut.hasBegun()
+                ? rules.attempts().drained(stored(), cut.run(), cut.end())
+                : rules.attempts().withdrawn(stored(), cut.run(), cut.end());
+    }
+
+    private JobState writeCutOff(RecordingCutOff state) {
+        return stored().progress().running().isPresent() && writes(noteOf(state).changed()) ? state : decide(now());
+    }
+
+    /** The next leader counts the run. This one records what only it knows: a refusal, or that no work began. */
+    void returnedLate(JobsEvent.Returned work) {
+        uncounted(work, "its term is over");
+        if (!work.hasBegun()) {
+            records.offer(rules.attempts().withdrawn(stored(), work.run(), now()));
+        } else if (work.thrown() != null && work.refusal().isPresent()) {
+            String why = work.refusal().get().text();
+            records.report(log -> log.refused(why));
+            if (!stored().isExtra(work.run())) {
+                records.ownRun.undone();
+            }
+            records.offer(rules.attempts().refused(stored(), work.run(), why, now()));
+        }
+    }
+
+    private void uncounted(JobsEvent.Returned work, String why) {
+        JobRun run = work.run();
+        boolean done = work.hasBegun() && work.thrown() == null && run.result() != JobRun.Result.CUT_OFF;
+        if (!done && !stored().isExtra(run) && spec.policy().missedRuns() == MissedRuns.CATCH_UP) {
+            records.ownRun.undone();
+        }
+        records.report(log -> log.returnedUncounted(run, why));
+    }
+
+    boolean isMine() {
+        return holderInThisElection() == term.token();
+    }
+
+    private long holderInThisElection() {
+        return records.job()
+                .map(JobRecord::holder)
+                .filter(holder -> holder.election().equals(step.election))
+                .map(JobRecord.Holder::token)
+                .orElse(0L);
+    }
+
+    private JobState lostJob() {
+        return lostTo(holderInThisElection());
+    }
+
+    /** The slot record does not say of which election its token is. */
+    private JobState lostSlot() {
+        return lostTo(spec.spread() ? 0 : records.slot().orElseThrow().token());
+    }
+
+    /** A late write of an earlier leader counts, and this leader continues after it. */
+    private JobState lostTo(long token) {
+        if (token <= term.token()) {
+            return read();
+        }
+        records.report(log -> log.superseded(term.token(), token));
+        return endTerm(Optional.empty());
+    }
+
+    private JobState endTerm(Optional<Refusal> refusal) {
+        step.add(new JobsEffect.EndTerm(refusal));
+        return new Retired();
+    }
+
+    /** Writes the job's record, or returns false if it has this value already. */
+    private boolean writes(JobRecord changed) {
+        boolean differs = !changed.equals(stored());
+        if (differs) {
+            records.write(changed);
+        }
+        return differs;
+    }
+
+    private void reportIfAhead(Instant stored, Instant now) {
+        if (rules.isAhead(stored, now)) {
+            records.report(log -> log.ahead(stored, now, rules.isBelieved(stored, now)));
+        }
+    }
+
+    private SlotRecord slotOf(JobRun run) {
+        return new SlotRecord(run.slot(), term.token(), run.ended());
+    }
+
+    private JobRecord stored() {
+        return records.job().orElseThrow();
+    }
+
+    private Instant now() {
+        return step.now().wallTime();
+    }
+}

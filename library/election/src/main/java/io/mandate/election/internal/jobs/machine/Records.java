@@ -1,0 +1,304 @@
+package io.mandate.election.internal.jobs.machine;
+
+import io.mandate.election.internal.jobs.rules.JobRules;
+import io.mandate.election.internal.jobs.rules.JobStep;
+import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.internal.jobs.stored.JobRecordText;
+import io.mandate.election.internal.jobs.stored.SlotRecord;
+import io.mandate.election.internal.time.Moment;
+import io.mandate.election.spi.retry.Backoff;
+import io.mandate.election.store.Entry;
+import io.mandate.election.store.StoreException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A job's access to its two records in the store, the {@link JobRecord} and the {@link SlotRecord}. It caches their
+ * last known values and versions, and emits reads and compare-and-set writes as effects. One request is pending at a
+ * time, and is retried with backoff until it is answered or abandoned.
+ */
+final class Records {
+    private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(100), Duration.ofSeconds(5));
+    private static final int FAILURES_FOR_LONGEST_PAUSE = 6;
+
+    private sealed interface Request {}
+
+    private record Read(Stored<?> record, boolean thenSlot) implements Request {}
+
+    private record Write<R>(Stored<R> record, R value, String text) implements Request {
+        /** Also true if an earlier try has taken effect. */
+        boolean isIn(Optional<Entry> entry) {
+            boolean written = entry.isPresent() && entry.get().value().equals(text);
+            if (written) {
+                record.value = value;
+                record.text = text;
+            }
+            record.accept(entry);
+            return written;
+        }
+    }
+
+    private record FindLeader(String election) implements Request {}
+
+    /**
+     * @param attempt 0 between two tries
+     * @param retryAt null until the request has failed
+     */
+    private record Pending(
+            Request request,
+            long attempt,
+            int failures,
+            @Nullable Moment retryAt) {}
+
+    /**
+     * The outcome of a request.
+     *
+     * @param written false if a write has found another value, which these records have now
+     * @param leader the token that a search for a leader has found
+     */
+    record Answer(boolean written, long leader) {}
+
+    /** One key, with the version that the next write expects. */
+    private static final class Stored<R> {
+        final String key;
+        final Function<String, R> parse;
+
+        @Nullable
+        R value;
+
+        String text = "";
+        long version;
+
+        Stored(String key, Function<String, R> parse) {
+            this.key = key;
+            this.parse = parse;
+        }
+
+        void accept(Optional<Entry> entry) {
+            String found = entry.map(Entry::value).orElse("");
+            if (entry.isEmpty() || value == null || !found.equals(text)) {
+                value = entry.map(Entry::value).map(parse).orElse(null);
+            }
+            text = found;
+            version = entry.map(Entry::version).orElse(0L);
+        }
+    }
+
+    final OwnRun ownRun = new OwnRun();
+    private final String name;
+    private final JobRules rules;
+    private final Step step;
+    private final Stored<JobRecord> job;
+    private final Stored<SlotRecord> slot;
+    private @Nullable Pending pending;
+    private boolean listed;
+    private boolean outdated;
+
+    private Instant started = Instant.EPOCH;
+
+    /** As {@link #started}; null once the store has had a record of the job. */
+    private @Nullable Instant since;
+
+    Records(JobSpec spec, JobRules rules, Step step) {
+        this.name = spec.name();
+        this.rules = rules;
+        this.step = step;
+        this.job = new Stored<>(spec.recordKey(), this::parseJob);
+        this.slot = new Stored<>(spec.slotKey(), SlotRecord::parse);
+    }
+
+    private JobRecord parseJob(String text) {
+        JobRecord found = JobRecordText.read(text);
+        return job().map(found::withHistoryOf).orElse(found);
+    }
+
+    /** From now on slots are due, unless the store knows of earlier ones. */
+    void start() {
+        started = step.now().wallTime();
+        since = started;
+    }
+
+    /** When the job was started on this candidate. */
+    Instant started() {
+        return started;
+    }
+
+    Optional<JobRecord> job() {
+        return Optional.ofNullable(job.value);
+    }
+
+    Optional<SlotRecord> slot() {
+        return Optional.ofNullable(slot.value);
+    }
+
+    /** The job as both records and this candidate's last run show it. */
+    JobRecord current() {
+        Instant now = step.now().wallTime();
+        return rules.withNext(ownRun.withoutEndedRun(
+                rules.current(job(), ownRun.orStored(slot()), Objects.requireNonNullElse(since, now), now)));
+    }
+
+    /** Whether an operator may have changed the job since it was read. */
+    boolean mayBeOutdated() {
+        return outdated;
+    }
+
+    void setOutdated(boolean changed) {
+        outdated = changed;
+    }
+
+    /** Reads the job's record, and then the slot record: a leader writes them in this order too. */
+    void readBoth() {
+        send(new Read(job, true), 0);
+    }
+
+    void readJob() {
+        send(new Read(job, false), 0);
+    }
+
+    void write(JobRecord next) {
+        JobRecord complete = rules.withNext(next);
+        send(new Write<>(job, complete, JobRecordText.write(complete)), 0);
+    }
+
+    void write(SlotRecord next) {
+        send(new Write<>(slot, next, next.text()), 0);
+    }
+
+    void findLeader(String election) {
+        send(new FindLeader(election), 0);
+    }
+
+    /** Writes the changed record without a retry. The write fails if a later term has taken the job. */
+    void offer(JobStep.Note note) {
+        step.add(new JobsEffect.Offer(name, job.version, JobRecordText.write(rules.withNext(note.changed())), note));
+    }
+
+    private void send(Request request, int failures) {
+        long attempt = step.nextAttempt();
+        pending = new Pending(request, attempt, failures, failures == 0 ? null : failedUntil());
+        if (request instanceof Read read) {
+            step.add(new JobsEffect.Read(name, attempt, read.record.key));
+        } else if (request instanceof Write<?> write) {
+            step.add(new JobsEffect.Write(name, attempt, write.record.key, write.record.version, write.text));
+        } else {
+            step.add(new JobsEffect.FindLeader(name, attempt, ((FindLeader) request).election));
+        }
+    }
+
+    boolean awaits(long attempt) {
+        return pending != null && pending.attempt == attempt;
+    }
+
+    /** Ignores the answer to the present request, which may still take effect. */
+    void abandon() {
+        pending = null;
+    }
+
+    /** Returns nothing if the request goes on, or if the entry is of no use and counts as a failure. */
+    Optional<Answer> answered(Optional<Entry> entry) {
+        Request request = Objects.requireNonNull(pending).request;
+        try {
+            return request instanceof Write<?> write ? written(write, entry) : read((Read) request, entry);
+        } catch (IllegalArgumentException foreign) {
+            failed(foreign);
+            return Optional.empty();
+        }
+    }
+
+    private Optional<Answer> read(Read read, Optional<Entry> entry) {
+        read.record.accept(entry);
+        complete(read.record);
+        if (read.thenSlot) {
+            send(new Read(slot, false), 0);
+            return Optional.empty();
+        }
+        return Optional.of(new Answer(false, 0));
+    }
+
+    private Optional<Answer> written(Write<?> write, Optional<Entry> entry) {
+        Optional<JobRecord.Holder> before = job().map(JobRecord::holder);
+        boolean written = write.isIn(entry);
+        complete(write.record);
+        if (written && before.isPresent() && !hasScheduleOf(before.get())) {
+            // A follower with the former schedule has to bring it back if this candidate leaves.
+            step.add(new JobsEffect.TouchListing(name));
+        }
+        if (entry.isEmpty()) {
+            report(log -> log.recordDeleted(write.record.key));
+            listed = false;
+            send(write, 0);
+            return Optional.empty();
+        }
+        return Optional.of(new Answer(written, 0));
+    }
+
+    private boolean hasScheduleOf(JobRecord.Holder holder) {
+        return job().orElseThrow().holder().schedule().equals(holder.schedule());
+    }
+
+    Answer leaderFound(long token) {
+        complete(null);
+        return new Answer(false, token);
+    }
+
+    /** No run waits for the listing, which only operators need. */
+    private void complete(@Nullable Stored<?> seen) {
+        pending = null;
+        report(JobLog::storeAnswered);
+        if (seen == job && job.value == null) {
+            listed = false;
+        } else if (seen == job) {
+            since = null;
+            if (!listed) {
+                step.add(new JobsEffect.WriteListing(name));
+            }
+            listed = true;
+        }
+    }
+
+    void listingFailed() {
+        listed = false;
+    }
+
+    void failed(Throwable cause) {
+        Pending last = Objects.requireNonNull(pending);
+        retryLater(last.request, last.failures, cause);
+    }
+
+    /** Treats what was read as a failure of the store, and reads again after the longest pause. */
+    void refuse(String why) {
+        retryLater(new Read(job, true), FAILURES_FOR_LONGEST_PAUSE, new StoreException(job.key + ": " + why));
+    }
+
+    private void retryLater(Request request, int failures, Throwable cause) {
+        report(log -> log.storeFailed(cause));
+        pending = new Pending(request, 0, failures + 1, step.after(RETRIES.pause(failures, step.random)));
+    }
+
+    /** Null unless a request waits for its next try. */
+    @Nullable
+    Moment retryAt() {
+        return awaits(0) ? failedUntil() : null;
+    }
+
+    /** As {@link #retryAt}, and also during that try. */
+    @Nullable
+    Moment failedUntil() {
+        return pending == null ? null : pending.retryAt;
+    }
+
+    void retry() {
+        Pending last = Objects.requireNonNull(pending);
+        send(last.request, last.failures);
+    }
+
+    void report(Consumer<JobLog> line) {
+        step.add(new JobsEffect.Report(name, line));
+    }
+}

@@ -1,0 +1,295 @@
+package io.mandate.election.internal.jobs.rules;
+
+import static io.mandate.election.internal.jobs.stored.Times.earlier;
+import static io.mandate.election.internal.jobs.stored.Times.later;
+
+import io.mandate.election.FailedRuns;
+import io.mandate.election.JobRun;
+import io.mandate.election.MissedRuns;
+import io.mandate.election.SkippedSlots;
+import io.mandate.election.internal.DatabaseOutageException;
+import io.mandate.election.internal.SetbackException;
+import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.internal.jobs.stored.JobRecord.Progress;
+import io.mandate.election.internal.jobs.stored.Repeat;
+import io.mandate.election.internal.jobs.stored.Repeat.Tally;
+import io.mandate.election.internal.jobs.stored.Unfinished.Extra;
+import io.mandate.election.internal.jobs.stored.Unfinished.GivenUp;
+import io.mandate.election.internal.jobs.stored.Unfinished.Wait;
+import io.mandate.election.spi.retry.Backoff;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides, when an attempt has ended without success, whether and when its slot runs again. Pure and immutable.
+ *
+ * <p>A slot's <em>deadline</em> is when the next slot is due, as seen from its first failure. A job that catches up
+ * goes past the deadline without a bound only while it cannot use its database, where no later slot could commit
+ * either.
+ *
+ * <table>
+ *   <caption>The next attempt of a job that retries and catches up</caption>
+ *   <tr><th>the attempt</th><th>pause</th><th>until</th></tr>
+ *   <tr><td>has failed by its own work</td><td>doubles from 1 s</td><td>the deadline</td></tr>
+ *   <tr><td>has lost its connection or a conflict</td><td>doubles from 1 s</td>
+ *   <td>the deadline, but for 3 attempts in any case</td></tr>
+ *   <tr><td>was cut off</td><td>none for 5 attempts, then doubles from 1 min</td>
+ *   <td>the deadline, but for 5 attempts in any case, and for 9 at most</td></tr>
+ *   <tr><td>could not use its database, or was refused</td><td>up to 1 min</td><td>it can</td></tr>
+ * </table>
+ */
+public final class Attempts {
+    /** What has made a run fail, other than its own work. */
+    public enum Obstacle {
+        NONE,
+        /** A guard's resource belongs to another election. */
+        REFUSAL,
+        /** A guarded job could not begin a transaction. */
+        OUTAGE,
+        /** A guarded job has begun, and has then lost its connection or a conflict. */
+        SETBACK;
+
+        /** Returns what a guarded job has said by its exception. */
+        public static Obstacle of(@Nullable Throwable thrown) {
+            if (thrown instanceof DatabaseOutageException) {
+                return OUTAGE;
+            }
+            return thrown instanceof SetbackException ? SETBACK : NONE;
+        }
+    }
+
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+    private static final Backoff AFTER_FAILURES = Backoff.between(Duration.ofSeconds(1), Duration.ofDays(1));
+    private static final Backoff IN_OUTAGE = Backoff.between(Duration.ofSeconds(1), MINUTE);
+    private static final Backoff AFTER_CRASHES = Backoff.between(MINUTE, Duration.ofHours(1));
+
+    private static final int SETBACKS_PAST_DEADLINE = 3;
+
+    /** More than for other setbacks, because one rolling deployment can kill several leaders in turn. */
+    private static final int CUT_OFFS_PAST_DEADLINE = 5;
+
+    /** A run may be what ends its process. */
+    private static final int CUT_OFFS_MAX = 9;
+
+    /** Up to this attempt, a hand-over is no setback, and a new piece or an outage clears the earlier setbacks. */
+    private static final int EXCUSED_ATTEMPTS_MAX = 100;
+
+    private final JobPolicy policy;
+    private final boolean catchesUp;
+
+    public Attempts(JobPolicy policy) {
+        this.policy = policy;
+        this.catchesUp = policy.missedRuns() == MissedRuns.CATCH_UP;
+    }
+
+    /** Whether a run has failed, and the policy allows another attempt. */
+    public boolean mayRetry(JobRun run) {
+        return policy.failedRuns() == FailedRuns.RETRY
+                && run.result() != JobRun.Result.SUCCEEDED
+                && run.attempt() < policy.attemptsMax();
+    }
+
+    /**
+     * Records a run that has returned within its term. The job is unchanged if that is recorded already.
+     *
+     * @param jitter the part of its bound that the pause takes, from 0.5 to 1
+     */
+    public JobStep.Note returned(JobRecord job, JobRun run, Obstacle obstacle, double jitter) {
+        Instant end = run.ended().orElseThrow();
+        if (job.progress().running().isEmpty()) {
+            return JobStep.Note.of(job);
+        } else if (run.result() == JobRun.Result.SUCCEEDED) {
+            return JobStep.Note.of(over(job, run, end));
+        } else if (obstacle == Obstacle.REFUSAL && catchesUp) {
+            return then(job, run, end, Optional.of(afterRefusal(job, run, end)));
+        }
+        Repeat next = afterFailure(run, tallyOf(job, run), obstacle, jitter);
+        return then(job, run, end, Optional.of(next).filter(it -> mayRetry(run) && !it.hasLapsed(it.at())));
+    }
+
+    private Repeat afterFailure(JobRun run, Tally before, Obstacle obstacle, double jitter) {
+        Instant end = run.ended().orElseThrow();
+        Tally tally;
+        Duration bound;
+        boolean passesDeadline = catchesUp;
+        if (obstacle == Obstacle.OUTAGE) {
+            tally = catchesUp ? excused(before, run) : before.dueBy(following(end));
+            bound = IN_OUTAGE.bound(run.attempt() - 1);
+        } else if (obstacle == Obstacle.SETBACK && before.setbacks() < SETBACKS_PAST_DEADLINE) {
+            tally = before.plusSetback().dueBy(following(end));
+            bound = AFTER_FAILURES.bound(before.setbacks());
+        } else {
+            tally = before.plusFailure().dueBy(following(end));
+            bound = AFTER_FAILURES.bound(before.failures());
+            passesDeadline = false;
+        }
+        Instant at = end.plusNanos((long) (bound.toNanos() * jitter));
+        return new Repeat(
+                run.slot(), run.attempt() + 1, at, passesDeadline ? Optional.empty() : tally.deadline(), tally);
+    }
+
+    /** Uses up no attempt. The pauses grow, because each refusal may end the term, and with it the other jobs' runs. */
+    private static Repeat afterRefusal(JobRecord job, JobRun run, Instant now) {
+        Instant at = earlier(later(now, now.plus(Duration.between(run.slot(), now))), now.plus(MINUTE));
+        return new Repeat(run.slot(), run.attempt(), at, Optional.empty(), tallyOf(job, run));
+    }
+
+    /**
+     * Records a run whose term a guard has ended.
+     *
+     * @param why for the job's status
+     */
+    public JobStep.Note refused(JobRecord job, JobRun run, String why, Instant now) {
+        JobRun cut = JobRuns.ended(run, Optional.empty(), JobRun.Result.CUT_OFF, why);
+        return catchesUp ? then(job, cut, now, Optional.of(afterRefusal(job, run, now))) : cutOff(job, cut, now, false);
+    }
+
+    /** Records the run that an earlier term has left without an end. */
+    JobStep.Note abandoned(JobRecord job, JobRun run, Instant now) {
+        return job.unfinished().waits() == Wait.BEFORE_WORK
+                ? withdrawn(job, run, now)
+                : cutOff(job, JobRuns.ended(run, Optional.empty(), JobRun.Result.CUT_OFF, ""), now, false);
+    }
+
+    /** Records a run that was interrupted at the drain timeout. */
+    public JobStep.Note drained(JobRecord job, JobRun run, Instant now) {
+        return cutOff(job, run, now, true);
+    }
+
+    /** Leaves a slot due whose work has not begun. That is no run, and no attempt. */
+    public JobStep.Note withdrawn(JobRecord job, JobRun run, Instant now) {
+        Instant late = later(following(now), now.plus(policy.lateTolerance()));
+        Repeat same = new Repeat(
+                run.slot(), run.attempt(), now, catchesUp ? Optional.empty() : Optional.of(late), tallyOf(job, run));
+        return JobStep.Note.of(planned(job, over(job, run, now).with(job.totals()), run, same));
+    }
+
+    private JobStep.Note cutOff(JobRecord job, JobRun cut, Instant now, boolean drained) {
+        boolean retried = drained && policy.failedRuns() == FailedRuns.RETRY;
+        Optional<Instant> until = switch (policy.missedRuns()) {
+            case CATCH_UP -> Optional.empty();
+            case LATEST ->
+                Optional.of(
+                        retried || job.isExtra(cut)
+                                ? following(now)
+                                : new Timetable(
+                                                policy.schedule(),
+                                                over(job, cut, now).progress())
+                                        .next());
+            case SKIP -> Optional.of(retried ? following(now) : now);
+        };
+        Tally tally = tallyOf(job, cut);
+        Instant at = now;
+        if (!drained || cut.attempt() > EXCUSED_ATTEMPTS_MAX) {
+            tally = tally.plusSetback().dueBy(following(now));
+            if (tally.setbacks() > CUT_OFFS_PAST_DEADLINE) {
+                Instant deadline = tally.deadline().orElseThrow();
+                at = now.plus(AFTER_CRASHES.bound(tally.setbacks() - CUT_OFFS_PAST_DEADLINE - 1));
+                until = Optional.of(earlier(deadline, until.orElse(deadline)));
+            }
+        }
+        Repeat next = new Repeat(cut.slot(), cut.attempt() + 1, at, until, tally);
+        boolean repeats =
+                !next.hasLapsed(at) && cut.attempt() < policy.attemptsMax() && tally.setbacks() <= CUT_OFFS_MAX;
+        return then(job, cut, now, repeats ? Optional.of(next) : Optional.empty());
+    }
+
+    /** Returns the job after its run in progress has committed a new piece, which shows that the slot advances. */
+    public static JobRecord advanced(JobRecord job, JobRun run) {
+        return job.repeatOf(run)
+                .filter(repeat -> repeat.tally().setbacks() > 0)
+                .map(repeat -> planned(job, job, run, repeat.with(excused(repeat.tally(), run))))
+                .orElse(job);
+    }
+
+    private static Tally excused(Tally tally, JobRun run) {
+        return run.attempt() > EXCUSED_ATTEMPTS_MAX ? tally : tally.withoutSetbacks();
+    }
+
+    /** Begins a planned attempt, waits for it, or gives its slot up. */
+    JobStep step(JobRecord job, Repeat repeat, boolean requested, Instant now) {
+        if (repeat.hasLapsed(now)) {
+            JobRecord lapsed = job.with(job.progress()
+                    .withRepeat(job.progress().repeat().filter(other -> requested || !other.equals(repeat))));
+            // A slot that has failed is among the failures, and not among the skips.
+            boolean isSkipped = repeat.attempt() == 1
+                    || job.totals()
+                            .last()
+                            .filter(run -> run.result() == JobRun.Result.CUT_OFF)
+                            .isPresent();
+            return givenUp(
+                    lapsed, new GivenUp(repeat.slot(), requested, repeat.attempt() - 1), isSkipped, Optional.empty());
+        }
+        return dueAt(repeat, now).isAfter(now)
+                ? new JobStep.Rest(earlier(repeat.at(), repeat.until().orElse(repeat.at())))
+                : new JobStep.Begin(repeat.slot(), repeat.attempt(), requested);
+    }
+
+    /** A longer wait than any pause of this slot comes from a clock that was set back. */
+    static Instant dueAt(Repeat repeat, Instant now) {
+        Instant latest = later(
+                now.plus(AFTER_FAILURES.bound(repeat.tally().failures())),
+                now.plus(AFTER_CRASHES.bound(Math.max(0, repeat.tally().setbacks() - CUT_OFFS_PAST_DEADLINE - 1))));
+        return repeat.at().isAfter(latest) ? now : repeat.at();
+    }
+
+    /** Ends a long pause after a failure if this process is newer than the failure, because it may bring the fix. */
+    public static JobRecord afterStart(JobRecord job, Instant started, Instant now) {
+        return job.totals()
+                .last()
+                .filter(run -> run.ended().filter(started::isAfter).isPresent())
+                .flatMap(run -> job.repeatOf(run)
+                        .filter(repeat -> repeat.at().isAfter(now.plus(MINUTE)))
+                        .map(repeat -> planned(job, job, run, repeat.dueAt(now.plus(MINUTE)))))
+                .orElse(job);
+    }
+
+    /** Counts a run that has not succeeded, and plans the next attempt or gives the slot up. */
+    private static JobStep.Note then(JobRecord job, JobRun run, Instant end, Optional<Repeat> next) {
+        JobRecord counted = over(job, run, end);
+        Optional<JobRun> cut = Optional.of(run).filter(it -> it.result() == JobRun.Result.CUT_OFF);
+        return next.map(repeat ->
+                        new JobStep.Note(planned(job, counted, run, repeat), cut, Optional.empty(), Optional.empty()))
+                .orElseGet(() -> givenUp(
+                        counted, new GivenUp(run.slot(), run.requested(), run.attempt()), cut.isPresent(), cut));
+    }
+
+    /** @param before the job while the run was in progress */
+    private static JobRecord planned(JobRecord before, JobRecord job, JobRun run, Repeat next) {
+        if (!before.isExtra(run)) {
+            return job.with(job.progress().withRepeat(Optional.of(next)));
+        }
+        Instant asked = before.unfinished().extraOf(run).map(Extra::asked).orElse(run.slot());
+        return job.with(job.unfinished().with(new Extra(run.requested(), asked, next)));
+    }
+
+    private static JobStep.Note givenUp(JobRecord job, GivenUp slot, boolean isSkipped, Optional<JobRun> cut) {
+        return new JobStep.Note(
+                job.with(job.unfinished().with(slot)).with(job.totals().plusSkips(isSkipped ? 1 : 0)),
+                cut,
+                Optional.of(new SkippedSlots(slot.slot(), slot.slot(), 1, SkippedSlots.Reason.CUT_OFF))
+                        .filter(skipped -> isSkipped),
+                Optional.of(slot));
+    }
+
+    /** An extra run leaves the slots of the schedule as they are. */
+    private static JobRecord over(JobRecord job, JobRun run, Instant end) {
+        Progress idle = job.progress().withRunning(Optional.empty());
+        Progress progress = job.isExtra(run)
+                ? idle
+                : idle.from(later(idle.through(), run.slot()), end).withRepeat(Optional.empty());
+        return job.with(progress)
+                .with(job.totals().plus(run))
+                .with(job.unfinished().without(run.slot(), run.requested()).with(Wait.NONE));
+    }
+
+    private static Tally tallyOf(JobRecord job, JobRun run) {
+        return job.repeatOf(run).map(Repeat::tally).orElse(Tally.NONE);
+    }
+
+    private Instant following(Instant now) {
+        return policy.schedule().next(now, now);
+    }
+}

@@ -1,0 +1,75 @@
+package io.mandate.election.internal.jobs.rules;
+
+import io.mandate.election.UnfinishedSlots;
+import io.mandate.election.internal.jobs.stored.Control;
+import io.mandate.election.internal.jobs.stored.Control.Retry;
+import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.internal.jobs.stored.Repeat;
+import io.mandate.election.internal.jobs.stored.Repeat.Tally;
+import io.mandate.election.internal.jobs.stored.Unfinished.Extra;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Decides when the slots run that operators have asked for: a requested run, and an unfinished slot that is retried.
+ * Their attempts follow the rules of all slots ({@link Attempts}). Pure and immutable.
+ */
+record Extras(Attempts attempts) {
+    /** Returns the next step for such a slot; empty if there is none. */
+    Optional<JobStep> step(JobRecord job, Instant now) {
+        Control control = job.control();
+        if (!control.retries().isEmpty()) {
+            Retry retry = control.retries().get(0);
+            return Optional.of(JobStep.Note.of(retried(job.with(control.withoutFirstRetry()), retry, now)));
+        } else if (control.requested().isPresent()) {
+            return Optional.of(requested(job, control.requested().get(), now));
+        }
+        return unpaused(job)
+                .min(Comparator.comparing(extra -> Attempts.dueAt(extra.repeat(), now)))
+                .map(extra -> attempts.step(job, extra.repeat(), extra.requested(), now));
+    }
+
+    /** A request resumes an earlier one that is still open, because a new slot would repeat its finished pieces. */
+    private static JobStep requested(JobRecord job, Instant asked, Instant now) {
+        return job.unfinished().extras().stream()
+                .filter(Extra::requested)
+                .findFirst()
+                .<JobStep>map(open -> JobStep.Note.of(retried(
+                        job.with(job.control().withoutRequest()),
+                        new Retry(open.repeat().slot(), asked),
+                        now)))
+                .orElse(new JobStep.Begin(asked, 1, true));
+    }
+
+    /** The slot begins with a new deadline. A slot that has succeeded since the operator asked stays as it is. */
+    private static JobRecord retried(JobRecord job, Retry retry, Instant now) {
+        UnfinishedSlots.Slot slot = job.unfinishedSlots().slots().stream()
+                .filter(each -> each.slot().equals(retry.slot()))
+                .findFirst()
+                .orElse(null);
+        if (slot == null) {
+            return job;
+        }
+        Optional<Repeat> other = job.progress()
+                .repeat()
+                .filter(repeat -> slot.requested() || !repeat.slot().equals(slot.slot()));
+        Repeat next = new Repeat(slot.slot(), slot.attempts() + 1, now, Optional.empty(), Tally.NONE);
+        return job.with(job.progress().withRepeat(other))
+                .with(job.unfinished().with(new Extra(slot.requested(), retry.asked(), next)));
+    }
+
+    /** Returns the times from which on such slots need a leader. */
+    static Stream<Instant> dueTimes(JobRecord job, Instant now) {
+        return Stream.of(
+                        job.control().requested().stream(),
+                        job.control().retries().stream().map(Retry::asked),
+                        unpaused(job).map(extra -> Attempts.dueAt(extra.repeat(), now)))
+                .flatMap(times -> times);
+    }
+
+    private static Stream<Extra> unpaused(JobRecord job) {
+        return job.unfinished().extras().stream().filter(extra -> !job.control().isPausedAfter(extra.asked()));
+    }
+}

@@ -1,0 +1,50 @@
+package io.mandate.election.internal.jobs.rules;
+
+import io.mandate.election.JobRun;
+import io.mandate.election.NumberedRun;
+import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.internal.jobs.stored.JobRecord.Totals;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Decides what a job's record keeps of an exception, whose message may quote the data of the application's users. */
+public final class FailureText {
+    private static final Pattern CLASS = Pattern.compile("[\\p{javaJavaIdentifierPart}.]+(?=: |$)");
+
+    private FailureText() {}
+
+    /** Returns the class and the first line of the message. Databases quote a row's values in the further lines. */
+    public static String of(Throwable thrown, JobPolicy policy) {
+        boolean isWrapped = Attempts.Obstacle.of(thrown) != Attempts.Obstacle.NONE;
+        Throwable own = isWrapped ? Objects.requireNonNull(thrown.getCause()) : thrown;
+        String message = own.getLocalizedMessage();
+        return own.getClass().getName()
+                + (message == null || policy.messagesKept().isZero()
+                        ? ""
+                        : ": " + message.strip().lines().findFirst().orElse(""));
+    }
+
+    /** Returns the job without the messages that have been kept for long enough. */
+    static JobRecord expired(JobRecord job, Duration kept, Instant now) {
+        Instant oldest = now.minus(kept);
+        UnaryOperator<JobRun> expire = run -> run.result() == JobRun.Result.FAILED
+                        && run.ended().orElse(run.began()).isBefore(oldest)
+                ? JobRuns.ended(run, run.ended(), run.result(), classOf(run.failure()))
+                : run;
+        Totals totals = job.totals();
+        return job.with(totals.withRuns(
+                totals.last().map(expire),
+                totals.earlier().stream()
+                        .map(each -> new NumberedRun(each.number(), expire.apply(each.run())))
+                        .toList()));
+    }
+
+    private static String classOf(String failure) {
+        Matcher name = CLASS.matcher(failure);
+        return name.lookingAt() ? name.group() : "";
+    }
+}

@@ -1,0 +1,147 @@
+package io.mandate.election.internal.jobs.rules;
+
+import io.mandate.election.JobRun;
+import io.mandate.election.internal.PartitionName;
+import io.mandate.election.internal.jobs.stored.Control;
+import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.internal.jobs.stored.JobRecord.Holder;
+import io.mandate.election.internal.jobs.stored.JobRecord.Progress;
+import io.mandate.election.internal.jobs.stored.JobRecord.Totals;
+import io.mandate.election.internal.jobs.stored.Unfinished;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * The records of one job for every count of partitions that it has had, and the rule that keeps two counts from running
+ * the same slot (invariant J9). Pure and immutable.
+ *
+ * <p>Each partition is a job with a record of its own. The job's own record is the only partition of the count 1. A
+ * count <em>rests</em> if all its partitions are paused and have finished their slots from before the pause. <b>A count
+ * is started or resumed only while all others rest.</b> Its records begin paused, so it runs only slots after a resume.
+ *
+ * <p>A job that begins with partitions needs no resume. Its first instance creates the job's own record as a
+ * {@link #placeholder}, which decides between instances with different counts. The placeholder is paused, so it also
+ * stops instances without partitions, whatever their release.
+ *
+ * @param counts the partitions of each count that has a record
+ */
+public record JobFamily(String name, SortedMap<Integer, PartitionRecords> counts) {
+    /** Groups the records of an election by their jobs, in the order of the jobs' names. */
+    public static SortedMap<String, JobFamily> group(Map<String, JobRecord> records) {
+        Map<String, Map<Integer, Map<String, JobRecord>>> sorted = new HashMap<>();
+        records.entrySet().stream()
+                .sorted(Comparator.comparingInt(
+                        record -> PartitionName.of(record.getKey()).index()))
+                .forEach(record -> {
+                    PartitionName partition = PartitionName.of(record.getKey());
+                    boolean isOfJob = records.containsKey(partition.job());
+                    sorted.computeIfAbsent(isOfJob ? partition.job() : record.getKey(), job -> new HashMap<>())
+                            .computeIfAbsent(isOfJob ? partition.count() : 1, count -> new LinkedHashMap<>())
+                            .put(record.getKey(), record.getValue());
+                });
+        SortedMap<String, JobFamily> families = new TreeMap<>();
+        sorted.forEach((job, byCount) -> {
+            SortedMap<Integer, PartitionRecords> counts = new TreeMap<>();
+            byCount.forEach((count, partitions) -> counts.put(count, new PartitionRecords(job, count, partitions)));
+            families.put(job, new JobFamily(job, counts));
+        });
+        return families;
+    }
+
+    /** Returns the job's own record for a job that has partitions from its beginning. */
+    public static JobRecord placeholder(int count, Instant since) {
+        return new JobRecord(
+                new Holder("", 0, textOf(count)),
+                Control.NONE.pause(Instant.EPOCH),
+                Progress.since(since),
+                Totals.NONE,
+                Unfinished.NONE);
+    }
+
+    private static String textOf(int count) {
+        return count + " partitions";
+    }
+
+    public PartitionRecords of(int count) {
+        return counts.getOrDefault(count, new PartitionRecords(name, count, Map.of()));
+    }
+
+    /** Returns the job's own record. */
+    public JobRecord own() {
+        return of(1).records().values().iterator().next();
+    }
+
+    public boolean hasPartitions() {
+        return counts.lastKey() > 1;
+    }
+
+    /** Returns the count that operators see: the one that is not paused, or else the one that has run last. */
+    public PartitionRecords shown() {
+        Comparator<PartitionRecords> order = Comparator.comparing((PartitionRecords each) -> !each.isPaused())
+                .thenComparing(each -> each.lastBegun().map(JobRun::began).orElse(Instant.MIN))
+                .thenComparingInt(PartitionRecords::count);
+        return counts.values().stream().max(order).orElseThrow();
+    }
+
+    /** Says why an instance with this count must not start, and what to do; empty if it may. */
+    public Optional<String> obstacleToStart(int count) {
+        return count > 1 && !of(count).isPaused() ? Optional.empty() : obstacleToRun(count);
+    }
+
+    /** Says why this count must not begin to run slots, and what to do; empty if it may. */
+    public Optional<String> obstacleToRun(int count) {
+        Optional<String> starting = IntStream.rangeClosed(2, PartitionName.COUNT_MAX)
+                .filter(other ->
+                        other != count && beganWith(other) && !of(other).isComplete())
+                .mapToObj(other -> "an instance with " + other + " has not finished its first start. Start one with "
+                        + other + ", or forget the job")
+                .findFirst();
+        return counts.values().stream()
+                .filter(other -> other.count() != count)
+                .flatMap(other -> unrest(other).stream())
+                .findFirst()
+                .or(() -> starting)
+                .map(why -> "job '" + name + "' cannot run with " + words(count) + ", because " + why);
+    }
+
+    private Optional<String> unrest(PartitionRecords other) {
+        if (!other.isPaused()) {
+            return Optional.of("it runs with " + words(other.count()) + ". To change that, pause the job between two"
+                    + " slots, wait until its runs have ended, deploy, and resume it. A rollback takes the same steps");
+        }
+        return other.unfinishedWork()
+                .map(work -> work + ". With instances that have " + words(other.count())
+                        + ", let that finish, resuming the job meanwhile if need be. Or forget the job, and lose that"
+                        + " slot");
+    }
+
+    /** Returns a count as messages name it. */
+    public static String words(int count) {
+        return count == 1 ? "no partitions" : textOf(count);
+    }
+
+    private boolean beganWith(int count) {
+        return own().holder().schedule().equals(textOf(count));
+    }
+
+    /** Returns the record with which the missing partitions of a count begin. */
+    public JobRecord newPartition(int count, JobPolicy policy, Instant now) {
+        PartitionRecords present = of(count);
+        boolean isFirst = beganWith(count) && counts.keySet().stream().allMatch(each -> each == 1 || each == count);
+        boolean hasRun = present.records().values().stream()
+                .anyMatch(each -> each.holder().token() != 0);
+        // All partitions of a new job must have the same first slot, whichever instance creates them.
+        Instant since = isFirst && !hasRun ? own().progress().through() : now;
+        JobRules rules = new JobRules(policy);
+        JobRecord created = rules.withNext(rules.current(Optional.empty(), Optional.empty(), since, now));
+        boolean isPaused = present.records().isEmpty() ? !isFirst : present.isPaused();
+        return isPaused ? created.with(Control.NONE.pause(since)) : created;
+    }
+}

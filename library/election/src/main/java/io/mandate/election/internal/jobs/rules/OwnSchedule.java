@@ -1,0 +1,121 @@
+package io.mandate.election.internal.jobs.rules;
+
+import static io.mandate.election.internal.jobs.stored.Times.earlier;
+import static io.mandate.election.internal.jobs.stored.Times.later;
+
+import io.mandate.election.JobRun;
+import io.mandate.election.Schedule;
+import io.mandate.election.internal.jobs.stored.Control;
+import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.internal.jobs.stored.JobRecord.Holder;
+import io.mandate.election.internal.jobs.stored.JobRecord.Progress;
+import io.mandate.election.internal.jobs.stored.JobRecord.Stretch;
+import io.mandate.election.internal.jobs.stored.JobRecord.Totals;
+import io.mandate.election.internal.jobs.stored.SlotRecord;
+import io.mandate.election.internal.jobs.stored.Times;
+import io.mandate.election.internal.jobs.stored.Unfinished;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Reconciles the schedule that this candidate is configured with and the one in the job's stored record. They differ
+ * after a deployment has changed the schedule. The new schedule then applies from the moment of the take-over, and
+ * slots that were already due under the old one stay due, as far as its {@link ScheduleText} determines them. Pure and
+ * immutable.
+ */
+final class OwnSchedule {
+    private final JobPolicy policy;
+    private final Schedule schedule;
+    private final String text;
+    private final boolean delayed;
+    /** Whether a schedule with other slots can have the same text. */
+    private final boolean ambiguous;
+
+    OwnSchedule(JobPolicy policy) {
+        this.policy = policy;
+        this.schedule = policy.schedule();
+        this.text = ScheduleText.of(schedule);
+        this.delayed = schedule instanceof Schedule.FixedDelay;
+        this.ambiguous = !delayed && ScheduleText.slotsOf(text).isEmpty();
+    }
+
+    boolean isInForce(JobRecord job) {
+        return job.holder().schedule().equals(text);
+    }
+
+    /**
+     * Returns the record of a job that has none.
+     *
+     * @param claim of 0.0.2, which keeps no other record. If it is no slot of this schedule, this one is new
+     */
+    JobRecord created(Optional<SlotRecord> claim, Instant since) {
+        Instant first = schedule instanceof Schedule.FixedDelay fixed && policy.startsAtOnce()
+                ? since.minus(fixed.delay())
+                : since;
+        Progress progress = Progress.since(claim.isPresent() ? Instant.EPOCH.minusNanos(1) : first);
+        if (claim.map(SlotRecord::slot).filter(this::isOfOtherTimes).isPresent()) {
+            progress = progress.withStretches(List.of(new Stretch(ScheduleText.NONE, since)));
+        }
+        return new JobRecord(new Holder("", 0, text), Control.NONE, progress, Totals.NONE, Unfinished.NONE);
+    }
+
+    /** Whether a slot is a whole second, as those of cron are, and none of this schedule. */
+    private boolean isOfOtherTimes(Instant slot) {
+        return !delayed
+                && slot.truncatedTo(ChronoUnit.SECONDS).equals(slot)
+                && !schedule.next(slot.minusNanos(1), slot).equals(slot);
+    }
+
+    /** The next slot of the record tells two schedules with the same text apart. */
+    JobRecord identified(JobRecord job) {
+        boolean other = ambiguous
+                && isInForce(job)
+                && !withNext(job).progress().next().equals(job.progress().next());
+        return other ? job.scheduledBy("other slots, " + text) : job;
+    }
+
+    /** Returns the job with this schedule in force from now on. What the former one still owes becomes a stretch. */
+    JobRecord adopted(JobRecord job, Instant now) {
+        // A stretch that ends in the future is that of a wrong clock.
+        Instant believed = now.plus(policy.clockTolerance());
+        List<Stretch> stretches = new ArrayList<>();
+        job.progress()
+                .stretches()
+                .forEach(each -> stretches.add(new Stretch(each.schedule(), earlier(each.until(), believed))));
+        if (!isInForce(job)) {
+            Instant until = stretches.stream().map(Stretch::until).reduce(now, Times::later);
+            stretches.add(new Stretch(owedBy(job), until));
+        }
+        return withNext(job.scheduledBy(text).with(job.progress().withStretches(stretches)));
+    }
+
+    /** Returns the slots that the former schedule may owe. A fixed delay that replaces another one takes its run. */
+    private String owedBy(JobRecord job) {
+        String former = job.holder().schedule();
+        if (ScheduleText.slotsOf(former).isPresent()) {
+            return former;
+        }
+        return job.progress()
+                .next()
+                .filter(slot -> !(delayed && ScheduleText.isDelay(former)))
+                .map(ScheduleText::only)
+                .orElse(ScheduleText.NONE);
+    }
+
+    /** The job with its next slot, as it is to be stored; unchanged if another schedule is in force. */
+    JobRecord withNext(JobRecord job) {
+        if (!isInForce(job)) {
+            return job;
+        }
+        Progress tidy = new Timetable(schedule, job.progress()).tidied();
+        Optional<Instant> begun = tidy.running().filter(run -> !run.requested()).map(JobRun::slot);
+        Instant through = later(tidy.through(), begun.orElse(tidy.through()));
+        Optional<Instant> next = delayed && begun.isPresent()
+                ? Optional.empty()
+                : Optional.of(new Timetable(schedule, tidy.from(through, tidy.idleSince())).next());
+        return job.with(tidy.withNext(next));
+    }
+}

@@ -1,0 +1,125 @@
+package io.mandate.election.internal.jobs.stored;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The part of a {@link JobRecord} that operators change: pauses, a request to run the job now, and requests to retry
+ * unfinished slots. Times are by the operators' clocks.
+ *
+ * @param pauses the pauses whose skipped slots no leader has counted yet, in order. Only the last may be open-ended
+ * @param requested when a run was requested that has not begun
+ * @param retries the requests to retry a slot that no leader has processed
+ */
+public record Control(List<Pause> pauses, Optional<Instant> requested, List<Retry> retries) {
+    public static final Control NONE = new Control(List.of(), Optional.empty(), List.of());
+
+    private static final Pause PROBE = new Pause(Instant.EPOCH, Optional.of(Instant.EPOCH));
+
+    /** The limit of pauses that no leader has processed. A further pause extends the last one. */
+    static final int PAUSES_MAX = 16;
+
+    /**
+     * A time in which no slot runs.
+     *
+     * @param from exclusive; 1970 if an earlier release has written the record
+     * @param until inclusive; empty until the job is resumed
+     */
+    public record Pause(Instant from, Optional<Instant> until) {}
+
+    /** A request to run an unfinished slot again. */
+    public record Retry(Instant slot, Instant asked) {}
+
+    public Control {
+        pauses = List.copyOf(pauses);
+        retries = List.copyOf(retries);
+    }
+
+    public boolean paused() {
+        return !pauses.isEmpty() && last().until.isEmpty();
+    }
+
+    /** Whether the job is paused, and the pause began after this time. */
+    public boolean isPausedAfter(Instant time) {
+        return paused() && last().from.isAfter(time);
+    }
+
+    /** Whether the job is paused, and the pause began before this time. */
+    public boolean isPausedBefore(Instant time) {
+        return paused() && last().from.isBefore(time);
+    }
+
+    /** With a pause that has no slots. A leader of any release removes it at once, and so shows that it is alive. */
+    public Control withProbe() {
+        return hasProbe()
+                ? this
+                : new Control(Stream.concat(Stream.of(PROBE), pauses.stream()).toList(), requested, retries);
+    }
+
+    public boolean hasProbe() {
+        return pauses.contains(PROBE);
+    }
+
+    /** With a later begin of the present pause, if that has begun at the given time. */
+    public Control withPauseMoved(Instant from, Instant later) {
+        return paused() && last().from.equals(from)
+                ? with(pauses.size() - 1, new Pause(later, Optional.empty()))
+                : this;
+    }
+
+    private Pause last() {
+        return pauses.get(pauses.size() - 1);
+    }
+
+    /** Returns when the last pause ended, until its slots are counted. */
+    Optional<Instant> resumed() {
+        return pauses.stream().flatMap(pause -> pause.until.stream()).reduce((before, later) -> later);
+    }
+
+    /** With a request for a run, unless one waits. */
+    public Control request(Instant now) {
+        return new Control(pauses, requested.or(() -> Optional.of(now)), retries);
+    }
+
+    public Control withoutRequest() {
+        return new Control(pauses, Optional.empty(), retries);
+    }
+
+    /** With a request to retry a slot, in place of an earlier one for the same slot. */
+    public Control retry(Instant slot, Instant now) {
+        List<Retry> all = new ArrayList<>(retries);
+        all.removeIf(retry -> retry.slot.equals(slot));
+        all.add(new Retry(slot, now));
+        return new Control(pauses, requested, all);
+    }
+
+    public Control withoutFirstRetry() {
+        return new Control(pauses, requested, retries.subList(1, retries.size()));
+    }
+
+    public Control pause(Instant now) {
+        if (paused()) {
+            return this;
+        }
+        return pauses.size() < PAUSES_MAX
+                ? with(pauses.size(), new Pause(now, Optional.empty()))
+                : with(pauses.size() - 1, new Pause(last().from, Optional.empty()));
+    }
+
+    public Control resume(Instant now) {
+        return paused() ? with(pauses.size() - 1, new Pause(last().from, Optional.of(now))) : this;
+    }
+
+    public Control withoutFirstPause() {
+        return new Control(pauses.subList(1, pauses.size()), requested, retries);
+    }
+
+    private Control with(int kept, Pause next) {
+        List<Pause> all = new ArrayList<>(pauses.subList(0, kept));
+        all.add(next);
+        return new Control(all, requested, retries);
+    }
+}

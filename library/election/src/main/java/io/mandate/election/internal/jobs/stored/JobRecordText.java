@@ -1,0 +1,328 @@
+package io.mandate.election.internal.jobs.stored;
+
+import io.mandate.election.JobRun;
+import io.mandate.election.internal.jobs.stored.Control.Pause;
+import io.mandate.election.internal.jobs.stored.JobRecord.Holder;
+import io.mandate.election.internal.jobs.stored.JobRecord.Progress;
+import io.mandate.election.internal.jobs.stored.JobRecord.Stretch;
+import io.mandate.election.internal.jobs.stored.JobRecord.Totals;
+import io.mandate.election.internal.jobs.stored.Repeat.Tally;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * A {@link JobRecord} as text: the format's name, and then lines of a word and its fields, separated by tabs. An absent
+ * time is a dash. Further lines and fields are skipped, so that a later release may add them.
+ */
+public final class JobRecordText {
+    private static final String FORMAT = "mandate-job-1";
+
+    /** This line has a version of its own, because 0.0.3 and 0.0.4 stop at a record of another format. */
+    private static final String HISTORY = "history-1";
+
+    // Release 0.0.5 skips these lines, and drops them when it writes the record.
+    private static final String TALLY = "tally-1";
+    private static final String RETRIES = "retries-1";
+    private static final String EXTRAS = "extras-1";
+    private static final String GIVEN_UP = "given-up-1";
+    private static final String WAITS = "waits-1";
+
+    private static final String ABSENT = "-";
+    private static final int SHOWN_CHARS_MAX = 60;
+
+    /** Of a failure or of a description of a schedule. */
+    public static final int TEXT_CHARS_MAX = 300;
+
+    private JobRecordText() {}
+
+    /** As {@link #field}, but a text that is cut ends in an ellipsis. */
+    public static String shortened(String text) {
+        return text.codePointCount(0, text.length()) <= TEXT_CHARS_MAX
+                ? field(text)
+                : field(text.substring(0, text.offsetByCodePoints(0, TEXT_CHARS_MAX - 1))) + "…";
+    }
+
+    /** The beginning of any text, as a field can hold it. */
+    public static String field(String text) {
+        StringBuilder field = new StringBuilder();
+        text.codePoints()
+                .limit(TEXT_CHARS_MAX)
+                .map(each ->
+                        Character.isISOControl(each) || Character.getType(each) == Character.SURROGATE ? ' ' : each)
+                .forEach(field::appendCodePoint);
+        return field.toString();
+    }
+
+    public static String write(JobRecord job) {
+        StringBuilder text = new StringBuilder(FORMAT);
+        Control control = job.control();
+        Progress progress = job.progress();
+        Totals totals = job.totals();
+        line(
+                text,
+                "holder",
+                job.holder().election(),
+                job.holder().token(),
+                job.holder().schedule());
+        line(text, "control", control.paused() ? "paused" : "active", control.resumed(), control.requested());
+        list(text, "pauses", control.pauses(), pause -> Stream.of(pause.from(), pause.until()));
+        line(text, "progress", progress.through(), progress.idleSince(), progress.next());
+        list(text, "stretches", progress.stretches(), stretch -> Stream.of(stretch.schedule(), stretch.until()));
+        progress.running().ifPresent(run -> line(text, "running", run));
+        progress.repeat().ifPresent(it -> line(text, "repeat", it.slot(), it.attempt(), it.at(), it.until()));
+        progress.repeat().ifPresent(it -> line(text, TALLY, fields(it.tally()).toArray()));
+        list(text, RETRIES, control.retries(), retry -> Stream.of(retry.slot(), retry.asked()));
+        write(text, job.unfinished());
+        totals.last().ifPresent(run -> line(text, "last", run));
+        if (!totals.earlier().isEmpty()) {
+            line(text, HISTORY, RunHistoryText.write(totals.earlier()));
+        }
+        line(text, "totals", totals.lastSuccess(), totals.runs(), totals.failures(), totals.skips());
+        return text.toString();
+    }
+
+    private static void write(StringBuilder text, Unfinished unfinished) {
+        list(text, EXTRAS, unfinished.extras(), extra -> {
+            Repeat it = extra.repeat();
+            return Stream.concat(
+                    Stream.of(cause(extra.requested()), extra.asked(), it.slot(), it.attempt(), it.at(), it.until()),
+                    fields(it.tally()));
+        });
+        if (unfinished.givenUpCount() > 0) {
+            Stream<?> slots = unfinished.givenUp().stream()
+                    .flatMap(it -> Stream.of(it.slot(), cause(it.requested()), it.attempts()));
+            line(
+                    text,
+                    GIVEN_UP,
+                    Stream.concat(Stream.of(unfinished.givenUpCount()), slots).toArray());
+        }
+        if (unfinished.waits() != Unfinished.Wait.NONE) {
+            line(text, WAITS, unfinished.waits());
+        }
+    }
+
+    private static Stream<?> fields(Tally tally) {
+        return Stream.of(tally.failures(), tally.setbacks(), tally.deadline());
+    }
+
+    private static String cause(boolean requested) {
+        return requested ? "requested" : "scheduled";
+    }
+
+    /** Writes one line with the fields of all items, unless there are none. */
+    private static <T> void list(StringBuilder text, String word, List<T> items, Function<T, Stream<?>> fields) {
+        if (!items.isEmpty()) {
+            line(text, word, items.stream().flatMap(fields).toArray());
+        }
+    }
+
+    private static void line(StringBuilder text, String word, JobRun run) {
+        line(
+                text,
+                word,
+                run.slot(),
+                cause(run.requested()),
+                run.attempt(),
+                run.candidate(),
+                run.began(),
+                run.ended(),
+                run.result(),
+                run.failure());
+    }
+
+    private static void line(StringBuilder text, String word, Object... fields) {
+        text.append('\n').append(word);
+        for (Object field : fields) {
+            text.append('\t')
+                    .append(
+                            field instanceof Optional<?> time
+                                    ? time.map(Object::toString).orElse(ABSENT)
+                                    : field);
+        }
+    }
+
+    /**
+     * Parses what {@link #write} returns.
+     *
+     * @throws IllegalArgumentException if it is another text; the message names a remedy
+     */
+    public static JobRecord read(String text) {
+        try {
+            return read(lines(text));
+        } catch (DateTimeException | IllegalArgumentException | NoSuchElementException unreadable) {
+            throw new IllegalArgumentException(
+                    "the store's record of this job begins with '"
+                            + field(text.substring(0, Math.min(text.length(), SHOWN_CHARS_MAX))) + "', and is no "
+                            + FORMAT + ": something else writes this key; delete it by Jobs.forget or"
+                            + " mandate jobs --forget, or name the schedule differently",
+                    unreadable);
+        }
+    }
+
+    private static Map<String, Fields> lines(String text) {
+        String[] lines = text.split("\n", -1);
+        if (!lines[0].equals(FORMAT)) {
+            throw new IllegalArgumentException("another format");
+        }
+        Map<String, Fields> byWord = new HashMap<>();
+        for (String line : lines) {
+            Fields fields = new Fields(List.of(line.split("\t", -1)).iterator());
+            byWord.put(fields.text(), fields);
+        }
+        return byWord;
+    }
+
+    private static JobRecord read(Map<String, Fields> lines) {
+        Function<String, Optional<Fields>> line = word -> Optional.ofNullable(lines.get(word));
+        Fields holder = line.apply("holder").orElseThrow();
+        Fields control = line.apply("control").orElseThrow();
+        Fields progress = line.apply("progress").orElseThrow();
+        Fields totals = line.apply("totals").orElseThrow();
+        return new JobRecord(
+                new Holder(holder.text(), holder.number(), holder.text()),
+                control.control(line.apply("pauses"), line.apply(RETRIES)),
+                new Progress(
+                        progress.time(),
+                        progress.time(),
+                        line.apply("running").map(Fields::run),
+                        line.apply("repeat").map(repeat -> repeat.repeat(line.apply(TALLY))),
+                        progress.optionalTime(),
+                        line.apply("stretches")
+                                .map(all -> all.list(Fields::stretch))
+                                .orElse(List.of())),
+                new Totals(
+                        line.apply("last").map(Fields::run),
+                        line.apply(HISTORY)
+                                .map(all -> RunHistoryText.read(all.list(Fields::text)))
+                                .orElse(List.of()),
+                        totals.optionalTime(),
+                        totals.number(),
+                        totals.number(),
+                        totals.number()),
+                unfinished(line));
+    }
+
+    private static Unfinished unfinished(Function<String, Optional<Fields>> line) {
+        Optional<Fields> givenUp = line.apply(GIVEN_UP);
+        long count = givenUp.map(Fields::number).orElse(0L);
+        return new Unfinished(
+                line.apply(EXTRAS).map(all -> all.list(Fields::extra)).orElse(List.of()),
+                givenUp.map(all -> all.list(Fields::givenUp)).orElse(List.of()),
+                count,
+                line.apply(WAITS).map(it -> Unfinished.Wait.valueOf(it.text())).orElse(Unfinished.Wait.NONE));
+    }
+
+    /** The fields of a line that have not been read yet. */
+    private record Fields(Iterator<String> rest) {
+        String text() {
+            return rest.next();
+        }
+
+        boolean is(String yes, String no) {
+            String word = text();
+            if (!word.equals(yes) && !word.equals(no)) {
+                throw new IllegalArgumentException("neither " + yes + " nor " + no);
+            }
+            return word.equals(yes);
+        }
+
+        boolean isRequested() {
+            return is("requested", "scheduled");
+        }
+
+        int count() {
+            return Integer.parseInt(text());
+        }
+
+        long number() {
+            return Long.parseLong(text());
+        }
+
+        Instant time() {
+            return optionalTime().orElseThrow();
+        }
+
+        Optional<Instant> optionalTime() {
+            return Optional.of(text())
+                    .filter(field -> !field.equals(ABSENT))
+                    .map(Instant::parse)
+                    .map(Times::possible);
+        }
+
+        JobRun run() {
+            return new JobRun(
+                    time(),
+                    isRequested(),
+                    count(),
+                    text(),
+                    time(),
+                    optionalTime(),
+                    JobRun.Result.valueOf(text()),
+                    text());
+        }
+
+        <T> List<T> list(Function<Fields, T> item) {
+            List<T> items = new ArrayList<>();
+            while (rest.hasNext()) {
+                items.add(item.apply(this));
+            }
+            return items;
+        }
+
+        /** 0.0.3 drops the line of the pauses when it writes the record, and knows no begin of a pause. */
+        Control control(Optional<Fields> pauses, Optional<Fields> retries) {
+            boolean paused = is("paused", "active");
+            Optional<Instant> resumed = optionalTime();
+            List<Pause> fromTheBeginning = paused || resumed.isPresent()
+                    ? List.of(new Pause(Instant.EPOCH, resumed.filter(end -> !paused)))
+                    : List.of();
+            return new Control(
+                    pauses.map(all -> all.list(Fields::pause)).orElse(fromTheBeginning),
+                    optionalTime(),
+                    retries.map(all -> all.list(Fields::retry)).orElse(List.of()));
+        }
+
+        Pause pause() {
+            Pause pause = new Pause(time(), optionalTime());
+            if (pause.until().isEmpty() && rest.hasNext()) {
+                throw new IllegalArgumentException("a pause follows one without an end");
+            }
+            return pause;
+        }
+
+        Stretch stretch() {
+            return new Stretch(text(), time());
+        }
+
+        /** Without a tally, as 0.0.5 writes it, the slot's deadline is when the attempt lapses. */
+        Repeat repeat(Optional<Fields> tally) {
+            Repeat repeat = new Repeat(time(), count(), time(), optionalTime(), Tally.NONE);
+            return repeat.with(tally.map(Fields::tally).orElse(new Tally(0, 0, repeat.until())));
+        }
+
+        Tally tally() {
+            return new Tally(count(), count(), optionalTime());
+        }
+
+        Control.Retry retry() {
+            return new Control.Retry(time(), time());
+        }
+
+        Unfinished.Extra extra() {
+            return new Unfinished.Extra(isRequested(), time(), repeat(Optional.of(this)));
+        }
+
+        Unfinished.GivenUp givenUp() {
+            return new Unfinished.GivenUp(time(), isRequested(), count());
+        }
+    }
+}

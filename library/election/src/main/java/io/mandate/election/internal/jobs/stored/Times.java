@@ -1,0 +1,27 @@
+package io.mandate.election.internal.jobs.stored;
+
+import java.time.Instant;
+
+/** Helpers for instants: the earlier or later of two, and a range check for times that were read from the store. */
+public final class Times {
+    /** The bound of plausible times. It is far beyond any real clock, and keeps arithmetic from overflowing. */
+    private static final long SECONDS_MAX = 100_000_000_000L;
+
+    private Times() {}
+
+    public static Instant earlier(Instant one, Instant other) {
+        return one.isBefore(other) ? one : other;
+    }
+
+    public static Instant later(Instant one, Instant other) {
+        return one.isAfter(other) ? one : other;
+    }
+
+    /** Returns a time that was read, or throws an {@link IllegalArgumentException} if no clock can have shown it. */
+    static Instant possible(Instant time) {
+        if (Math.abs(time.getEpochSecond()) > SECONDS_MAX) {
+            throw new IllegalArgumentException("no clock shows " + time);
+        }
+        return time;
+    }
+}

@@ -1,5 +1,0 @@
-/** Lends a connection to guarded work, which must not end the transaction. */
-@NullMarked
-package io.mandate.election.internal.loan;
-
-import org.jspecify.annotations.NullMarked;

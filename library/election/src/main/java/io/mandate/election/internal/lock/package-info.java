@@ -1,5 +1,0 @@
-/** Makes a lock of an election: each acquisition is a candidate of its own. */
-@NullMarked
-package io.mandate.election.internal.lock;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Moves an election to another store or name, while its candidates run. */
-@NullMarked
-package io.mandate.election.internal.move;
-
-import org.jspecify.annotations.NullMarked;

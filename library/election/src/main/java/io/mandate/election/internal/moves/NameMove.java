@@ -1,0 +1,130 @@
+package io.mandate.election.internal.moves;
+
+import io.mandate.election.internal.elections.origin.MoveRecord;
+import io.mandate.election.internal.elections.origin.Origins;
+import io.mandate.election.internal.elections.origin.TransitRecord;
+import io.mandate.election.internal.jobs.driver.JobKeys;
+import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.internal.jobs.stored.JobRecordText;
+import io.mandate.election.internal.partitions.plan.PlanKeys;
+import io.mandate.election.store.StoreException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+
+/**
+ * The store writes that move one election or lock: copying its jobs, closing the source and opening the target. A
+ * {@link MoveAttempt} calls them while it holds the elections in both stores. Each write is idempotent.
+ *
+ * <p>A deployment may also turn {@code spread} on or off, which gives each job an election of its own. The shared
+ * election and those of the jobs then have leaders at the same time. The kind that the move selects gets the larger
+ * fencing tokens, so it wins the guarded resources whichever writes first.
+ *
+ * @param source equal to the target if the election keeps its store and name
+ */
+record NameMove(Side source, Side.State from, Side target, Side.State to, TransitRecord transit, MoveRecord arrival) {
+    private boolean isInPlace() {
+        return source.equals(target);
+    }
+
+    /**
+     * Tells the target of the move, and copies the jobs. No candidate acts on that, so the move can still be given up.
+     */
+    CompletionStage<Void> prepare() {
+        return copy().thenCompose(copied -> target.put(TransitRecord.key(target.name()), transit.text()));
+    }
+
+    /** Whether the source is another place that shows no trace of any term, as after a mistake in its address. */
+    boolean comesFromUnusedStore() {
+        return !isInPlace() && from.origins().counter() == 0 && from.jobs().isEmpty();
+    }
+
+    /** Writes the departure, after which a process that knows only the source begins no term. */
+    CompletionStage<Void> closeSource() {
+        return isInPlace()
+                ? Steps.none()
+                : source.put(
+                        Origins.keyOfMove(source.name()),
+                        Counters.departure(transit, from.origins(), arrival.floor())
+                                .text());
+    }
+
+    /** Stops what does not read the departure: leaders of 0.0.3, and the members of a workload. */
+    CompletionStage<Void> clearSource() {
+        return isInPlace()
+                ? Steps.none()
+                : source.changeJobs(this::departed).thenCompose(marked -> source.dismissMembers());
+    }
+
+    private JobRecord departed(JobRecord job) {
+        String holder = job.holder().election();
+        return job.heldBy(holder.isEmpty() ? source.name() : holder, Side.TOKEN_OF_DEPARTED);
+    }
+
+    /** Fails if a job has appeared in the source, whose election the try may not hold. The next try takes it along. */
+    CompletionStage<Void> requireNoNewJob() {
+        return source.jobs().thenAccept(jobs -> {
+            if (!from.jobs().keySet().containsAll(jobs.keySet())) {
+                throw new StoreException("election " + source.name() + " has got another job during the move");
+            }
+        });
+    }
+
+    /** A job stays as it is if it has succeeded in the target after it last did in the source. */
+    CompletionStage<Void> copy() {
+        if (isInPlace()) {
+            return Steps.none();
+        }
+        List<String> jobs = from.jobs().keySet().stream()
+                .filter(job -> !lastSuccess(to, job).isAfter(lastSuccess(from, job)))
+                .toList();
+        return Steps.forEach(jobs, this::copyJob)
+                .thenCompose(copied -> copyKey(
+                        PlanKeys.settings(source.name()), PlanKeys.settings(target.name()), UnaryOperator.identity()));
+    }
+
+    private static Instant lastSuccess(Side.State side, String job) {
+        return Optional.ofNullable(side.jobs().get(job))
+                .flatMap(record -> record.totals().lastSuccess())
+                .orElse(Instant.MIN);
+    }
+
+    private CompletionStage<Void> copyJob(String job) {
+        JobKeys there = new JobKeys(source.name(), job);
+        JobKeys here = new JobKeys(target.name(), job);
+        // The target never gets the mark of a departed job: the last write of an earlier try may open it at any time.
+        return copyKey(there.slot(), here.slot(), UnaryOperator.identity())
+                .thenCompose(copied -> target.put(here.listing(), ""))
+                .thenCompose(listed -> copyKey(
+                        there.record(),
+                        here.record(),
+                        text -> JobRecordText.write(JobRecordText.read(text).arrived())));
+    }
+
+    private CompletionStage<Void> copyKey(String there, String here, UnaryOperator<String> change) {
+        return source.store()
+                .read(there)
+                .thenCompose(found -> found.map(entry -> target.put(here, change.apply(entry.value())))
+                        .orElseGet(Steps::none));
+    }
+
+    /** Writes the arrival, which begins a new counter. */
+    CompletionStage<Void> openTarget() {
+        return target.changeJobs(NameMove::opened)
+                .thenCompose(changed -> target.put(Origins.keyOfMove(target.name()), arrival.text()))
+                .thenCompose(opened -> target.dismissMembers());
+    }
+
+    /**
+     * A job that has not left keeps its token, which is below all of the new counter. Without it, an earlier term of
+     * the other spreading would take the job, and the guards would refuse its runs.
+     */
+    private static JobRecord opened(JobRecord job) {
+        JobRecord.Holder holder = job.holder();
+        return holder.token() == Side.TOKEN_OF_DEPARTED
+                ? job.arrived()
+                : job.arrived().heldBy(holder.election(), holder.token());
+    }
+}

@@ -1,5 +1,0 @@
-/** What a store says about the tokens of its elections: which counter issues them, and which elections have moved. */
-@NullMarked
-package io.mandate.election.internal.origin;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The test kit's access to the internals of {@link io.mandate.election.store.records.EmulatedLeases}. */
-@NullMarked
-package io.mandate.election.internal.records;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Access to the internals of {@link io.mandate.election.ElectionRuntime} and of schedules, for other packages of the
- * library and for the test kit.
- */
-@NullMarked
-package io.mandate.election.internal.runtime;
-
-import org.jspecify.annotations.NullMarked;

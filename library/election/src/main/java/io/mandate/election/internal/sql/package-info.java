@@ -1,5 +1,0 @@
-/** Speaks to a database through JDBC: its dialect, names, statements, transactions and failures. */
-@NullMarked
-package io.mandate.election.internal.sql;
-
-import org.jspecify.annotations.NullMarked;

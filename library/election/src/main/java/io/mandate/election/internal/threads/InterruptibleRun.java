@@ -1,0 +1,129 @@
+package io.mandate.election.internal.threads;
+
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of users' work on a thread of an executor. An interruption reaches the work only, and never what the thread
+ * does before or after it. Thread-safe.
+ */
+public final class InterruptibleRun implements Runnable {
+    /** Users' work. */
+    @FunctionalInterface
+    public interface Work {
+        void run() throws Exception;
+    }
+
+    /** Enough to reach the caller of a JDBC driver. */
+    private static final int FRAMES_MAX = 25;
+
+    private static final ThreadLocal<@Nullable InterruptibleRun> CURRENT = new ThreadLocal<>();
+
+    private final WorkThreads threads;
+    private final Work work;
+    private final Consumer<@Nullable Throwable> returned;
+    private @Nullable Thread thread;
+    private volatile boolean interrupted;
+    private volatile boolean ended;
+    private boolean noticed;
+    private boolean wentOn;
+
+    /** Where the work goes on while this run's thread only waits. */
+    private @Nullable InterruptibleRun continuation;
+
+    /** @param returned gets what the work threw, on the thread that ran it */
+    public InterruptibleRun(WorkThreads threads, Work work, Consumer<@Nullable Throwable> returned) {
+        this.threads = threads;
+        this.work = work;
+        this.returned = returned;
+    }
+
+    /** Returns a run for the rest of this thread's work, which another thread does. It is interrupted in its place. */
+    static InterruptibleRun continuing(Work rest, Consumer<@Nullable Throwable> returned) {
+        InterruptibleRun first = CURRENT.get();
+        InterruptibleRun next = new InterruptibleRun(new WorkThreads("a job"), rest, returned);
+        if (first != null) {
+            synchronized (first) {
+                first.continuation = next;
+                if (Thread.interrupted()) {
+                    next.interrupt();
+                }
+            }
+        }
+        return next;
+    }
+
+    @Override
+    public void run() {
+        synchronized (this) {
+            thread = Thread.currentThread();
+            if (interrupted) {
+                thread.interrupt();
+            }
+        }
+        Throwable thrown = null;
+        InterruptibleRun outer = CURRENT.get();
+        CURRENT.set(this);
+        threads.entered();
+        try {
+            work.run();
+        } catch (Throwable failed) {
+            thrown = failed;
+        } finally {
+            threads.left();
+            CURRENT.set(outer);
+        }
+        synchronized (this) {
+            thread = null;
+            ended = true;
+            // Also clears an interruption that the work has not seen.
+            noticed |= !Thread.interrupted() && interrupted;
+        }
+        returned.accept(thrown);
+    }
+
+    /** Interrupts the work if it runs, or when it begins. */
+    public synchronized void interrupt() {
+        interrupted = true;
+        if (continuation != null && !continuation.ended) {
+            continuation.interrupt();
+        } else if (thread != null) {
+            Thread.State state = thread.getState();
+            noticed |= state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
+            thread.interrupt();
+        }
+    }
+
+    /** Notes that this thread has checked a term, as a guard does before a write and before its commit. */
+    public static void workGoesOn() {
+        InterruptibleRun run = CURRENT.get();
+        if (run != null && run.interrupted) {
+            synchronized (run) {
+                run.wentOn |= run.noticed || !Thread.currentThread().isInterrupted();
+            }
+        }
+    }
+
+    /**
+     * Whether the work has heeded an interruption: it has taken that off its thread, or was waiting when it came, and
+     * has not gone on since. Waiting covers work that catches the exception and interrupts itself again.
+     */
+    public synchronized boolean hasHeededInterruption() {
+        return continuation == null ? noticed && !wentOn : continuation.hasHeededInterruption();
+    }
+
+    /** The top of the stack of the work, for a log line; empty unless it runs. */
+    public synchronized String where() {
+        if (continuation != null) {
+            return continuation.where();
+        }
+        return thread == null
+                ? ""
+                : Stream.of(thread.getStackTrace())
+                        .limit(FRAMES_MAX)
+                        .map(frame -> frame.getClassName() + "." + frame.getMethodName() + ":" + frame.getLineNumber())
+                        .collect(Collectors.joining(" < ", thread.getName() + ": ", ""));
+    }
+}

@@ -1,0 +1,64 @@
+package io.mandate.election.internal.threads;
+
+import io.mandate.election.spi.retry.LogText;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs users' code, and never on the loop that submits it: a task that the chosen executor rejects, or would run on the
+ * submitting thread, runs on a thread of the library instead. A leader whose executor is full must still learn that it
+ * does not lead. Thread-safe.
+ */
+public final class UserCodeExecutor implements Executor {
+    private static final Logger LOG = LoggerFactory.getLogger(UserCodeExecutor.class);
+
+    private final Executor chosen;
+    private final Executor fallback;
+
+    /** @param fallback never rejects a task, and never runs it on the submitting thread */
+    public UserCodeExecutor(Executor chosen, Executor fallback) {
+        this.chosen = chosen;
+        this.fallback = fallback;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        Submitted submitted = new Submitted(task);
+        try {
+            chosen.execute(submitted);
+        } catch (RuntimeException rejected) {
+            LOG.warn(
+                    "executor-refused cause=\"{}\" remedy=\"give it a thread for each term at work\"",
+                    LogText.escaped(rejected.getMessage()));
+            fallback.execute(task);
+        } finally {
+            submitted.by = null;
+        }
+    }
+
+    /** Runs a task on a thread of the library, because the chosen executor has no thread for it. */
+    public void executeElsewhere(Runnable task) {
+        fallback.execute(task);
+    }
+
+    /** Knows the submitting thread while that submits it. */
+    private final class Submitted implements Runnable {
+        private final Runnable task;
+        private volatile @Nullable Thread by = Thread.currentThread();
+
+        Submitted(Runnable task) {
+            this.task = task;
+        }
+
+        @Override
+        public void run() {
+            if (Thread.currentThread() == by) {
+                fallback.execute(task);
+            } else {
+                task.run();
+            }
+        }
+    }
+}

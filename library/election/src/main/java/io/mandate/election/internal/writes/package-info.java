@@ -1,5 +1,0 @@
-/** Asks a database whether a transaction has written, and has it refuse a commit within a script. */
-@NullMarked
-package io.mandate.election.internal.writes;
-
-import org.jspecify.annotations.NullMarked;

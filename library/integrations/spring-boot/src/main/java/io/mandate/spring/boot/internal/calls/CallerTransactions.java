@@ -1,0 +1,78 @@
+package io.mandate.spring.boot.internal.calls;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The Spring transactions that are open when a {@code LeaderOnly} or {@code WithLock} method is called. The active ones
+ * keep the call's lock or leadership until they complete, and later calls within them reuse it.
+ *
+ * @param open all uncompleted transactions, the outermost first. Even a suspended one waits for the call, so waiting
+ *     for a lock that it keeps would deadlock
+ * @param active the open transactions that the call works in
+ */
+public record CallerTransactions(List<KeptAdmissions> open, List<KeptAdmissions> active) {
+    static final CallerTransactions NONE = new CallerTransactions(List.of(), List.of());
+
+    CallerTransactions plus(CallerTransactions inner) {
+        return new CallerTransactions(
+                Stream.concat(open.stream(), inner.open.stream()).toList(),
+                Stream.concat(active.stream(), inner.active.stream()).toList());
+    }
+
+    CallerTransactions suspended() {
+        return new CallerTransactions(open, List.of());
+    }
+
+    /** Lets an admission last until the active transactions have completed. */
+    void keep(Admission admission) {
+        admission.shared().ifPresent(shared -> active.forEach(transaction -> transaction.keep(shared)));
+    }
+
+    /** Admits a call to a term that one of the transactions keeps. */
+    public Optional<Admission> again(Object key) {
+        for (KeptAdmissions transaction : open) {
+            Optional<Admission> kept = transaction.again(key);
+            if (kept.isPresent()) {
+                return kept;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Admits a call to a lock. Futures and reactive calls of one transaction can overlap, and must exclude each other
+     * although they share the lock. So they wait in a queue.
+     *
+     * @param acquire gets the lock from the store, within the rest of the timeout
+     */
+    public CompletableFuture<Admission> lock(
+            Object key, Duration timeout, Function<Duration, CompletableFuture<Admission>> acquire) {
+        if (open.isEmpty()) {
+            return acquire.apply(timeout);
+        }
+        long endNanos = System.nanoTime() + timeout.toNanos();
+        CompletableFuture<Void> left = new CompletableFuture<>();
+        CompletableFuture<Void> earlierCalls = open.get(0).queue(key, left);
+        Function<Void, CompletableFuture<Admission>> admit = done -> again(key)
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> acquire.apply(Duration.ofNanos(Math.max(0, endNanos - System.nanoTime()))));
+        // On the thread of the call before, a long queue would overflow the stack.
+        CompletableFuture<Admission> admitted = earlierCalls.isDone()
+                ? earlierCalls.thenCompose(admit)
+                : earlierCalls
+                        .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+                        .thenComposeAsync(admit);
+        return admitted.whenComplete((admission, failure) -> {
+                    if (failure != null) {
+                        left.complete(null);
+                    }
+                })
+                .thenApply(admission -> admission.afterLeaving(() -> left.complete(null)));
+    }
+}

@@ -1,0 +1,183 @@
+package io.mandate.spring.boot.internal.calls;
+
+import io.mandate.spring.boot.LockNotAcquiredException;
+import java.lang.reflect.Method;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.MethodParameter;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Runs an intercepted {@code LeaderOnly} or {@code WithLock} call. It obtains an {@link Admission} from a {@link Gate},
+ * sets the {@link TermScope}, and invokes the method. The admission is held until the method has returned, any future
+ * or reactive result has completed, and the transactions that the call has worked in have ended. With
+ * {@code BehaveLike.releasesAtReturn}, transactions do not prolong it.
+ */
+public final class Calls {
+    static final boolean TRANSACTIONS = isPresent("org.springframework.transaction.TransactionManager");
+    public static final boolean JDBC = isPresent("org.springframework.jdbc.datasource.ConnectionHolder");
+
+    private static final boolean REACTOR = isPresent("reactor.core.publisher.Flux");
+    private static final boolean COROUTINES =
+            isPresent("kotlinx.coroutines.reactor.MonoKt") && isPresent("kotlin.reflect.full.KCallables");
+
+    private static final Set<String> STREAMS = Set.of(
+            "org.reactivestreams.Publisher", "java.util.concurrent.Flow$Publisher", "kotlinx.coroutines.flow.Flow");
+
+    private final ListableBeanFactory beans;
+    private final boolean releasesAtReturn;
+
+    public Calls(ListableBeanFactory beans, boolean releasesAtReturn) {
+        this.beans = beans;
+        this.releasesAtReturn = releasesAtReturn;
+    }
+
+    private static boolean isPresent(String type) {
+        return ClassUtils.isPresent(type, Calls.class.getClassLoader());
+    }
+
+    public static boolean isFuture(Class<?> type) {
+        return Future.class.isAssignableFrom(type) || CompletionStage.class.isAssignableFrom(type);
+    }
+
+    /** Whether nothing happens before somebody subscribes to a value of this type. */
+    public static boolean isReactive(Class<?> type) {
+        return REACTOR && !isFuture(type) && ReactiveCalls.knows(type);
+    }
+
+    /** Whether the method's work would go on after the call, and cannot be followed with the libraries at hand. */
+    public static boolean needsReactor(Method method) {
+        Class<?> type = method.getReturnType();
+        if (KotlinDetector.isSuspendingFunction(method)) {
+            return !COROUTINES;
+        }
+        return !isReactive(type)
+                && ClassUtils.getAllInterfacesForClassAsSet(type).stream()
+                        .map(Class::getName)
+                        .anyMatch(STREAMS::contains);
+    }
+
+    /** Whether the caller expects a value, so that the call cannot be skipped. */
+    public static boolean hasResult(Method method) {
+        MethodParameter result = new MethodParameter(method, -1);
+        return isReactive(method.getReturnType())
+                ? ResolvableType.forMethodParameter(result).getGeneric().toClass() != Void.class
+                : result.getParameterType() != void.class;
+    }
+
+    /** Whether the work of a call begins only with a subscription to its result. */
+    public static boolean isDeferred(Method method) {
+        return isReactive(method.getReturnType()) || (COROUTINES && KotlinDetector.isSuspendingFunction(method));
+    }
+
+    public static CallerTransactions transactionsOfThread() {
+        return TRANSACTIONS ? ThreadTransactions.current() : CallerTransactions.NONE;
+    }
+
+    /** The transactions of a caller, as the called method will find them. */
+    CallerTransactions within(MethodInvocation call, CallerTransactions transactions) {
+        return !transactions.active().isEmpty()
+                        && (releasesAtReturn || DeclaredTransactions.suspendsCaller(call, beans))
+                ? transactions.suspended()
+                : transactions;
+    }
+
+    @Nullable
+    public Object proceed(MethodInvocation call, Gate gate) throws Throwable {
+        return isDeferred(call.getMethod())
+                ? ReactiveCalls.proceed((ProxyMethodInvocation) call, gate, this)
+                : proceedAtOnce(call, gate);
+    }
+
+    /** As {@link #proceed}, but does not follow a reactive result. */
+    @Nullable
+    public Object proceedAtOnce(MethodInvocation call, Gate gate) throws Throwable {
+        TermScope caller = TermScope.INNERMOST.get();
+        Optional<Admission> admitted = await(gate.admit(caller, transactionsOfThread()));
+        if (admitted.isEmpty()) {
+            return null;
+        }
+        Admission admission = admitted.get();
+        boolean goesOn = false;
+        try {
+            TermScope current = new TermScope(admission.term(), caller);
+            Object result = proceedAndKeep(call, current, admission);
+            goesOn = !current.cleansUp() && follow(result, admission);
+            return result;
+        } finally {
+            if (!goesOn) {
+                admission.leave().join();
+            }
+        }
+    }
+
+    /** Invokes the method, and only then attaches the admission to transactions, because the method may start one. */
+    private @Nullable Object proceedAndKeep(MethodInvocation call, TermScope current, Admission admission)
+            throws Throwable {
+        try {
+            return current.proceed(call);
+        } finally {
+            within(call, transactionsOfThread()).keep(admission);
+        }
+    }
+
+    private static Optional<Admission> await(CompletableFuture<Optional<Admission>> admission) throws Throwable {
+        try {
+            return admission.isDone() && !admission.isCompletedExceptionally() ? admission.join() : admission.get();
+        } catch (InterruptedException interrupted) {
+            admission.thenAccept(late -> late.ifPresent(Admission::leave));
+            Thread.currentThread().interrupt();
+            throw new LockNotAcquiredException("the thread was interrupted while it waited for a lock", interrupted);
+        } catch (ExecutionException refused) {
+            throw Objects.requireNonNull(refused.getCause());
+        }
+    }
+
+    /**
+     * Holds the admission until a returned future completes, and cancels that future if the term ends. Returns false if
+     * the result is not a pending future.
+     */
+    private static boolean follow(@Nullable Object result, Admission admission) {
+        CompletableFuture<?> completes;
+        Future<?> work;
+        if (result instanceof CompletionStage<?> stage) {
+            completes = stage.toCompletableFuture();
+            work = completes;
+        } else if (result instanceof Future<?> plain && !plain.isDone()) {
+            completes = CompletableFuture.runAsync(
+                    () -> awaitQuietly(plain), new SimpleAsyncTaskExecutor("mandate-future-"));
+            work = plain;
+        } else {
+            return false;
+        }
+        if (completes.isDone()) {
+            return false;
+        }
+        Runnable takeBack = TermEnds.whenOver(admission.term(), () -> work.cancel(true));
+        completes.whenComplete((value, failure) -> {
+            takeBack.run();
+            admission.leave();
+        });
+        return true;
+    }
+
+    private static void awaitQuietly(Future<?> future) {
+        try {
+            future.get();
+        } catch (ExecutionException | InterruptedException over) {
+            // The caller has the future, and learns of its failure.
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.mandate.spring.boot.internal.calls;
+
+import java.util.function.Function;
+import kotlin.coroutines.Continuation;
+import kotlin.coroutines.CoroutineContext;
+import kotlinx.coroutines.BuildersKt;
+import kotlinx.coroutines.ThreadContextElementKt;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Propagates {@link TermScope} across the threads of a Kotlin coroutine. It is a separate class because Kotlin is an
+ * optional dependency.
+ */
+public final class Coroutines {
+    private Coroutines() {}
+
+    private static CoroutineContext element(TermScope current) {
+        return ThreadContextElementKt.asContextElement(TermScope.INNERMOST, current);
+    }
+
+    /** Adds the term to the context of the continuation, which is the last argument of a suspending function. */
+    @SuppressWarnings("unchecked") // Every continuation is resumed with an object.
+    static void carry(TermScope current, Object[] arguments) {
+        Continuation<Object> caller = (Continuation<Object>) arguments[arguments.length - 1];
+        CoroutineContext context = caller.getContext().plus(element(current));
+        arguments[arguments.length - 1] = new Continuation<Object>() {
+            @Override
+            public CoroutineContext getContext() {
+                return context;
+            }
+
+            @Override
+            public void resumeWith(Object result) {
+                caller.resumeWith(result);
+            }
+        };
+    }
+
+    /**
+     * Runs a suspending function on this thread. An interruption cancels it.
+     *
+     * @param call gets the continuation, and returns what the function does
+     */
+    public static @Nullable Object runBlocking(TermScope current, Function<Object, @Nullable Object> call)
+            throws InterruptedException {
+        return BuildersKt.runBlocking(element(current), (scope, continuation) -> call.apply(continuation));
+    }
+}

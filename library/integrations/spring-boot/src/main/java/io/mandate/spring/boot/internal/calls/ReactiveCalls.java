@@ -1,0 +1,112 @@
+package io.mandate.spring.boot.internal.calls;
+
+import io.mandate.election.Term;
+import io.mandate.election.TermEndedException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.MethodParameter;
+import org.springframework.core.ReactiveAdapter;
+import org.springframework.core.ReactiveAdapterRegistry;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.util.context.Context;
+
+/**
+ * Runs {@code LeaderOnly} and {@code WithLock} methods that return a reactive type. Each subscription checks the
+ * leadership or takes the lock, holds it until the stream ends, and is cancelled if the term ends first. It is a
+ * separate class because Reactor is an optional dependency.
+ */
+public final class ReactiveCalls {
+    private static final ReactiveAdapterRegistry ADAPTERS = ReactiveAdapterRegistry.getSharedInstance();
+
+    private ReactiveCalls() {}
+
+    static boolean knows(Class<?> type) {
+        return ADAPTERS.getAdapter(type) != null;
+    }
+
+    /**
+     * Admits and calls the method at each subscription, because {@code @Scheduled} calls it only once. For a suspending
+     * function, Spring's proxies pass a {@code Mono}, or a {@code Flux} for a flow.
+     */
+    static Object proceed(ProxyMethodInvocation call, Gate gate, Calls calls) {
+        boolean suspends = KotlinDetector.isSuspendingFunction(call.getMethod());
+        TermScope ofThread = TermScope.INNERMOST.get();
+        Flux<Object> admitted = Flux.deferContextual(context -> {
+            TermScope caller = context.getOrDefault(TermScope.class, ofThread);
+            CallerTransactions ofContext =
+                    Calls.TRANSACTIONS ? ReactiveTransactions.of(context) : CallerTransactions.NONE;
+            CallerTransactions transactions = Calls.transactionsOfThread().plus(ofContext);
+            Thread subscriber = Thread.currentThread();
+            return Flux.using(
+                    () -> gate.admit(caller, transactions),
+                    admission -> Mono.fromFuture(admission, true)
+                            .flatMap(Mono::justOrEmpty)
+                            .flatMapMany(granted -> {
+                                // The dispatcher of a coroutine may take it back to the subscriber's thread.
+                                boolean worksOnThread = suspends || Thread.currentThread() == subscriber;
+                                calls.within(call, worksOnThread ? transactions : ofContext)
+                                        .keep(granted);
+                                return call(call, granted, caller);
+                            }),
+                    admission -> admission.thenAccept(granted -> granted.ifPresent(Admission::leave)));
+        });
+        ReactiveAdapter adapter = ADAPTERS.getAdapter(new MethodParameter(call.getMethod(), -1).getParameterType());
+        boolean many = adapter != null && adapter.isMultiValue();
+        Publisher<Object> result = many ? admitted : admitted.singleOrEmpty();
+        return adapter == null || suspends ? result : adapter.fromPublisher(result);
+    }
+
+    private static Flux<Object> call(ProxyMethodInvocation call, Admission admission, @Nullable TermScope caller) {
+        TermScope current = new TermScope(admission.term(), caller);
+        Object[] arguments = call.getArguments().clone();
+        if (KotlinDetector.isSuspendingFunction(call.getMethod())) {
+            Coroutines.carry(current, arguments);
+        }
+        Flux<Object> work;
+        try {
+            work = within(current, current.proceed(call.invocableClone(arguments)));
+        } catch (Throwable failed) {
+            work = Flux.error(failed);
+        }
+        if (Calls.TRANSACTIONS && DeclaredTransactions.isTransactional(call)) {
+            work = ReactiveTransactions.outlastingCancellation(work, admission);
+        }
+        Mono<Object> left = Mono.fromFuture(admission::leave, true).then(Mono.empty());
+        return work.onErrorResume(failure -> left.then(Mono.error(failure))).concatWith(left);
+    }
+
+    /** Subscribes to the result of a job. Cancelling the future cancels the subscription. */
+    public static CompletableFuture<Void> subscribe(TermScope current, Object result) {
+        return within(current, result).then().toFuture();
+    }
+
+    /** Adds the term to a result's context, and fails it with {@link TermEndedException} when the term ends. */
+    private static Flux<Object> within(TermScope current, @Nullable Object result) {
+        if (result == null) {
+            return Flux.empty();
+        }
+        Term term = current.term();
+        AtomicBoolean cut = new AtomicBoolean();
+        // A listener for the end of the term works after it.
+        Mono<Boolean> over = current.cleansUp()
+                ? Mono.never()
+                : Mono.create(sink -> sink.onDispose(TermEnds.whenOver(term, () -> sink.success(true))::run));
+        // An error of the other publisher would not cancel the work, and a value does.
+        return Flux.from(Objects.requireNonNull(ADAPTERS.getAdapter(result.getClass()))
+                        .toPublisher(result))
+                .takeUntilOther(over.doOnNext(cut::set))
+                .concatWith(Mono.fromRunnable(() -> {
+                    if (cut.get()) {
+                        term.requireValid(Duration.ZERO);
+                    }
+                }))
+                .contextWrite(Context.of(Term.class, term, TermScope.class, current));
+    }
+}

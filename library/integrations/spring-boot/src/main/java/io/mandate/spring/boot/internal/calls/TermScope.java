@@ -1,0 +1,85 @@
+package io.mandate.spring.boot.internal.calls;
+
+import io.mandate.election.Term;
+import io.mandate.election.job.JobPartition;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The term of one call, with the scopes of its callers. Each thread knows its innermost scope, from which
+ * {@code CurrentTerm} reads.
+ */
+public final class TermScope {
+    public static final ThreadLocal<@Nullable TermScope> INNERMOST = new ThreadLocal<>();
+
+    private final Term term;
+    private final @Nullable TermScope outer;
+
+    private boolean cleansUp;
+
+    /** @param outer the caller's scope */
+    TermScope(Term term, @Nullable TermScope outer) {
+        this.term = term;
+        this.outer = outer;
+        this.cleansUp = outer != null && outer.cleansUp;
+    }
+
+    public Term term() {
+        return term;
+    }
+
+    /** The term of an election or a lock in a call or in one of its callers. */
+    public static Optional<Term> of(String election, @Nullable TermScope innermost) {
+        return find(election::equals, innermost);
+    }
+
+    /** The term of a partition of one of an election's jobs, in a call or in one of its callers. */
+    public static Optional<Term> ofPartitionIn(String election, @Nullable TermScope innermost) {
+        return find(
+                name -> JobPartition.named(name).count() > 1
+                        && name.substring(0, name.lastIndexOf('/') + 1).equals(election + "/jobs/"),
+                innermost);
+    }
+
+    private static Optional<Term> find(Predicate<String> isElection, @Nullable TermScope innermost) {
+        TermScope current = innermost;
+        while (current != null && !isElection.test(current.term.election())) {
+            current = current.outer;
+        }
+        return current == null ? Optional.empty() : Optional.of(current.term);
+    }
+
+    public static TermScope enter(Term term) {
+        TermScope entered = new TermScope(term, INNERMOST.get());
+        INNERMOST.set(entered);
+        return entered;
+    }
+
+    /** Ends what {@link #enter} has begun. */
+    public void leave() {
+        INNERMOST.set(outer);
+    }
+
+    /** Goes on with an intercepted call in this term, on whichever thread. */
+    @Nullable
+    Object proceed(MethodInvocation call) throws Throwable {
+        TermScope before = INNERMOST.get();
+        INNERMOST.set(this);
+        try {
+            return call.proceed();
+        } finally {
+            INNERMOST.set(before);
+        }
+    }
+
+    /** From now on this thread stops beans and tells listeners, which a refused call must not cut short. */
+    public void beginCleanUp() {
+        cleansUp = true;
+    }
+
+    public boolean cleansUp() {
+        return cleansUp;
+    }
+}

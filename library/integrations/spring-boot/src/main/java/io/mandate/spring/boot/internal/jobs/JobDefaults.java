@@ -1,0 +1,76 @@
+package io.mandate.spring.boot.internal.jobs;
+
+import io.mandate.election.ScheduleBuilder;
+import io.mandate.election.job.SessionGuard;
+import io.mandate.spring.boot.JobProperties;
+import io.mandate.spring.boot.LeaderScheduled;
+import io.mandate.spring.boot.internal.JobGuards;
+import io.mandate.spring.boot.internal.SessionGuarding;
+import io.micrometer.observation.ObservationRegistry;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+
+/**
+ * Supplies what all {@link LeaderScheduled} jobs of an application share: the defaults from {@link JobProperties}, the
+ * signal that the application is ready, the observation registry and the database guards. Thread-safe.
+ */
+public final class JobDefaults implements ApplicationListener<ApplicationReadyEvent> {
+    private final JobProperties properties;
+    private final ApplicationContext context;
+    private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
+
+    public JobDefaults(JobProperties properties, ApplicationContext context) {
+        this.properties = properties;
+        this.context = context;
+    }
+
+    @Override
+    public void onApplicationEvent(ApplicationReadyEvent event) {
+        // The events of child contexts come here too.
+        if (event.getApplicationContext() == context) {
+            ready.complete(true);
+        }
+    }
+
+    JobProperties properties() {
+        return properties;
+    }
+
+    ObservationRegistry observations() {
+        return context.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP);
+    }
+
+    JobGuards guards() {
+        return context.getBeanProvider(JobGuards.class).getIfAvailable(() -> {
+            throw new IllegalStateException("a guarded job needs a database: add spring-boot-starter-jdbc or"
+                    + " spring-boot-starter-data-jpa, or use @LeaderScheduled without a guard");
+        });
+    }
+
+    /** Returns the guard for a job as it is, if its annotation or the properties ask for one. */
+    Optional<SessionGuard> sessionGuard(LeaderScheduled annotation) {
+        if (!annotation.guarded()
+                && !SessionGuarding.of(context.getEnvironment()).coversAllJobs()) {
+            return Optional.empty();
+        }
+        return Optional.of(guards().sessions());
+    }
+
+    public boolean spreads(LeaderScheduled annotation) {
+        return annotation.spread() || properties.spread();
+    }
+
+    ScheduleBuilder applyTo(ScheduleBuilder job) {
+        job.enabled(properties.enabled()).lateTolerance(properties.lateTolerance());
+        Optional.ofNullable(properties.timeLimit()).ifPresent(job::timeLimit);
+        Binder.get(context.getEnvironment())
+                .bind("mandate.jobs.failure-messages-kept", Duration.class)
+                .ifBound(job::failureMessagesKept);
+        return properties.waitForReady() ? job.notBefore(ready) : job;
+    }
+}

@@ -1,0 +1,87 @@
+package io.mandate.spring.boot.internal.jobs;
+
+import io.mandate.election.JobStatus;
+import io.mandate.election.Jobs;
+import io.mandate.election.spi.StoredElections;
+import io.mandate.election.spi.retry.LogText;
+import io.mandate.election.store.LeaseStore;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warns at a start if a job that the store does not know seems to replace one that the application no longer has. The
+ * two do not know of each other's slots, so both run in a rolling deployment, and a rollback can repeat every slot
+ * since. A job seems to replace one of its election that has its schedule, and one of another election that has its
+ * name. A paused job is left out, because it repeats nothing.
+ */
+public final class RenamedJobs {
+    private static final Logger LOG = LoggerFactory.getLogger(RenamedJobs.class);
+
+    private static final int SHOWN_MAX = 10;
+
+    private RenamedJobs() {}
+
+    /**
+     * Reads the store in the background, with a single attempt. Call it before the jobs start and enter the store.
+     *
+     * @param declared the application's jobs, for each of its elections
+     */
+    public static void lookFor(LeaseStore store, Map<String, List<LeaderJob>> declared) {
+        if (declared.values().stream().flatMap(List::stream).noneMatch(LeaderJob::isEnabled)) {
+            return;
+        }
+        Map<String, CompletableFuture<List<JobStatus>>> stored = declared.keySet().stream()
+                .collect(Collectors.toMap(
+                        election -> election,
+                        election -> CompletableFuture.completedFuture(election)
+                                .thenCompose(name -> Jobs.of(store, name).list())));
+        stored.forEach((election, reading) -> reading.thenAccept(known -> {
+            List<LeaderJob> added = declared.getOrDefault(election, List.of()).stream()
+                    .filter(job -> job.isEnabled() && known.stream().noneMatch(each -> isOf(each, job)))
+                    .toList();
+            stored.forEach((former, there) -> there.thenAccept(all -> {
+                List<JobStatus> gone = gone(all, declared.getOrDefault(former, List.of()));
+                added.forEach(job -> compare(election, job, former, gone));
+            }));
+        }));
+    }
+
+    private static boolean isOf(JobStatus status, LeaderJob job) {
+        return status.name().equals(job.name());
+    }
+
+    private static List<JobStatus> gone(List<JobStatus> stored, List<LeaderJob> declared) {
+        return stored.stream()
+                .filter(status -> !status.paused() && declared.stream().noneMatch(job -> isOf(status, job)))
+                .toList();
+    }
+
+    private static void compare(String election, LeaderJob added, String formerElection, List<JobStatus> gone) {
+        boolean stays = formerElection.equals(election);
+        String schedule = StoredElections.textOf(added.schedule());
+        List<String> former = gone.stream()
+                .filter(status -> stays ? status.schedule().equals(schedule) : isOf(status, added))
+                .map(JobStatus::name)
+                .limit(SHOWN_MAX)
+                .toList();
+        if (former.isEmpty()) {
+            return;
+        }
+        String name = former.size() == 1 ? former.get(0) : "FORMER";
+        LOG.warn(
+                "job-may-be-renamed election={} job={} former-election={} former={} consequence=\"{}\" remedy=\"{}\"",
+                LogText.word(election),
+                LogText.word(added.name()),
+                LogText.word(formerElection),
+                LogText.word(String.join(",", former)),
+                "if they are the same work, both run in a rollout, and a rollback can repeat every slot since",
+                LogText.escaped(
+                        "before the job first runs, " + (stays ? "set its name to " + name : "restore its election")
+                                + "; afterwards, run 'mandate jobs " + formerElection + " --pause " + name
+                                + "' at once, and resume that job only after a rollback"));
+    }
+}

@@ -1,0 +1,57 @@
+package io.mandate.spring.boot.internal.jobs;
+
+import io.mandate.election.Run;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import java.lang.reflect.Method;
+import org.springframework.scheduling.support.DefaultScheduledTaskObservationConvention;
+import org.springframework.scheduling.support.ScheduledTaskObservationContext;
+import org.springframework.scheduling.support.ScheduledTaskObservationConvention;
+import org.springframework.scheduling.support.ScheduledTaskObservationDocumentation;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Wraps each run of a job in the same Micrometer observation that Spring creates for {@code @Scheduled} methods, so
+ * that existing dashboards and conventions apply. Thread-safe.
+ */
+record RunObservations(ObservationRegistry registry, Object bean, Method method) {
+    /** Spring observes scheduled methods since Spring Boot 3.2. */
+    private static final boolean SPRING_OBSERVES = ClassUtils.isPresent(
+            "org.springframework.scheduling.support.ScheduledTaskObservationContext",
+            RunObservations.class.getClassLoader());
+
+    /** The work of a run, within the scope of its observation. */
+    interface Observed {
+        void run(Observation observation) throws Exception;
+    }
+
+    void observe(Run run, Observed work) throws Exception {
+        if (SPRING_OBSERVES) {
+            LikeSpring.observe(this, run, work);
+        } else {
+            work.run(Observation.NOOP);
+        }
+    }
+
+    /** A class of its own, which is loaded only if Spring has its types. */
+    private static final class LikeSpring {
+        private static final ScheduledTaskObservationConvention CONVENTION =
+                new DefaultScheduledTaskObservationConvention();
+
+        /** Job, slot and token are not meter tags, because Prometheus needs the same tags on all timers of one name. */
+        static void observe(RunObservations of, Run run, Observed work) throws Exception {
+            ScheduledTaskObservationContext context = new ScheduledTaskObservationContext(of.bean, of.method);
+            Observation observation = ScheduledTaskObservationDocumentation.TASKS_SCHEDULED_EXECUTION
+                    .observation(null, CONVENTION, () -> context, of.registry)
+                    .highCardinalityKeyValue("mandate.job", run.job())
+                    .highCardinalityKeyValue("mandate.slot", run.slot().toString())
+                    .highCardinalityKeyValue(
+                            "mandate.token", Long.toString(run.term().token()));
+            Observation.CheckedRunnable<Exception> completed = () -> {
+                work.run(observation);
+                context.setComplete(true);
+            };
+            observation.observeChecked(completed);
+        }
+    }
+}
