@@ -3,7 +3,7 @@ package io.mandate.cli;
 import picocli.CommandLine;
 import picocli.CommandLine.IVersionProvider;
 
-/** The version of this build, from the jar's manifest, and that of the JVM. */
+/** The version of this build, from the jar's manifest, and the version of the JVM. */
 final class BuildVersion implements IVersionProvider {
     /** Makes {@code --version} print it in a command and in all its subcommands. */
     static void giveTo(CommandLine command) {

@@ -125,7 +125,7 @@ final class CopiedStore {
         }
     }
 
-    /** Checks the answer to a linearizable request, whose revision is never below that of an earlier one. */
+    /** Checks the answer to a linearizable request, whose revision is never below an earlier answer's revision. */
     void requireSameStore(ResponseHeader header) {
         requireSameCluster(header);
         if (header.getRevision() < revision) {

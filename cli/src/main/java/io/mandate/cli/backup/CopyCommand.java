@@ -102,7 +102,7 @@ public final class CopyCommand implements Callable<Integer> {
         long present = destination.count();
         if (source.clusterId() == destination.clusterId() && fromGroup == toGroup) {
             throw new SettingException("--from and --to have the same cluster id: if they are two stores,"
-                    + " found one with another --initial-cluster-token");
+                    + " create one of them with another --initial-cluster-token");
         }
         if (present > 0 && offered == 0) {
             throw new SettingException("--from has no such keys, and --to has " + present + ": are they swapped?");

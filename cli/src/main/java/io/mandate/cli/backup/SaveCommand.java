@@ -95,7 +95,7 @@ public final class SaveCommand implements Callable<Integer> {
             progress.bytes("saving", received, received + part.getRemainingBytes());
         }
         if (!Arrays.equals(last, digest.digest())) {
-            throw new IOException("what " + member.address() + " has sent does not match its checksum");
+            throw new IOException("the snapshot from " + member.address() + " does not match its checksum");
         }
     }
 }

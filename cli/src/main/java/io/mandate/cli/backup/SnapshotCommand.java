@@ -61,7 +61,7 @@ public final class SnapshotCommand {
         }
     }
 
-    /** The hash is that of {@code etcdctl endpoint hashkv} at the revision. */
+    /** The hash is what {@code etcdctl endpoint hashkv} prints at the revision. */
     private static Fields describe(BackupFile backup, int group, Keyspace keyspace) {
         return new Fields()
                 .with("taken", backup.takenText())

@@ -182,7 +182,7 @@ public final class ResumingWatch {
                 : Status.FAILED_PRECONDITION.withDescription(reason).asRuntimeException();
     }
 
-    /** The statuses that etcd's own client retries, and that of a server which is stopping. */
+    /** The statuses that etcd's own client retries, and the status of a server which is stopping. */
     public static boolean isWorthResuming(Status status) {
         return switch (status.getCode()) {
             case UNAVAILABLE, INTERNAL, CANCELLED -> true;

@@ -158,7 +158,7 @@ public final class MemberCommand implements Runnable {
         }
         if (members.stream().anyMatch(member -> member.getName().equals(name))) {
             throw new SettingException(
-                    "NAME '" + name + "' is that of a member: choose another one, or remove that first");
+                    "NAME '" + name + "' already belongs to a member: choose another name, or first remove the member");
         }
     }
 

@@ -43,7 +43,7 @@ public enum Driver {
 
     /**
      * @param schemes a regular expression for what precedes a colon in the store's addresses
-     * @param artifact Maven's coordinates; an adapter has no version, because it needs that of this command
+     * @param artifact Maven's coordinates; an adapter has no version, because it needs this command's version
      * @param className one class of the store's own library
      */
     Driver(String store, String schemes, String artifact, String className) {
@@ -65,7 +65,7 @@ public enum Driver {
         return Stream.of(values()).map(Driver::argument).toList();
     }
 
-    /** Its name on the command line, and for an adapter that of its module in {@code library/stores}. */
+    /** Its name on the command line, and for an adapter the name of its module in {@code library/stores}. */
     public String argument() {
         return name().toLowerCase(Locale.ROOT);
     }

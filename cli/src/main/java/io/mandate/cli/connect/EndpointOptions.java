@@ -71,7 +71,7 @@ public final class EndpointOptions {
     /** An address, and the option or variable that has it. */
     private record Named(String source, String address) {}
 
-    /** The store of the command line, else that of the environment, else the local node. May ask for a password. */
+    /** The store named on the command line, else in the environment, else the local node. May ask for a password. */
     public EtcdOptions options() {
         return access().options();
     }

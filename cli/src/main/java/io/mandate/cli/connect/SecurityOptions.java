@@ -72,7 +72,7 @@ public final class SecurityOptions {
         return "MANDATE_" + option.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
-    /** The value of the command line, else that of the environment; empty if there is neither. */
+    /** The value from the command line, else from the environment; empty if there is neither. */
     static String value(@Nullable Object given, String option, Map<String, String> environment) {
         return given == null ? environment.getOrDefault(variable(option), "") : given.toString();
     }
@@ -118,7 +118,7 @@ public final class SecurityOptions {
                 || !value(certificate, "cert", environment).isEmpty();
     }
 
-    /** Adds these options to those of an address. */
+    /** Adds these options to the options of an address. */
     EtcdSecurity addTo(EtcdSecurity ofAddress, Map<String, String> environment) {
         EtcdSecurity security = ofAddress;
         String trusted = value(authorities, "cacert", environment);

@@ -49,7 +49,7 @@ public final class StoreAddress {
                 : !driver.isLibraryIn(CLASSES) && !hasJdbcDriver(address);
     }
 
-    /** That of another maker may serve the address. */
+    /** Another maker's driver may serve the address. */
     private static boolean hasJdbcDriver(String address) {
         try {
             return DriverManager.getDriver(address) != null;

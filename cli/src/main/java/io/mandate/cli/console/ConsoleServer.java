@@ -95,8 +95,8 @@ public final class ConsoleServer implements AutoCloseable {
         if (names.isEmpty()
                 && !(store instanceof EmulatedLeases emulated
                         && emulated.reader().lists())) {
-            throw new SettingException(store.guarantees().store() + " cannot list its elections: name those and the"
-                    + " workloads to show, as in 'mandate console billing'");
+            throw new SettingException(store.guarantees().store() + " cannot list its elections: name the"
+                    + " elections and workloads to show, as in 'mandate console billing'");
         }
     }
 

@@ -88,8 +88,8 @@ public final class EtcdSurvey implements Survey {
                 throw refused;
             }
             throw new StoreException(
-                    "the user may not read all keys, so the elections cannot be listed: name those and the workloads"
-                            + " to show, as in 'mandate console billing'",
+                    "the user may not read all keys, so the elections cannot be listed: name the elections and"
+                            + " workloads to show, as in 'mandate console billing'",
                     refused);
         }
     }

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 
 /**
  * Whose requests a console answers. The check of the host keeps out a page whose name was pointed at this machine (DNS
- * rebinding), and that of the origin a page that posts here from elsewhere. Thread-safe.
+ * rebinding), and the check of the origin keeps out a page that posts here from elsewhere. Thread-safe.
  */
 public final class RequestRules {
     private static final int TOKEN_CHARS_MIN = 16;
@@ -40,7 +40,7 @@ public final class RequestRules {
     /**
      * Rules for a console.
      *
-     * @param hosts the names by which it is reached, beside those of loopback and its own address
+     * @param hosts the names by which it is reached, beside the loopback names and its own address
      * @param token returns the present token; empty if none is needed
      */
     public RequestRules(List<String> hosts, Optional<Supplier<String>> token) {

@@ -59,7 +59,7 @@ public final class DemoCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (tls && store != null) {
-            throw new SettingException("--tls is for the demo's own nodes: a --store has TLS by its address");
+            throw new SettingException("--tls is for the demo's own nodes: for a --store, set TLS in its address");
         }
         Logging.silence();
         try {

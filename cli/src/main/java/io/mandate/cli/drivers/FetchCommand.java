@@ -51,7 +51,7 @@ public final class FetchCommand implements Callable<Integer> {
         if (!Driver.names().contains(store.toLowerCase(Locale.ROOT))) {
             // Without the argument, which may be an address with a password.
             throw new SettingException(
-                    "name one of " + String.join(", ", Driver.names()) + ": other stores need nothing, or are unknown");
+                    "name one of " + String.join(", ", Driver.names()) + ": other stores need no jars, or are unknown");
         }
         Driver driver = Driver.valueOf(store.toUpperCase(Locale.ROOT));
         Installation installation = Installation.own();

@@ -17,7 +17,7 @@ import java.util.List;
  * Compares a snapshot with the limits of the node that is to serve it.
  *
  * @param quotaBytes as it is set, before the heap lowers it
- * @param members those of the initial cluster; 0 if that is wrong
+ * @param members the members of the initial cluster; 0 if that is wrong
  */
 public record SnapshotFit(MemoryBudget memory, long quotaBytes, long requestBytesMax, long groups, int members) {
 

@@ -89,7 +89,7 @@ public final class ConsoleCommand implements Callable<Integer> {
         }
         if (names.size() > StoreConsole.NAMES_MAX) {
             throw new SettingException(
-                    names.size() + " names are more than " + StoreConsole.NAMES_MAX + ": give fewer");
+                    names.size() + " names were given, but the console takes at most " + StoreConsole.NAMES_MAX);
         }
         boolean isAny = address.getAddress().isAnyLocalAddress();
         List<String> allowed = new ArrayList<>(hosts);
@@ -116,7 +116,7 @@ public final class ConsoleCommand implements Callable<Integer> {
         } else if (RequestRules.isToken(given)) {
             return Optional.of(() -> given);
         } else if (!given.isEmpty()) {
-            throw new SettingException(TOKEN_VARIABLE + " has another form: set it to " + RequestRules.TOKEN_FORM);
+            throw new SettingException(TOKEN_VARIABLE + " is not a valid token: set it to " + RequestRules.TOKEN_FORM);
         }
         requireNot(allowsActions, "--allow-actions");
         requireNot(!hosts.isEmpty(), "--allow-host");

@@ -119,7 +119,7 @@ public final class MoveCommand implements Callable<Integer> {
             if (!move.wasMade()) {
                 throw new StoreException(
                         "move '" + name + "' is made, but some of its locks may still be held in the former"
-                                + " store, and are not given here yet: run this command again, with"
+                                + " store, and cannot be acquired here yet: run this command again, with"
                                 + " that store as --from");
             }
             output.print(

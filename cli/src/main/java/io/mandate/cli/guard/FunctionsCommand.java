@@ -72,7 +72,7 @@ final class FunctionsCommand implements Runnable {
             }
             out.println("the guard's tables and functions are installed");
         } else {
-            throw new SettingException("give either --database URL, or --print and perhaps --liquibase");
+            throw new SettingException("give either --database URL, or --print with or without --liquibase");
         }
         out.flush();
     }

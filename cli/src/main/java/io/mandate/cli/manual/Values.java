@@ -38,7 +38,7 @@ record Values(Kind kind, String words) {
         return new Values(kind, "");
     }
 
-    /** Those of the first parameter that has any; no command has two such. */
+    /** The values of the first parameter that has any; no command has two such. */
     static Values ofParameters(Topic command) {
         return command.parameters().stream()
                 .map(Values::of)

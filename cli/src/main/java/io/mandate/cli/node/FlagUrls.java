@@ -44,7 +44,7 @@ final class FlagUrls {
         return isUnix(url.toString()) || UrlAuthority.of(url).host().matches("localhost\\.?|127(\\.\\d+){3}|\\[::1]");
     }
 
-    /** Those of a flag's URLs that members can use; at least one. */
+    /** The URLs of a flag that members can use; at least one. */
     static List<URI> forPeers(String flag, List<URI> urls) {
         List<URI> network = urls.stream().filter(url -> !isUnix(url.toString())).toList();
         if (network.isEmpty()) {

@@ -31,7 +31,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * A node's settings under etcd's names. A default that is not given here is that of {@link NodeOptions}, which also
+ * A node's settings under etcd's names. A default that is not given here comes from {@link NodeOptions}, which also
  * checks the bounds.
  */
 final class NodeFlags {
@@ -433,7 +433,7 @@ final class NodeFlags {
         if (wantedBytes > fittingBytes) {
             LOG.warn(
                     "quota-lowered wanted={} quota={} cause=\"the data are in memory, and the heap has {} MB:"
-                            + " MANDATE_JAVA_OPTS=-Xmx{}m allows so much\"",
+                            + " MANDATE_JAVA_OPTS=-Xmx{}m allows the wanted quota\"",
                     wantedBytes,
                     fittingBytes,
                     heapBytes >> 20,

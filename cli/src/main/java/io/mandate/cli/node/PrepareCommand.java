@@ -97,7 +97,7 @@ public final class PrepareCommand implements Callable<Integer> {
         String printed = new String(rehearsal.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (rehearsal.waitFor() != ExitCode.OK) {
             throw new NodeException(
-                    "no archive was written; everything works without, but starts later: " + printed.strip());
+                    "no archive was written; everything still works, but starts more slowly: " + printed.strip());
         }
     }
 

@@ -100,7 +100,7 @@ public record RestoreTarget(InitialCluster cluster, Path dataDirectory, List<Str
             findings.fault("a restore has no --dry-run: use 'mandate snapshot status' to check the file");
         }
         if (given.containsKey("--initial-cluster") && !given.containsKey("--initial-advertise-peer-urls")) {
-            // The list has the member's URL, which may not be that of this machine's node.
+            // The list has the member's URL, which may not belong to this machine's node.
             node.flags.member.initialAdvertisePeerUrls = null;
         }
         InitialCluster cluster = findings.attempt(node.flags::toStoppedCluster);

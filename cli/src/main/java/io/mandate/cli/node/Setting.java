@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * One setting as a source has it, before anything is known of its name.
  *
- * @param name that of the flag, without its hyphens
+ * @param name the name of the flag, without its hyphens
  * @param value as it was typed; the items of a list have commas between them
  * @param origin where it was found, for messages
  */

@@ -59,7 +59,7 @@ final class SettingNames {
         return Optional.of(List.of(long.class, Long.class).contains(option.type()) ? Shape.NUMBER : Shape.TEXT);
     }
 
-    /** Whether a name is, or is nearly, that of a setting which is served or may be refused. */
+    /** Whether a name is, or is nearly, the name of a setting which is served or may be refused. */
     boolean isNearOneThatMatters(String name) {
         List<String> known = Stream.concat(
                         served.keySet().stream(), EtcdFlag.ALL.stream().map(EtcdFlag::name))

@@ -44,7 +44,7 @@ final class SettingSources {
     /**
      * Sets the options of {@code flags}. It throws no fault of the configuration, but adds it to the findings.
      *
-     * @param above settings that replace those of all sources
+     * @param above settings that replace the settings of all sources
      */
     static SettingSources into(
             Object flags, List<Setting> above, List<String> arguments, Map<String, String> environment) {

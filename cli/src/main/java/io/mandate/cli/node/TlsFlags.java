@@ -260,10 +260,11 @@ final class TlsFlags {
         int last = VERSIONS.indexOf(versionMax);
         if (first < 0 || last < first) {
             throw new SettingException("--tls-min-version '" + versionMin + "' and --tls-max-version '" + versionMax
-                    + "' must be of " + VERSIONS + ", in this order");
+                    + "' must each be one of " + VERSIONS + ", and the minimum must not be above the maximum");
         }
         if (first > 0 && !cipherSuites.isEmpty()) {
-            throw new SettingException("--cipher-suites are those of TLS 1.2, which --tls-min-version excludes");
+            throw new SettingException("--cipher-suites applies only to TLS 1.2, which --tls-min-version excludes:"
+                    + " remove --cipher-suites, or allow TLS 1.2");
         }
         return TlsOptions.PROTOCOLS.subList(first, last + 1);
     }

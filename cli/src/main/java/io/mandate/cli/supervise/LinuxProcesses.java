@@ -69,7 +69,7 @@ final class LinuxProcesses {
         return isOwn ? ProcessStatus.parse(text(pid + "/stat")) : Optional.empty();
     }
 
-    /** Empty if the process has ended, or is that of another user. */
+    /** Empty if the process has ended, or belongs to another user. */
     String environment(long pid) {
         return text(pid + "/environ");
     }

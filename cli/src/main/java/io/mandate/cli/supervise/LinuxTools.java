@@ -42,7 +42,7 @@ record LinuxTools(Optional<Path> shell, Optional<Path> setsid, Optional<Path> se
                 .findFirst();
     }
 
-    /** The setpriv of BusyBox and that of util-linux before 2.33 cannot. */
+    /** BusyBox's setpriv cannot, nor can util-linux's setpriv before 2.33. */
     private static boolean signalsAtParentsEnd(Path setpriv) {
         try {
             Process tried = new ProcessBuilder(

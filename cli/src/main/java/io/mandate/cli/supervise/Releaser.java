@@ -12,7 +12,7 @@ import java.util.Map;
  * A process that gives up the election for a supervisor that was killed. It reads what the {@link Watchdog} prints. It
  * starts with the command, because a JVM takes longer to start and connect than a successor should wait.
  *
- * @param environment in addition to that of the supervisor
+ * @param environment in addition to the supervisor's environment
  */
 public record Releaser(List<String> command, Map<String, String> environment) {
     /** In that process: waits for the watchdog, and returns whether the supervisor and its command are gone. */

@@ -121,7 +121,7 @@ public final class Keyspace {
     }
 
     /**
-     * Executes a {@linkplain TxnOperation.Txn#isReadOnly read-only} transaction at one revision. The bound is that of
+     * Executes a {@linkplain TxnOperation.Txn#isReadOnly read-only} transaction at one revision. The bound applies to
      * all its ranges together.
      *
      * @throws IllegalArgumentException if the transaction is not read-only

@@ -58,7 +58,7 @@ public final class FreePorts {
      */
     public static synchronized List<Integer> find(int count) throws IOException {
         if (count < 1 || count > 1_000) {
-            throw new IllegalArgumentException(count + " ports are not between 1 and 1000");
+            throw new IllegalArgumentException("the number of ports, " + count + ", is not between 1 and 1000");
         }
         Set<Integer> found = new LinkedHashSet<>();
         int passedOver = 0;

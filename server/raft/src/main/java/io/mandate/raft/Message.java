@@ -114,7 +114,7 @@ public sealed interface Message {
      * The receiver's log has what an {@link AppendRequest} said, up to {@code matchIndex}, on its disk.
      *
      * @param requestedIndex the index before the entries of the request
-     * @param round that of the request
+     * @param round the request's round
      * @param wantsCommits whether this member wants to know at once what is committed
      */
     record AppendResponse(
@@ -127,11 +127,11 @@ public sealed interface Message {
     }
 
     /**
-     * The receiver's log does not have the entry before those of an {@link AppendRequest}, or its term is later.
+     * The receiver's log does not have the entry before the entries of an {@link AppendRequest}, or its term is later.
      *
      * @param requestedIndex the index of that entry
      * @param lastPossible the last position at which both logs may be equal
-     * @param round that of the request; 0 if the request is of an earlier term, whose rounds were counted separately
+     * @param round the request's round; 0 if the request is of an earlier term, whose rounds were counted separately
      */
     record AppendRejection(long from, long to, long term, long requestedIndex, Position lastPossible, long round)
             implements Message {

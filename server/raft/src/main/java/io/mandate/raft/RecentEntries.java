@@ -31,7 +31,7 @@ final class RecentEntries {
         this.next = next;
     }
 
-    /** The index of the first entry; that of the next one if there is none. */
+    /** The index of the first entry; the next entry's index if there is none. */
     long first() {
         return first;
     }

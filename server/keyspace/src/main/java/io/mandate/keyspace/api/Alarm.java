@@ -9,7 +9,7 @@ public record Alarm(long memberId, Kind kind) {
         NO_SPACE,
         /** Nobody knows whose data are right: all commands on data and leases are refused. */
         CORRUPT,
-        /** The data of a member differ from those of a majority. That member stops, and the others go on. */
+        /** The data of a member differ from a majority's data. That member stops, and the others go on. */
         DIVERGED
     }
 }

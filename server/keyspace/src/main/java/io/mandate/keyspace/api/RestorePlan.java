@@ -21,7 +21,7 @@ public record RestorePlan(
         boolean markCompacted,
         boolean keepLeases,
         @Nullable Origin origin) implements Command {
-    /** The revision becomes that of the {@link RevisionClock}. */
+    /** The revision is taken from the {@link RevisionClock}. */
     public static final long BY_CLOCK = -1;
 
     /** Leaves room for a thousand such restores. */

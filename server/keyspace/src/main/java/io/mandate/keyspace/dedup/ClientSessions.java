@@ -48,7 +48,7 @@ public final class ClientSessions {
         return answer == null || answer.owner != id.owner() ? null : answer;
     }
 
-    /** Whether a request without a kept answer, or with that of another owner, may have been applied before. */
+    /** Whether a request without a kept answer, or with another owner's answer, may have been applied before. */
     public boolean isForgotten(Request.RequestId id) {
         ClientSession session = table.get(id.sessionId());
         return session != null && (id.sequence() <= session.forgottenSequence() || session.find(id.sequence()) != null);

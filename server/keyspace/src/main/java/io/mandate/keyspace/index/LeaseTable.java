@@ -21,7 +21,7 @@ public final class LeaseTable extends LongTable<LeaseEntry> {
         heapBytes -= lease.heapBytes();
     }
 
-    /** Records the checkpoint's expiry times, and clears those of renewed leases. Writer only. */
+    /** Records the checkpoint's expiry times, and clears the expiry times of renewed leases. Writer only. */
     public void checkpoint(LeaseCheckpoint checkpoint) {
         checkpoint.renewed().forEach(leaseId -> forgetEnd(get(leaseId)));
         for (LeaseCheckpoint.End end : checkpoint.ends()) {

@@ -35,7 +35,7 @@ public final class RangeScan {
     private final long limit;
     private final List<Version> selected = new ArrayList<>(1);
 
-    /** The keys that were visited, and those of them that passed the filters. */
+    /** The keys that were visited, and the visited keys that passed the filters. */
     private long visited;
 
     private long passed;

@@ -53,7 +53,7 @@ public final class Restore {
 
     /**
      * Restores one member. The ids follow from the members, the file and the restore: members that were restored in
-     * different ways refuse each other, and so do those of the lost cluster. Returns the id of the cluster.
+     * different ways refuse each other, and so do members of the lost cluster. Returns the id of the cluster.
      *
      * @param progress is told how many bytes of the file have been read
      * @throws IdentityException if the directory is in use or has the data of a node, or if there is evidence that

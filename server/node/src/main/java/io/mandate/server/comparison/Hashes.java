@@ -14,7 +14,7 @@ final class Hashes {
     private final List<Long> voters;
     private final Map<Long, Long> byMember = new TreeMap<>();
 
-    /** @param voters those of the moment at which the data were captured */
+    /** @param voters the voters at the moment at which the data were captured */
     Hashes(List<Long> voters) {
         this.voters = voters;
     }
@@ -23,7 +23,7 @@ final class Hashes {
         byMember.putIfAbsent(member, hash);
     }
 
-    /** The members whose hash is not that of a majority of the voters; none while no hash has a majority. */
+    /** The members whose hash differs from the voting majority's hash; none while no hash has a majority. */
     List<Long> oddMembers() {
         OptionalLong right = ofMajority();
         return byMember.entrySet().stream()

@@ -53,7 +53,7 @@ public final class SmallFile {
     private void requireOwnLabel(@Nullable String found) {
         if (!label.equals(found)) {
             throw new DamagedFileException(file + " is damaged: it should be the file " + label + ", but it is "
-                    + (found == null ? "another one" : "the file " + found));
+                    + (found == null ? "another file" : "the file " + found));
         }
     }
 

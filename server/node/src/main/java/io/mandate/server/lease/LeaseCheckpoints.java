@@ -80,7 +80,7 @@ final class LeaseCheckpoints {
         }
     }
 
-    /** None while an earlier checkpoint may be lost, so that the unsettled leases are those of one command. */
+    /** None while an earlier checkpoint may be lost, so that the unsettled leases belong to one command. */
     private List<LeaseCheckpoint.End> idleEnds() {
         Keyspace keyspace = context.replica.keyspace();
         boolean isReadByAll = keyspace.leaseClockNanos() > 0 || context.replica.mayProposeFormat2();

@@ -103,7 +103,7 @@ abstract sealed class LeaseRequest {
         private final LeaseTime[] times;
         private int incomplete;
 
-        /** @param pending counts the incomplete requests, those of this message included */
+        /** @param pending counts the incomplete requests, including this message's requests */
         PeerMessage(List<LeaseItem> items, LeaderCall kind, AtomicInteger pending) {
             this.pending = pending;
             LeaseRequest[] batch = new LeaseRequest[items.size()];

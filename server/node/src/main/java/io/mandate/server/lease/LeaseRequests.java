@@ -110,7 +110,7 @@ final class LeaseRequests {
             if (failure != null) {
                 failed(request, failure);
             } else if (term != context.leaderTerm) {
-                failed(request, new ReplicationException(Kind.NOT_LEADER, "the proof is of another term"));
+                failed(request, new ReplicationException(Kind.NOT_LEADER, "leadership was confirmed for another term"));
             } else {
                 respond(request);
             }

@@ -30,7 +30,7 @@ final class LeaseTimesCodec {
         return bytes.array();
     }
 
-    /** @throws IllegalArgumentException if the length is not that of 1 to {@code max} items */
+    /** @throws IllegalArgumentException if the length does not fit 1 to {@code max} items */
     static List<LeaseItem> decodeRequest(LeaderCall kind, byte[] request, int max) {
         int count = request.length / itemBytes(kind);
         if (count == 0 || request.length % itemBytes(kind) != 0 || count > max) {
@@ -56,7 +56,7 @@ final class LeaseTimesCodec {
         return bytes.array();
     }
 
-    /** @throws IllegalArgumentException if the length is not that of {@code count} lease times */
+    /** @throws IllegalArgumentException if the length does not fit {@code count} lease times */
     static List<LeaseTime> decodeResponse(byte[] response, int count) {
         if (response.length != count * LEASE_TIME_BYTES) {
             throw new IllegalArgumentException(

@@ -13,8 +13,8 @@ enum RecordType {
      */
     SEGMENT(1),
     /**
-     * The state of a group that results from the segments before. Index: that of the first entry; payload: that of the
-     * next entry, and the group's note.
+     * The state of a group that results from the segments before. Index: the first entry's index; payload: the next
+     * entry's index, and the group's note.
      */
     GROUP(2),
     ENTRY(3),

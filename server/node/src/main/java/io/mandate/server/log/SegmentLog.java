@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * <p>After a write or an fsync has failed, every change is refused with {@link FailedLogException}.
  */
 public final class SegmentLog implements AutoCloseable {
-    /** The longest note of a group: every file begins with those of all groups. */
+    /** The longest note of a group: every file begins with the notes of all groups. */
     public static final int NOTE_BYTES_MAX = 56;
 
     private static final Logger LOG = LoggerFactory.getLogger(SegmentLog.class);

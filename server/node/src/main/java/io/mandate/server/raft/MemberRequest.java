@@ -102,7 +102,7 @@ public record MemberRequest(Kind kind, long id, String peerUrl, UUID disk, boole
             in.get(url);
             return new MemberRequest(kind, id, new String(url, StandardCharsets.UTF_8), disk, repeated);
         } catch (BufferUnderflowException truncated) {
-            throw new IllegalArgumentException("a change of members that ends too early", truncated);
+            throw new IllegalArgumentException("a request to change the members is truncated", truncated);
         }
     }
 }

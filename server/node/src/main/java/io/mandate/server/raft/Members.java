@@ -172,7 +172,7 @@ public record Members(long version, List<ClusterMember> list, List<Long> removed
             }
             return new Members(version, list, removed);
         } catch (BufferUnderflowException truncated) {
-            throw new IllegalArgumentException("members that end too early", truncated);
+            throw new IllegalArgumentException("the encoded list of members is truncated", truncated);
         }
     }
 

@@ -73,7 +73,7 @@ public final class AwsRequests<C> implements AutoCloseable {
     private static AwsRequestOverrideConfiguration sentOnceWithin(Duration timeout) {
         return AwsRequestOverrideConfiguration.builder()
                 .apiCallTimeout(timeout)
-                .apiCallAttemptTimeout(timeout.multipliedBy(2)) // Or that of the application's client might be shorter.
+                .apiCallAttemptTimeout(timeout.multipliedBy(2)) // The application's client may set a shorter one.
                 .addPlugin(settings -> settings.overrideConfiguration(settings.overrideConfiguration()
                         .copy(changed -> changed.retryStrategy(AwsRetryStrategy.doNotRetry()))))
                 .build();

@@ -130,7 +130,7 @@ public record AzureBlobOptions(
                 account, container, beginning, endpoint, credential, timeout, pollPauseMin, timeoutFollowsTtl);
     }
 
-    /** Returns a copy with another blob endpoint, such as that of a sovereign cloud or an emulator. */
+    /** Returns a copy with another blob endpoint, such as the endpoint of a sovereign cloud or an emulator. */
     public AzureBlobOptions withEndpoint(URI address) {
         return new AzureBlobOptions(
                 account, container, prefix, address, credential, timeout, pollPauseMin, timeoutFollowsTtl);

@@ -97,7 +97,7 @@ final class BlobClient implements AutoCloseable {
             this.request = request;
         }
 
-        /** The date is that of the moment at which the request leaves, because Azure refuses old ones. */
+        /** The date is the moment at which the request leaves, because Azure refuses old ones. */
         HttpRequest with(String secret) {
             used = secret;
             BlobRequest dated = request.withHeader("x-ms-version", PROTOCOL)

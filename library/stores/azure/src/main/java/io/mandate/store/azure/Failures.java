@@ -65,7 +65,7 @@ final class Failures {
         String text = options.store() + " did not " + request + " a blob: ";
         if (code.isEmpty()) {
             String remedy = BusyStatus.remedy(answer.statusCode())
-                    .orElse("see whether the address is right, and a proxy is between");
+                    .orElse("check the address, and whether a proxy answers instead");
             return new StoreException(
                     text + "the answer " + answer.statusCode() + " is not that of Azure Storage; " + remedy);
         }

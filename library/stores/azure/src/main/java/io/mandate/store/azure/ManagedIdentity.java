@@ -91,7 +91,7 @@ final class ManagedIdentity implements Supplier<Issued<String>> {
                 .orElse(Issued.of(token));
     }
 
-    /** Sends a request with a timeout of its own, because that of Java's client covers only the response headers. */
+    /** Sends a request with its own timeout, because the Java client's timeout covers only the response headers. */
     private static HttpResponse<String> send(HttpRequest request) {
         HttpClient.Builder client = HttpClient.newBuilder();
         if (request.method().equals("GET")) {

@@ -102,7 +102,7 @@ final class CassandraRecords implements CasStore, RequestTimeout.Owner {
             if (!Failures.isUnsent(error.getValue())) {
                 throw new StoreException("a write was sent to a second node after the first one had failed ("
                         + error.getValue().getMessage()
-                        + "), and either may have carried it out: the next read tells");
+                        + "), and either may have carried it out: the next read shows whether it took effect");
             }
         }
         return Optional.empty();

@@ -76,7 +76,7 @@ final class KindWatch {
                 if (next != index) {
                     callbacks().forEach(Runnable::run);
                 }
-                // An index that goes back is of other data, such as those of a snapshot that was restored.
+                // An index that goes back belongs to other data, such as a restored snapshot.
                 index = next < index ? 0 : next;
                 TimeUnit.MILLISECONDS.sleep(next == 0 ? PAUSE_MILLIS_AFTER_FAILURE : PAUSE_MILLIS);
             }
@@ -85,7 +85,7 @@ final class KindWatch {
         }
     }
 
-    /** Returns the index of the last change, after another change than that of the given index; 0 after a failure. */
+    /** Returns the index of the last change, once it differs from the given index; 0 after a failure. */
     private long awaitChange(long index) throws InterruptedException {
         try {
             String scope = refusesScope ? "" : place.scope().get().parameters();

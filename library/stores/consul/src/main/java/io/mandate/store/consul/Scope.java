@@ -4,8 +4,8 @@ package io.mandate.store.consul;
  * A Consul Enterprise namespace and admin partition, with methods that add them to requests. A transaction needs them
  * in each of its operations, because it ignores the URL parameters that other requests use.
  *
- * @param namespace the namespace, or an empty string for that of the ACL token
- * @param partition the admin partition, or an empty string for that of the ACL token
+ * @param namespace the namespace, or an empty string for the ACL token's namespace
+ * @param partition the admin partition, or an empty string for the ACL token's partition
  */
 record Scope(String namespace, String partition) {
     /** The ACL token's default scope, which applies when a request names no namespace or partition. */

@@ -6,7 +6,7 @@ import io.mandate.election.store.RequestLimits;
 import io.mandate.etcdapi.KeyValue;
 import java.util.Arrays;
 
-/** Converts between the keys and entries of the library and those of etcd. */
+/** Converts between the library's keys and entries and etcd's keys and entries. */
 final class KeyValues {
     private KeyValues() {}
 

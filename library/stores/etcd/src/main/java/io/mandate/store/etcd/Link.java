@@ -42,7 +42,7 @@ final class Link {
     /**
      * Does not connect yet.
      *
-     * @param endpoint its position among those of the store
+     * @param endpoint its position among the store's endpoints
      * @param group that every call goes to; group 0 is not named, because an etcd does not know groups
      */
     Link(int endpoint, ManagedChannel channel, int group, LongSupplier nanoTime) {

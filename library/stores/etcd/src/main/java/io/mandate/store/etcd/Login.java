@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class Login {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** A login gets this time, or that of the call that waits for it if that is longer. */
+    /** A login gets this time, or the timeout of the call that waits for it if that is longer. */
     private static final long LOGIN_SECONDS = 10;
 
     /** A simple token lasts while it is used, but on the other members only for their TTL: 5 minutes by default. */

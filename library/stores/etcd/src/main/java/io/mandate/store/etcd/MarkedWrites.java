@@ -155,7 +155,7 @@ final class MarkedWrites {
         return store.writes().transact(txn, holder.leaseId(), attempt -> {}).handle((answer, failure) -> {
             if (answer == null) {
                 throw unknown(
-                        "a copy of the request may be on its way, and could not be cancelled", Causes.unwrap(failure));
+                        "a copy of the request may be in flight, and could not be cancelled", Causes.unwrap(failure));
             }
             if (answer.getSucceeded()) {
                 return conflict;

@@ -110,8 +110,8 @@ public final class StoreChanges {
 
     private void requireLent() {
         if (taken) {
-            throw new IllegalStateException("the write that these changes belong to is on its way: make changes only"
-                    + " within the function that they are given to, and begin another write for more");
+            throw new IllegalStateException("these changes were already submitted: make changes only within the"
+                    + " function that receives them, and begin another write for further changes");
         }
     }
 

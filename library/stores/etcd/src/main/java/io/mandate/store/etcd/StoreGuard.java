@@ -181,7 +181,7 @@ public final class StoreGuard implements Guard<StoreChanges> {
         throw GuardException.nothingWritten(
                 resource,
                 "expectations did not hold " + CONFLICTS_MAX
-                        + " times in a row; read within the work what it expects, or let fewer write the same keys",
+                        + " times in a row; read the expected keys inside the work, or have fewer writers per key",
                 null);
     }
 

@@ -32,7 +32,7 @@ interface Connections extends AutoCloseable {
         return false;
     }
 
-    /** Whether all its connections are those of a data source, which may have no more than one. */
+    /** Whether all its connections come from a data source, which may have no more than one. */
     default boolean isBorrowed() {
         return false;
     }

@@ -43,7 +43,7 @@ final class ConnectionsBesidePool implements Connections {
         this.pool = Connections.of(pool);
     }
 
-    /** Returns dedicated connections if the kind of pool is supported, and otherwise those of the data source. */
+    /** Returns dedicated connections if the kind of pool is supported, and otherwise the data source's connections. */
     static Connections ifPossible(DataSource dataSource) {
         return PoolLogins.of(dataSource)
                 .<Connections>map(login -> new ConnectionsBesidePool(login, dataSource))

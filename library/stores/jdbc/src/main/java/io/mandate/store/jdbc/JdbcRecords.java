@@ -173,7 +173,7 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
                                 : CompletableFuture.failedFuture(failure));
     }
 
-    /** @param limit also that of the statements, so that an answer in time is not that of a cancelled one */
+    /** @param limit also limits the statements, so that a timely answer is never from a cancelled statement */
     private <A> CompletableFuture<A> ask(String name, Duration limit, Requests.Request<A> request) {
         CompletableFuture<A> answer =
                 CasStore.isLease(name) ? requests.askForLease(limit, request) : requests.ask(limit, request);

@@ -101,7 +101,7 @@ final class Notifications implements Listening {
                 listener.leavesRoom = true;
             } else if (listener.hears && !listener.leavesRoom && !isClosed()) {
                 closed.countDown();
-                LOG.warn("notifications-given-up cause=\"the store gets no connection beside that of the listener\""
+                LOG.warn("notifications-given-up cause=\"the store gets no connection while the listener holds one\""
                         + " consequence=\"changes are polled\" remedy=\"give the pool at least two connections\"");
             }
         });

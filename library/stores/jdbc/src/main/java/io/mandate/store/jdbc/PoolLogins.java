@@ -98,7 +98,7 @@ final class PoolLogins {
                 throw cause instanceof SQLException refused
                         ? refused
                         : new SQLException(
-                                "no login like that of " + pool.getClass().getName() + ": " + cause, cause);
+                                "cannot copy the login of " + pool.getClass().getName() + ": " + cause, cause);
             }
         });
     }
@@ -244,7 +244,7 @@ final class PoolLogins {
         }
     }
 
-    /** The method may be that of a subclass that is not public. */
+    /** The method may belong to a subclass that is not public. */
     private static @Nullable Object get(Object of, String name) throws ReflectiveOperationException {
         Method method = of.getClass().getMethod(name);
         method.trySetAccessible();

@@ -38,7 +38,7 @@ final class SqlFailures {
     /** PostgreSQL: the session has such a prepared statement already, or has none. */
     private static final Set<String> PREPARED_ELSEWHERE = Set.of("42P05", "26000");
 
-    /** Class 42 nearly everywhere; PostgreSQL's missing schema; those of H2. */
+    /** Class 42 nearly everywhere; PostgreSQL's missing schema; H2's own states. */
     private static final Pattern DEFINITIONS = Pattern.compile("42.*|3F000|90079|90096");
 
     /** The class of a user who is not accepted. */

@@ -98,7 +98,8 @@ final class TableOfPool {
             }
         }
         if (Collections.disjoint(seen.versions, askPool(dialect).versions)) {
-            throw new StoreException("the records of table " + table + " changed while it was looked for: ask again");
+            throw new StoreException(
+                    "the records of table " + table + " changed during the search for its schema: try again");
         }
         if (schemas.contains(seen.schema)
                 && seen.user.equals(own.getMetaData().getUserName())

@@ -42,7 +42,7 @@ final class TableSetup {
             }
             throw new StoreException(
                     "table " + sql.table() + " cannot be used (" + failure.getMessage()
-                            + "): it must be as this makes it, and other programs need tables of their own: "
+                            + "): it must match this SQL, and other programs need tables of their own: "
                             + sql.setup(userOf(connection)),
                     failure);
         }

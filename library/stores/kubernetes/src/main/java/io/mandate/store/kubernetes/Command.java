@@ -30,7 +30,7 @@ final class Command {
     /**
      * Waits for a program, and returns what it has printed.
      *
-     * @param environment in addition to that of this process
+     * @param environment in addition to this process' environment
      * @param remedy if the program cannot be started
      * @throws IllegalStateException if it does not exist, fails, prints no JSON, or takes longer than 30 s
      */

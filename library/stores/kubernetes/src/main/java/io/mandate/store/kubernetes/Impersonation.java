@@ -43,7 +43,7 @@ final class Impersonation {
     private static Map.Entry<String, String> header(String name, String setting, Json value) {
         if (!value.text().matches("[ -~]*")) {
             throw new IllegalStateException("the kubeconfig's " + setting + " '" + value.text()
-                    + "' has other characters than those of ASCII, which Java cannot send: " + Kubeconfig.DETOUR);
+                    + "' has characters outside printable ASCII, which Java cannot send: " + Kubeconfig.DETOUR);
         }
         return Map.entry(name, value.text());
     }

@@ -84,7 +84,7 @@ final class Address {
     private static ConnectionString connectionString(String address, @Nullable DnsClient dns) {
         Matcher parts = PARTS.matcher(address);
         if (!parts.matches()) {
-            throw malformed("it has another form, or an @ after the hosts");
+            throw malformed("it is not a connection string, or has an @ after the hosts");
         }
         String scheme = parts.group("scheme").toLowerCase(Locale.ROOT);
         String login = Objects.requireNonNullElse(
@@ -193,7 +193,7 @@ final class Address {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    /** The driver keeps {@code authSource} only with a user. That of Atlas is in a DNS record, and is {@code admin}. */
+    /** The driver keeps {@code authSource} only with a user. Atlas' value is in a DNS record, and is {@code admin}. */
     private String loginDatabase() {
         Matcher source = Pattern.compile("(?i)[?&;]authSource=([^&;]+)").matcher(parsed.getConnectionString());
         if (source.find()) {

@@ -86,7 +86,7 @@ final class Failures {
                 && !answer.getResponse().containsKey("writeConcernError");
     }
 
-    /** Other errors of a write, such as an interruption, may be those of a repetition whose first try took effect. */
+    /** Other errors of a write, such as an interruption, may come from a repetition whose first try took effect. */
     static boolean isRefusedDocument(MongoException ofWrite) {
         return REFUSED_DOCUMENT.contains(ofWrite.getCode());
     }

@@ -60,7 +60,7 @@ final class GuardCollections {
 
     /**
      * Creates what is missing, outside of any transaction. It checks first, because a change of a collection waits for
-     * all its transactions, also for that of a paused leader.
+     * all its transactions, also for a paused leader's transaction.
      */
     void create() {
         if (created) {

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /**
  * Opens a MongoDB database with a journaled majority write concern and reads from the primary, so that acknowledged
- * writes survive a failover. These settings override those of the application's client.
+ * writes survive a failover. These settings override the settings of the application's client.
  */
 final class Majority {
     static final WriteConcern JOURNALED = WriteConcern.MAJORITY.withJournal(true);

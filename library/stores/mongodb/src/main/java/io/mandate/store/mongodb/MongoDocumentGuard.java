@@ -315,7 +315,7 @@ public final class MongoDocumentGuard implements Guard<Document> {
         traits.uniqueIndexOfEmptyDocuments().ifPresent(index -> {
             throw GuardException.nothingWritten(
                     options.resource(),
-                    "it is missing, and a document without fields would take the only place for such a one in the"
+                    "it is missing, and a document without fields would take the only entry for missing fields in the"
                             + " unique index " + index + "; let the work set its fields" + otherwise,
                     null);
         });

@@ -35,7 +35,7 @@ public final class S3Signer implements RequestSigner {
 
     private S3Signer(String region, AwsCredentialsProvider credentials) {
         if (!REGION.matcher(region).matches()) {
-            throw new IllegalArgumentException("'" + region + "' is no region: name that of the bucket in 1 to 64"
+            throw new IllegalArgumentException("'" + region + "' is no region: name the bucket's region in 1 to 64"
                     + " letters, digits, hyphens and underscores, such as eu-central-1");
         }
         this.region = region;

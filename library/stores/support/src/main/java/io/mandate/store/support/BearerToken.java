@@ -35,7 +35,7 @@ public final class BearerToken {
     public static String checked(String token) {
         String stripped = token.strip();
         if (!VISIBLE.matcher(stripped).matches()) {
-            throw new IllegalStateException("the token has spaces or other characters that tokens have not");
+            throw new IllegalStateException("the token has spaces or other characters that are not visible ASCII");
         }
         return stripped;
     }

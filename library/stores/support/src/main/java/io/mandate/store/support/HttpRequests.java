@@ -41,7 +41,7 @@ public final class HttpRequests implements AutoCloseable {
     /** The limit of lease requests in flight, and separately of other requests. */
     private static final int UNDER_WAY_MAX = 16;
 
-    /** Those of the slots, of watches, and of overdue requests that still wait for a token. */
+    /** The threads of the slots, of watches, and of overdue requests that still wait for a token. */
     private static final int THREADS_MAX = 8 * UNDER_WAY_MAX;
 
     private static final long IDLE_SECONDS = 10;

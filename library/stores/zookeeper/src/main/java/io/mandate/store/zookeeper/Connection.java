@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 final class Connection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
-    /** ZooKeeper derives the names of its threads from that of the thread that creates it. */
+    /** ZooKeeper derives the names of its threads from the name of the thread that creates it. */
     private static final String THREAD = "mandate-zookeeper";
 
     /** ZooKeeper's client tries each server for its share of the session timeout. */

@@ -245,7 +245,7 @@ final class ZooKeeperRecords implements CasStore, RequestTimeout.Owner {
     private String versionAfter(ZnodeVersion expected, String path, Stat written) {
         if (expected.isOfEarlierZnode(written)) {
             throw new StoreException(path + " of " + guarantees.store()
-                    + " was deleted and created again, and this write may have replaced that of another client:"
+                    + " was deleted and created again, and this write may have overwritten another client's write:"
                     + " leave the znodes below " + root + " alone while there are elections");
         }
         return ZnodeVersion.of(written).toString();

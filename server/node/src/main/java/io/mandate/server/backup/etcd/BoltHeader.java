@@ -22,7 +22,7 @@ record BoltHeader(int pageBytes, long rootPage, long pages, long transaction) {
     private static final int TRANSACTION_AT = 64;
     private static final int CHECKSUM_AT = 72;
 
-    /** A page is one of the memory of the machine that made the file: 4 to 64 KiB on those of today. */
+    /** A page is as large as a memory page of the machine that made the file: 4 to 64 KiB today. */
     private static final int PAGE_BYTES_MIN = 512;
 
     private static final int PAGE_BYTES_MAX = 1 << 24;

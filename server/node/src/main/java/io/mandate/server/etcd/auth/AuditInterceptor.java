@@ -65,7 +65,7 @@ public final class AuditInterceptor implements ServerInterceptor {
         private final Credentials credentials;
 
         /**
-         * The watchers that wait for their answer. A refusal is that of the last one; the others are created in order.
+         * The watchers that wait for their answer. A refusal concerns the last one; the others are created in order.
          */
         private final Deque<JsonObject> watchers = new ArrayDeque<>();
 

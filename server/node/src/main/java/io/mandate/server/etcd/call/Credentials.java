@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * chain; the token and the user are not checked yet.
  *
  * @param token null if there is none
- * @param commonName that of the client's certificate; empty if there is none
+ * @param commonName the common name in the client's certificate; empty if there is none
  */
 public record Credentials(
         @Nullable String token, String commonName, @Nullable SocketAddress address) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps a gRPC call, and charges its responses to the call's {@link CallMemory} until the client has read them. The
- * threading rules are those of any gRPC server call.
+ * threading rules are the same as for any gRPC server call.
  */
 final class CountedCall extends SimpleForwardingServerCall<Object, Object> {
 

@@ -52,7 +52,7 @@ final class GrpcInternals {
         if (!warned.getAndSet(true)) {
             LOG.warn(
                     "long-answers-whole cause={} consequence=\"answers over gRPC above a quarter of the memory are"
-                            + " refused\" remedy=\"use Mandate's version of grpc-java, or keep agents off gRPC\"",
+                            + " refused\" remedy=\"use Mandate's version of grpc-java, or keep Java agents off gRPC\"",
                     Quoted.of(cause));
         }
     }

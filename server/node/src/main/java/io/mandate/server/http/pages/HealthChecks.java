@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 final class HealthChecks {
     static final String OK = "";
 
-    /** The timeout of a check, shorter than those of common probes. */
+    /** The timeout of a check, shorter than the timeouts of common probes. */
     private static final long TIMEOUT_MILLIS = 5_000;
 
     private static final KeyRange PROBED_KEY = KeyRange.single(Bytes.utf8("health"));

@@ -100,7 +100,7 @@ public final class HttpExchange {
         end(new DefaultLastHttpContent(body));
     }
 
-    /** Sends a part of a stream of JSON; the status of the first one is that of the response. */
+    /** Sends a part of a stream of JSON; the first part's status becomes the response's status. */
     public ChannelFuture sendChunk(int status, ByteBuf text) {
         if (!streaming) {
             streaming = true;

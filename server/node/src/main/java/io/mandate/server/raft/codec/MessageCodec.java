@@ -190,7 +190,7 @@ public final class MessageCodec {
                     new RollbackCheck(from, to, term, in.readLong(), in.readLong(), readPosition(in));
                 case RECOVERY_REQUEST -> new RecoveryRequest(in.readLong(), readAppendResponse(from, to, term, in));
                 case RECOVERY_RESPONSE -> new RecoveryResponse(from, to, term, in.readLong(), readPosition(in));
-                default -> throw new TransportException("a message of type " + type);
+                default -> throw new TransportException("a message of the unknown type " + type);
             };
         } catch (IndexOutOfBoundsException | IllegalArgumentException malformed) {
             throw new TransportException("a malformed message: " + malformed.getMessage());
@@ -211,14 +211,16 @@ public final class MessageCodec {
         long round = in.readLong();
         int count = in.readInt();
         if (count < 0 || count > in.readableBytes() / EntryCodec.HEADER_BYTES) {
-            throw new TransportException("a message of " + count + " entries in " + in.readableBytes() + " bytes");
+            throw new TransportException(
+                    "a message announces " + count + " entries, but has " + in.readableBytes() + " bytes left");
         }
         List<Entry> entries = new ArrayList<>(count);
         long lastTerm = previous.term();
         for (int i = 1; i <= count; i++) {
             int length = in.readInt();
             if (length < 0 || length > in.readableBytes()) {
-                throw new TransportException("an entry of " + length + " bytes in " + in.readableBytes());
+                throw new TransportException(
+                        "an entry announces " + length + " bytes, but the message has " + in.readableBytes() + " left");
             }
             byte[] bytes = new byte[length];
             in.readBytes(bytes);

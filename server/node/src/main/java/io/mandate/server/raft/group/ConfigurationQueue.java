@@ -86,7 +86,7 @@ public final class ConfigurationQueue {
             throw ReplicationException.notLeader();
         }
         if (nowNanos - next.deadlineNanos >= 0) {
-            throw new ReplicationException(Kind.TIMED_OUT, "no majority has agreed to the members in time");
+            throw new ReplicationException(Kind.TIMED_OUT, "no majority has agreed to the change of members in time");
         }
         if (proposed != null || !committed) {
             return false;

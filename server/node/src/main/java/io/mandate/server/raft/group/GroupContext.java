@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
  * The dependencies that every component of a Raft group gets: the group's number, and the services that all groups of
  * the node share. Thread-safe.
  *
- * @param versions those of the peer protocol that this node speaks
+ * @param versions the versions of the peer protocol that this node speaks
  * @param background reads and writes snapshots and old entries, one task at a time
  */
 public record GroupContext(

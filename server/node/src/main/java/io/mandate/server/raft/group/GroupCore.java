@@ -61,7 +61,7 @@ public final class GroupCore {
         if (possiblyTruncated) {
             LOG.warn(
                     "log-in-doubt group={} last={} may-have-had={} effect=\"until it has caught up, this member helps"
-                            + " to elect a leader with less only if all members agree\"",
+                            + " to elect a leader with a shorter log only if all members agree\"",
                     group,
                     restored.last(),
                     hardState.isRecovering() ? "anything" : hardState.possiblyLost());

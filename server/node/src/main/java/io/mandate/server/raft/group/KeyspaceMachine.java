@@ -159,7 +159,7 @@ final class KeyspaceMachine {
         return overgrown;
     }
 
-    /** With the tombstones that they may need, small keys reach the bound of the heap before that of their size. */
+    /** With the tombstones that they may need, small keys reach the heap limit before the size limit. */
     private boolean isAboveShare() {
         return keyspace.sizeInQuotaBytes() + keyspace.keyPaddingBytes() > dataBytesMax
                 || keyspace.heapBytes() > dataBytesMax + dataBytesMax / 2;
@@ -195,7 +195,7 @@ final class KeyspaceMachine {
         return later;
     }
 
-    /** Gives up the keys and leases, to make room for those of a snapshot. Returns the keyspace that has them. */
+    /** Gives up the keys and leases, to make room for a snapshot's data. Returns the keyspace that has them. */
     Keyspace release() {
         publish();
         Keyspace old = keyspace;

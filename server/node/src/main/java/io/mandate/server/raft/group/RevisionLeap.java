@@ -39,7 +39,7 @@ final class RevisionLeap {
      * Proposes the raise of the revision if it is still due in this term. Returns whether other entries may be
      * proposed.
      *
-     * @param appliedTerm that of the last applied entry
+     * @param appliedTerm the term of the last applied entry
      */
     boolean advance(RaftCore core, Keyspace keyspace, long appliedTerm, PeerNetwork network) {
         if (givenUp.isEmpty()

@@ -70,7 +70,7 @@ final class InitialClusterWait {
         if (!missing.isEmpty() && isNewCluster()) {
             LOG.warn(
                     "beginning-without-founders missing={} effect=\"a majority begins an empty store, which stops if"
-                            + " one of these returns with the data of an earlier one\"",
+                            + " a missing member returns with the data of an earlier store\"",
                     missing.values());
         }
         missing.clear();

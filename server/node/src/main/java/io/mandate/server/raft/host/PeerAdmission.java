@@ -123,7 +123,7 @@ final class PeerAdmission implements PeerRules {
     /**
      * A restore, a repair or a change of members gives ids that do not follow from the flags. A wiped node that starts
      * with this node's flags has the ids that do, so only its URL shows which member it was. Flags with which this disk
-     * has never served prove nothing: they may be those of a new cluster at the same addresses.
+     * has never served prove nothing: they may belong to a new cluster at the same addresses.
      */
     private Optional<String> rejectionAsSecondInitialMember(PeerHello other) {
         boolean hasIdsOfTheFlags = identity.formerName().isEmpty()

@@ -238,7 +238,7 @@ public final class RaftDriver {
      * from then on.
      *
      * @param initial the members with which the groups began, or none if this member must be added to them
-     * @param initialClusterWait how long a new cluster waits for those of them that do not run
+     * @param initialClusterWait how long a new cluster waits for initial members that do not run
      * @throws IdentityException if a newer release has written the log
      * @throws DamagedLogException if a snapshot before the log is missing or damaged
      */
@@ -282,7 +282,7 @@ public final class RaftDriver {
         while (frame.isReadable()) {
             int group = frame.readableBytes() < 2 ? groups.size() : frame.readUnsignedShort();
             if (group >= groups.size()) {
-                throw new TransportException("a message to a group beyond " + (groups.size() - 1));
+                throw new TransportException("a message names no group from 0 to " + (groups.size() - 1));
             }
             Message message = MessageCodec.read(from, self, frame, versions);
             if (message instanceof Message.RollbackCheck rollbackCheck) {

@@ -179,7 +179,7 @@ public final class StoppedNode implements AutoCloseable {
     }
 
     /**
-     * Deletes all data, and gives cluster and members new ids; returns that of the cluster.
+     * Deletes all data, and gives cluster and members new ids; returns the cluster's id.
      *
      * @param origin the same on all members of the new cluster
      */
@@ -217,7 +217,7 @@ public final class StoppedNode implements AutoCloseable {
                 .write(keyspace.capture(), new Snapshot(RESTORED, Members.initialConfiguration(options)));
     }
 
-    /** Makes the directory that of a node, when all groups are restored. */
+    /** Turns the directory into a node's data directory, when all groups are restored. */
     public void finishRestore() throws IOException {
         try (SegmentLog log = createLog()) {
             LogBatch batch = new LogBatch();

@@ -65,7 +65,7 @@ public final class ClusterJoin {
          */
         public static Request decode(ByteBuffer in) {
             if (in.remaining() < Short.BYTES) {
-                throw new IllegalArgumentException("a request to join that ends too early");
+                throw new IllegalArgumentException("a request to join is truncated");
             }
             Request request = new Request(in.getShort(), MemberRequest.decode(in));
             if (request.request.kind() != MemberRequest.Kind.JOIN) {
@@ -165,7 +165,7 @@ public final class ClusterJoin {
                 LOG.warn(
                         "join-waits cause={} timeout-ms={} remedy=\"start a majority of the other members, so that they"
                                 + " have a leader; if they run, no-leader in their logs says why they have none."
-                                + " If the volume of {} is only not mounted, stop this node and mount"
+                                + " If the volume of {} is simply not mounted, stop this node and mount"
                                 + " it: no data have been written or changed there\"",
                         Quoted.of(answers.toString()),
                         millisMax,

@@ -107,7 +107,7 @@ public final class DiskRepair {
                     + " directory away, and restore a backup with 'mandate snapshot restore'");
         }
         LOG.warn(
-                "disk-damaged problem={} asking={} timeout-ms={} remedy=\"none, if a majority of these runs\"",
+                "disk-damaged problem={} asking={} timeout-ms={} remedy=\"none, if a majority of these members runs\"",
                 Quoted.of(damage.problem()),
                 others.stream().map(node::peerUrl).toList(),
                 MILLIS_MAX);
@@ -119,7 +119,7 @@ public final class DiskRepair {
             throw damage.withRemedy("The other members have not repaired this node, and it has left its files as they"
                     + " are: " + refused.getMessage() + ". Start it again when a majority runs without it. If none"
                     + " can, start the member with the most data with --force-new-cluster, which takes what is readable"
-                    + " even of this one, or restore a backup");
+                    + " even from this node's damaged files, or restore a backup");
         }
     }
 
@@ -129,13 +129,13 @@ public final class DiskRepair {
         for (Path place : List.of(directory, copy)) {
             String own = IdentityFile.in(place).getOrDefault(IdentityFile.CLUSTER, answered);
             if (!own.equals(answered)) {
-                throw new IdentityException("they belong to cluster " + answered + ", and the files to " + own
-                        + ", whose data they do not have: check --data-dir and --initial-cluster");
+                throw new IdentityException("they belong to cluster " + answered + ", but this node's files to " + own
+                        + ", whose data those members do not have: check --data-dir and --initial-cluster");
             }
         }
     }
 
-    /** The flags may be those of the cluster's first day, so the files that can still be read add their members. */
+    /** The flags may date from the cluster's first day, so the files that can still be read add their members. */
     private List<InetSocketAddress> others() {
         Set<String> urls = new LinkedHashSet<>();
         node.others().values().forEach(address -> urls.add(node.peerUrl(address)));

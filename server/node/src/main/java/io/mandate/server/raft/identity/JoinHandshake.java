@@ -90,7 +90,7 @@ public final class JoinHandshake {
             String url = flags.peerUrl(
                     Objects.requireNonNull(identity.options().peers().get(member)));
             if (former != null && named.contains(url) && await(response).startsWith(OTHER_CLUSTER)) {
-                throw new IdentityException("data directory " + flags.dataDirectory() + " is that of " + former
+                throw new IdentityException("data directory " + flags.dataDirectory() + " belongs to " + former
                         + ", but this is " + flags.node() + ", and the node at " + url + " belongs to another cluster"
                         + " than the directory. Check --data-dir on both. To serve these data, stop that node, or start"
                         + " this one with its former --name and --initial-cluster-token");

@@ -81,7 +81,7 @@ final class MistakenDirectory {
         }
         if (hasThisName(place)) {
             throw refusal("has no data itself, but contains the data directory " + place + " of this node. Start with"
-                    + " --data-dir " + place + ", or move that elsewhere to begin a new store");
+                    + " --data-dir " + place + ", or move that directory elsewhere to begin a new store");
         }
         if (levels > 0) {
             entries(place).stream()
@@ -105,7 +105,7 @@ final class MistakenDirectory {
         return hasIdentity(place) ? IdentityFile.in(place) : Map.of();
     }
 
-    /** Other nodes may keep their directories anywhere. That of 0.0.1 has an id instead of a name. */
+    /** Other nodes may keep their directories anywhere. A directory of 0.0.1 has an id instead of a name. */
     private boolean hasThisName(Path place) {
         Map<String, String> identity = identityIn(place);
         return node.node().equals(identity.get(IdentityFile.NODE))
@@ -162,7 +162,7 @@ final class MistakenDirectory {
     }
 
     private IdentityException ofEtcd(Path member) {
-        return refusal("is that of etcd (" + member + "), whose files Mandate cannot read. Give the node an empty"
+        return refusal("belongs to etcd (" + member + "), whose files Mandate cannot read. Give the node an empty"
                 + " --data-dir, and fill it from etcd's snapshot with 'mandate snapshot restore', or copy the keys from"
                 + " the running etcd with 'mandate copy'");
     }

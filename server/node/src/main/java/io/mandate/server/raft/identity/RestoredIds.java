@@ -28,8 +28,8 @@ public final class RestoredIds {
     private RestoredIds() {}
 
     /**
-     * Maps the ids that the options of a node give to those of a restore. A single initial member has nobody to agree
-     * with, so its ids also depend on the time.
+     * Maps the ids that the options of a node give to the ids after a restore. A single initial member has nobody to
+     * agree with, so its ids also depend on the time.
      *
      * @param origin the same on all initial members
      */

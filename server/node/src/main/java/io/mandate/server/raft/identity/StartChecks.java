@@ -64,7 +64,7 @@ public final class StartChecks {
     }
 
     /**
-     * Checks that the directory is that of the member which the flags describe, and has not been replaced.
+     * Checks that the directory belongs to the member which the flags describe, and has not been replaced.
      *
      * @param stored the latest members in the node's log and snapshots
      * @throws IdentityException if the flags describe another member or cluster

@@ -84,7 +84,7 @@ public final class RelievedEventLoop extends SingleThreadIoEventLoop implements 
         while (call != null && afterCall != null) {
             Runnable blocking = call;
             Runnable then = afterCall;
-            // Answers are sent by tasks, and those of the last iteration would wait for the call.
+            // Answers are sent by tasks, and the last iteration's tasks would wait for the call.
             runAllTasks(TASKS_BEFORE_CALL_NANOS_MAX);
             call = null;
             afterCall = null;

@@ -199,8 +199,8 @@ public final class ChangeCoordinator implements MembershipService {
     }
 
     /**
-     * A volume that is only not mounted may have the only copy of an entry, unless every group has a majority without
-     * it. In group 0 the decision itself proves that.
+     * The old disk may just be unmounted, and may hold an entry's only copy, unless every group has a majority without
+     * that disk. In group 0 the decision itself proves that.
      */
     private CompletableFuture<Void> requireDispensable(ClusterMember member) {
         return CompletableFuture.allOf(groups.stream()

@@ -145,7 +145,7 @@ final class ChangeRules {
      * A member whose place another disk has may never return, so the other voters must commit its removal alone. The
      * decision does not prove that they can: a node that has its volume again may have acknowledged it.
      *
-     * @param voters those of group 0, which may still include members that were replaced before
+     * @param voters the voters of group 0, which may still include members that were replaced before
      */
     static void requireMajorityKept(List<Long> voters, Members next) {
         int majority = voters.size() / 2 + 1;

@@ -206,7 +206,8 @@ public final class PeerDirectory {
     private void warnIfElsewhere(String decidedUrl) {
         if (!decidedUrl.equals(checkedUrl) && !Members.isSameUrl(decidedUrl, ownUrl)) {
             LOG.warn(
-                    "peer-url-differs decided={} own={} remedy=\"restart this node there, or 'member update' it\"",
+                    "peer-url-differs decided={} own={} remedy=\"restart this node at the decided URL, or change that"
+                            + " URL with 'mandate member update'\"",
                     decidedUrl,
                     ownUrl);
         }

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *   state (1): accepted or not leader | per request: 0 | outcome      or: the kind's code | index (8) | term (8)
  * </pre>
  *
- * <p>The index and term at the end are those of the last entry that the leader has applied. The follower answers its
+ * <p>The index and term at the end belong to the last entry that the leader has applied. The follower answers its
  * clients once it has applied that entry too. Release 0.0.3 neither writes nor reads these two fields.
  */
 public final class OutcomesCodec {

@@ -228,7 +228,7 @@ public final class RequestBatch implements Command {
 
     private static AnswerBound bound(ByteBuffer bytes) {
         if (bytes.remaining() < Integer.BYTES) {
-            throw new IllegalArgumentException("its bound is missing");
+            throw new IllegalArgumentException("the size limit of its answer is missing");
         }
         int bound = bytes.getInt();
         return bound == AnswerBound.NONE.bytes() ? AnswerBound.NONE : new AnswerBound(Math.abs(bound), bound > 0);

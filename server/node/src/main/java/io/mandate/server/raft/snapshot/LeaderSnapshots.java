@@ -77,7 +77,7 @@ final class LeaderSnapshots {
         Consumer<Message> started = core;
         if (started == null) {
             return CompletableFuture.failedFuture(
-                    new IllegalStateException(files.owner() + " is starting on this node: send it again"));
+                    new IllegalStateException(files.owner() + " is starting on this node: send the snapshot again"));
         }
         return CompletableFuture.supplyAsync(
                 () -> {

@@ -147,7 +147,7 @@ public final class SnapshotFiles {
         return directory.resolve((origin == Origin.SAVED ? "own" : "received") + UNFINISHED);
     }
 
-    /** Gives a durable file its name, and makes that durable with those of the directories. */
+    /** Gives a durable file its name, and makes that name and the directories' names durable. */
     StoredSnapshot keep(StoredSnapshot complete) throws IOException {
         Path finished = fileOf(complete.snapshot());
         Files.move(complete.file(), finished, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -197,7 +197,7 @@ public final class SnapshotFiles {
         SnapshotReader reader = SnapshotReader.open(file, owner);
         if (!hasItsName(reader.stored())) {
             reader.close();
-            throw SnapshotReader.damaged(file, "it does not begin as the snapshot of entry " + indexOf(file) + " must");
+            throw SnapshotReader.damaged(file, "its header does not match its name, which says entry " + indexOf(file));
         }
         return reader;
     }

@@ -81,7 +81,7 @@ public final class SnapshotReader implements AutoCloseable {
 
     private void requireOwner(SnapshotOwner found, SnapshotOwner owner) {
         if (!found.equals(owner)) {
-            throw damaged("it is of " + found + ", not of " + owner);
+            throw damaged("it belongs to " + found + ", not to " + owner);
         }
     }
 

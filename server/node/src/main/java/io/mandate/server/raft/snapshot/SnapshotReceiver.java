@@ -38,7 +38,7 @@ final class SnapshotReceiver {
     Optional<Arrival> accept(byte[] part, boolean checked) {
         int end = part.length - (checked ? Integer.BYTES : 0);
         if (end <= SnapshotSender.HEADER_BYTES) {
-            throw new IllegalArgumentException("a part of a snapshot of " + part.length + " bytes");
+            throw new IllegalArgumentException("snapshot chunk too short: " + part.length + " bytes");
         }
         ByteBuffer bytes = ByteBuffer.wrap(part, 0, end);
         try {
@@ -85,7 +85,7 @@ final class SnapshotReceiver {
                 || present.writer().bodyBytes() != offset
                 || part.remaining() > size - offset) {
             throw new IllegalArgumentException(
-                    "a part of a snapshot for byte " + offset + " of " + size + " does not follow the one before");
+                    "the snapshot chunk at byte " + offset + " of " + size + " does not follow the previous chunk");
         }
         return present;
     }
@@ -93,7 +93,7 @@ final class SnapshotReceiver {
     private void requireChecksum(Transfer present, byte[] part, int end) {
         present.checksum().update(part, 0, end);
         if (ByteBuffer.wrap(part).getInt(end) != (int) present.checksum().getValue()) {
-            throw new IllegalArgumentException("a part of a snapshot was damaged, or is not of " + files.owner());
+            throw new IllegalArgumentException("a snapshot chunk was damaged, or does not belong to " + files.owner());
         }
     }
 
@@ -102,7 +102,7 @@ final class SnapshotReceiver {
         try {
             return files.keep(readBack(complete.writer().file(), complete.term(), checked));
         } catch (DamagedFileException damaged) {
-            throw new IllegalArgumentException("the receiver refuses it: " + damaged.problem(), damaged);
+            throw new IllegalArgumentException("the receiver refuses the snapshot: " + damaged.problem(), damaged);
         }
     }
 

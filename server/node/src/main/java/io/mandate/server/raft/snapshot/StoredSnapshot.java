@@ -11,7 +11,7 @@ public record StoredSnapshot(Path file, long bytes, Snapshot snapshot, Origin or
         SAVED,
         /** Another member. */
         RECEIVED,
-        /** Unknown: the file has no checksum but that of its keyspace. */
+        /** Unknown: the file has no checksum except its keyspace's checksum. */
         FORMAT_5
     }
 }

@@ -84,7 +84,7 @@ final class UncheckedHeader {
         for (long index = stored.snapshot().last().index(); index >= log.firstIndex(group); index--) {
             if (entry(log, group, index).orElseThrow().content() instanceof Configuration inLog) {
                 if (!inLog.equals(stored.snapshot().configuration())) {
-                    throw SnapshotReader.damaged(stored.file(), "its members are not those of entry " + index);
+                    throw SnapshotReader.damaged(stored.file(), "its members differ from the list in entry " + index);
                 }
                 return;
             }

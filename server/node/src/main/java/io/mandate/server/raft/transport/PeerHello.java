@@ -64,7 +64,7 @@ public record PeerHello(
         }
         int lowest = in.readUnsignedShort();
         if (highest == 0) {
-            // Its hello looks like that of version 2, but its messages and its log are another protocol's.
+            // Its hello looks like a hello of version 2, but its messages and its log are another protocol's.
             in.skipBytes(Long.BYTES);
             throw VersionsApartException.ofUnmigrated(in.readLong());
         }

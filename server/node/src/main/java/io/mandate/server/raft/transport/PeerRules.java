@@ -19,7 +19,7 @@ public interface PeerRules {
     }
 
     /**
-     * Whether a certificate that a trusted CA has signed is that of a member. Must not block.
+     * Whether a certificate that a trusted CA has signed belongs to a member. Must not block.
      *
      * @param isValidFor whether the certificate is valid for a host
      * @param hello who the node says it is; null if it does not say so yet

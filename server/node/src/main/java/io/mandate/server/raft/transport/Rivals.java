@@ -71,7 +71,7 @@ final class Rivals {
     /** Answers {@link #IS_CONNECTED}. */
     CompletableFuture<byte[]> answer(byte[] request) {
         if (request.length != Long.BYTES) {
-            throw new TransportException("a member id of " + request.length + " bytes");
+            throw new TransportException("a member id has " + request.length + " bytes instead of " + Long.BYTES);
         }
         PeerLink link = links.get(ByteBuffer.wrap(request).getLong());
         return CompletableFuture.completedFuture(link != null && link.isConnected() ? YES : NO);
