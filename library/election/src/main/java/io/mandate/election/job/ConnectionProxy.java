@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The JDBC proxy around a connection that is opened for a guarded job's run. It is below any framework, so it also sees
- * auto-commit, and what JPA flushes at the commit. {@code unwrap(RunConnection.class)} returns that object.
+ * auto-commit, and what JPA flushes at the commit. {@code unwrap(RunConnection.class)} returns the
+ * {@code RunConnection} behind the proxy.
  */
 final class ConnectionProxy {
     final Connection proxy;

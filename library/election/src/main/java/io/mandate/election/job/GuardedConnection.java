@@ -40,7 +40,7 @@ final class GuardedConnection {
 
     private volatile boolean hasChosenSchema;
 
-    /** Whether the job has turned auto-commit off. That is held back, because marking needs it on. */
+    /** Whether the job has turned auto-commit off. The call is deferred, because marking needs auto-commit on. */
     private boolean beginsTransaction;
 
     private boolean hasFailed;

@@ -34,7 +34,9 @@ import org.jspecify.annotations.Nullable;
  * fenced. This class is thread-safe.
  */
 public final class GuardedRuns {
-    /** A slot is repeated however long the outage was, so in effect only their number limits the records. */
+    /**
+     * Long enough that only their count limits the guard's records: a slot is repeated after an outage of any length.
+     */
     private static final Duration RETENTION_AGE = Duration.ofDays(3_650);
 
     private static final String RESOURCE = "job/";
@@ -143,13 +145,14 @@ public final class GuardedRuns {
         }
     }
 
-    /** Reports an interruption as a pool does. */
+    /** Waits for the run's turn at the pool. An interruption becomes an {@code SQLException}, as it does in a pool. */
     private static Runnable awaitTurn(RunFence fence) throws SQLException {
         try {
             return fence.turn.use(false);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new SQLException("job '" + fence.run.job() + "' got no connection", interrupted);
+            throw new SQLException(
+                    "job '" + fence.run.job() + "' was interrupted while it waited for a connection", interrupted);
         }
     }
 

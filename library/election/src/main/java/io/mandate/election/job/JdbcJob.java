@@ -90,7 +90,7 @@ public final class JdbcJob {
         }
     }
 
-    /** The data sources whose tables an earlier job has checked. If those are gone, the next run creates them. */
+    /** The data sources whose tables an earlier job has checked. If the tables are gone, the next run creates them. */
     private static final Set<DataSource> PREPARED =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
@@ -99,7 +99,7 @@ public final class JdbcJob {
     /**
      * Returns a data source on which a job's writes outside its transaction throw an {@link UnguardedWriteException}. A
      * {@link SessionGuard} guards its connections too. Use it throughout the application. For all other work it behaves
-     * as the given one does.
+     * like the given data source.
      */
     public static WatchedDataSource watch(DataSource dataSource) {
         if (dataSource instanceof WatchedDataSource watched) {

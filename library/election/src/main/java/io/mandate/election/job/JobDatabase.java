@@ -8,7 +8,9 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** What all runs of a guarded job know about its database, and about the other ones that it writes to. Thread-safe. */
+/**
+ * What all runs of a guarded job know about its database, and about the other databases that it writes to. Thread-safe.
+ */
 final class JobDatabase {
     private static final int REMEMBERED_MAX = 256;
 
@@ -36,7 +38,7 @@ final class JobDatabase {
         return new JobDatabase(dataSource, lanes.of(resource), otherTenant, transactionsMax);
     }
 
-    /** The target of a data source changes when its scope is refreshed. */
+    /** Asks for the target each time, because the target of a data source changes when its scope is refreshed. */
     boolean isOwn(DataSource source) {
         return source == dataSource.unwatched();
     }
@@ -50,7 +52,10 @@ final class JobDatabase {
         return statementsForIds.get(sql) != null;
     }
 
-    /** Called just before a refusal. Neither JDBC nor the database can tell an id generator from other writers. */
+    /**
+     * Remembers the statement if the call stack shows an id generator, and returns whether it reserves ids. Called just
+     * before a refusal. Neither JDBC nor the database can tell an id generator from other writers.
+     */
     boolean noteIfReservingIds(String sql) {
         if (Callers.isIdGenerator()) {
             statementsForIds.put(sql, true);

@@ -10,7 +10,7 @@ import java.util.Set;
 
 /**
  * The election in which a guarded job has last committed. This class is for integrations, which refuse to start the job
- * in another one, as {@link JdbcJob} does. It is immutable.
+ * in another election, as {@link JdbcJob} does. It is immutable.
  *
  * @since 0.1
  */
@@ -36,7 +36,7 @@ public final class JobOwner {
     }
 
     /**
-     * Returns if the job may start in an election. That is so if the owner is unknown, or is that election, or may have
+     * Checks that the job may start in an election. It may if the owner is unknown, or is that election, or may have
      * been renamed to it. For another owner, this method waits up to 10 s for the store.
      *
      * @param joined all elections in which the application takes part

@@ -39,7 +39,7 @@ public record JobPartition(String job, int index, int count) {
     }
 
     /**
-     * Returns whether a key, such as a tenant's id, belongs to this partition. The hash is that of
+     * Returns whether a key, such as a tenant's id, belongs to this partition. The hash is the same as in
      * {@link io.mandate.election.partition.PartitionedWorkload#partitionOf}, and never changes.
      */
     public boolean owns(String key) {

@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A database session that has the mark of a {@link SessionGuard}, and the rules by which it gets rid of it. The mark
- * must stay while the job's work can still commit, and must be gone before others use the session, because a successor
- * would end it under them (invariant E15). Thread-safe.
+ * A database session that has the mark of a {@link SessionGuard}, and the rules for removing the mark. The mark must
+ * stay while the job's work can still commit, and must be gone before others use the session, because a successor would
+ * end the session while they use it (invariant E15). Thread-safe.
  */
 final class MarkedSession {
     private static final Logger LOG = LoggerFactory.getLogger(MarkedSession.class);
@@ -69,7 +69,10 @@ final class MarkedSession {
         return Objects.requireNonNull(latest.get());
     }
 
-    /** Passes the mark to another borrowing. Returns false if that lies within an earlier one, which keeps the mark. */
+    /**
+     * Passes the mark to a new borrowing of the session. Returns false if the new borrowing is nested in an earlier
+     * borrowing, which keeps the mark.
+     */
     boolean adopt(Connection borrowed) throws SQLException {
         Borrowing earlier = borrowing();
         return isOver(earlier) && latest.compareAndSet(earlier, new Borrowing(borrowed, Thread.currentThread(), false));
@@ -108,7 +111,7 @@ final class MarkedSession {
         return true;
     }
 
-    /** The pool would do the same, but only after the mark is gone. */
+    /** Rolls back an open transaction. The pool would roll back too, but only after the mark is gone. */
     private void rollBack(Connection connection) throws SQLException {
         if (!Objects.equals(DriverInternals.hasBegunTransaction(physical), false)) {
             connection.rollback();
@@ -125,8 +128,8 @@ final class MarkedSession {
     }
 
     /**
-     * Cleans a session that is back in its pool with its mark, and returns whether it was one. That also happens if the
-     * job closes the connection that it has got from a statement.
+     * Cleans the session if this thread has returned it to its pool with the mark still set, and returns whether it
+     * had. One cause is a job that closes the connection it got from a statement.
      */
     boolean cleanIfLeftByThisThread() {
         Borrowing last = borrowing();
@@ -147,7 +150,7 @@ final class MarkedSession {
         return true;
     }
 
-    /** Hides the mark from successors. The session is in use, so another one does that. */
+    /** Hides the mark from successors. This takes a second connection, because the marked session is in use. */
     void retire() {
         try (Connection other = more.open()) {
             fence.retire(other, mark);

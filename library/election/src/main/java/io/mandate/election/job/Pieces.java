@@ -45,12 +45,12 @@ public interface Pieces {
 
     /**
      * Records the piece behind the fence and then runs work outside any transaction, unless the piece is recorded for
-     * this slot. Use this for an effect that is worse twice than never, such as a mail.
+     * this slot. Use this for an effect that is better lost than duplicated, such as a mail.
      *
-     * <p>A crash loses at most the piece that was under way. The next attempt logs {@code piece-may-be-lost} with its
-     * name when it comes to it, and does not run it. A leader that is paused may do that one piece at any later time,
-     * and then begins no other. If the work throws, this method logs the name and throws too. The piece is not
-     * repeated, so a run that catches the exception can succeed.
+     * <p>A crash loses at most the piece that was under way. The next attempt logs {@code piece-may-be-lost} with that
+     * piece's name when it reaches the piece, and does not run it. A leader that is paused may do that one piece at any
+     * later time, and then begins no other. If the work throws, this method logs the name and throws too. The piece is
+     * not repeated, so a run that catches the exception can succeed.
      *
      * @param name as in {@link #once}, and unlike the names of all other pieces of the run. The piece counts twice
      *     towards {@link #PIECES_MAX}

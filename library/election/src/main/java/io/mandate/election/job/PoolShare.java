@@ -20,7 +20,9 @@ import javax.sql.DataSource;
  * second connection. Thread-safe.
  */
 final class PoolShare {
-    /** No event tells that a holder's term has run out or that it is blocked, so waiting runs look. */
+    /**
+     * Waiting runs poll, because no event tells them that a holder's term has expired or that the holder is blocked.
+     */
     private static final long POLL_NANOS = 250_000_000;
 
     private static final boolean KNOWS_LOCK_OWNERS =
@@ -31,7 +33,7 @@ final class PoolShare {
     private final List<Turn> holders = new ArrayList<>();
     private final Deque<Turn> waiting = new ArrayDeque<>();
 
-    /** 0 unless the application has set it. */
+    /** The limit that the application has set, or 0. */
     private volatile int chosenLimit;
 
     private PoolShare() {}
@@ -100,7 +102,10 @@ final class PoolShare {
             }
         }
 
-        /** A run whose term is over does not count: it cannot commit, and may never return. */
+        /**
+         * Takes a turn if possible. A holder whose term is over does not count towards the limit: it cannot commit, and
+         * may never return.
+         */
         private boolean take(boolean mayBlockHolder) {
             synchronized (PoolShare.this) {
                 boolean isNext = waiting.peek() == this

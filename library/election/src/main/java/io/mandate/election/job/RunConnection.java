@@ -48,7 +48,7 @@ final class RunConnection {
             "a call within the job's transaction has committed, so writes can be lost or happen twice",
             "remove COMMIT and DDL from its procedures and prepared texts");
 
-    /** Between the leader, which sets a slot's time, and the database, which records its commits. */
+    /** The largest clock skew between the leader, which sets a slot's time, and the database, which dates commits. */
     private static final Duration CLOCK_ERROR_MAX = Duration.ofMinutes(1);
 
     final RunThread thread;
@@ -120,7 +120,10 @@ final class RunConnection {
         return fenced;
     }
 
-    /** Later slots may have run since the first attempt, and pushed the records of this slot's commits out. */
+    /**
+     * Fails a resumed slot if the guard may have dropped the records of its commits, which happens when later slots
+     * have run since its first attempt.
+     */
     private void requireRecords(GuardedTransaction transaction) throws SQLException {
         Run run = fence.run;
         if (RunSignals.of(run).filter(RunSignals::isResumed).isPresent()
@@ -130,7 +133,7 @@ final class RunConnection {
         }
     }
 
-    /** Asks on the piece's own connection, because no other one is sure to lead to its tenant. */
+    /** Asks on the piece's own connection, because another connection may lead to a different tenant. */
     private boolean isKnownAsDone(String operationId) throws SQLException {
         try {
             return state instanceof Fresh fresh
@@ -144,7 +147,7 @@ final class RunConnection {
         }
     }
 
-    /** A wrapper of the data source may have begun the transaction, with settings that are unknown here. */
+    /** Returns false if a wrapper of the data source has begun the transaction, because its settings are unknown. */
     private boolean canBeginAgain(Fresh fresh) throws SQLException {
         return !(fresh.settings.isEmpty() && Boolean.TRUE.equals(DriverInternals.hasBegunTransaction(real)));
     }
@@ -224,7 +227,7 @@ final class RunConnection {
         fenced.home.enter();
         fenced.transaction.beforeCommit(real);
         fenced.home.leave();
-        // A failure would only make the retry repeat what has committed.
+        // Only log an early commit: failing the run would make the retry repeat what has committed.
         fenced.hiddenCommits
                 .find()
                 .ifPresent(sql -> COMMITTED.log("job=" + fence.run.job() + " statement=\"" + sql + "\""));
@@ -258,7 +261,10 @@ final class RunConnection {
         }
     }
 
-    /** Rolls back first, because some drivers and pools commit at the close. The work itself closes nothing. */
+    /**
+     * Rolls back first, because some drivers and pools commit at the close. A close by the work of a slot or piece is
+     * ignored.
+     */
     void close() throws SQLException {
         if (inOperation && !real.isClosed()) {
             return;

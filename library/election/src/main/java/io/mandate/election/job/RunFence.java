@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 final class RunFence {
     /** The transaction of the slot, or of a piece. */
     static final class Unit {
-        /** How long the tasks of a failed unit stay refused. One that lasts longer may serve others by then. */
+        /**
+         * How long the tasks of a failed unit stay refused. A task that lives longer may be doing unrelated work by
+         * then.
+         */
         private static final long AFTERMATH_NANOS = 60_000_000_000L;
 
         private volatile boolean isOpen = true;
@@ -59,7 +62,9 @@ final class RunFence {
     /** A transaction whose rollback has failed. */
     volatile @Nullable GuardedTransaction lost;
 
-    /** Why a transaction has got no connection or no fence, which the job's work cannot have caused. */
+    /**
+     * Why a transaction could not get a connection or pass the fence. The job's work cannot have caused this failure.
+     */
     volatile @Nullable Exception failureToBegin;
 
     private final BitSet lanes = new BitSet();
@@ -107,9 +112,9 @@ final class RunFence {
     }
 
     /**
-     * Tells the schedule what a failure means. It is an outage if the run could not begin a transaction, and has begun
-     * none: a tenant's database that is down must not stop the other tenants. An outage that begins within a
-     * transaction is a setback, and the next attempt finds it.
+     * Classifies a failure for the schedule. It is an outage only if the run could not begin a transaction and has
+     * begun none before, because one tenant's database that is down must not stop the other tenants. An outage that
+     * begins within a transaction counts as a setback, and the next attempt detects the outage.
      */
     Exception explained(Exception failure) {
         if (failureToBegin != null && unit == null) {

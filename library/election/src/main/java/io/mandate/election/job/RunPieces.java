@@ -72,7 +72,10 @@ final class RunPieces implements Pieces {
         });
     }
 
-    /** A second record says that the work has ended, so that a later attempt knows which piece is in doubt. */
+    /**
+     * Records the piece and then runs its work. A second record says that the work has ended, so that a later attempt
+     * knows which piece is in doubt.
+     */
     void afterRecord(String name, GuardedAction<String> work) {
         AtomicReference<@Nullable Exception> thrown = new AtomicReference<>();
         piece(name, 2, id -> {
@@ -170,7 +173,8 @@ final class RunPieces implements Pieces {
             throw new IllegalArgumentException(piece + "comes twice in one run: give each piece a name of its own");
         }
         if (records + itsRecords > PIECES_MAX) {
-            throw new IllegalStateException(piece + "comes after " + PIECES_MAX + " others: make them larger");
+            throw new IllegalStateException(
+                    piece + "exceeds the limit of " + PIECES_MAX + " pieces in a run: make them larger");
         }
         if (!fence.isBetweenPieces) {
             throw new IllegalStateException(piece + "begins within another piece: let that one return first");

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the statements on one connection of a guarded job's run. While the slot or a piece is open, other transactions
- * may only read. At all other times they are fenced, and otherwise left alone. The words of a statement choose when the
- * server is asked whether it has written; they decide only where a {@link WriteProbe} cannot.
+ * may only read. At all other times they are fenced, and otherwise left alone. A statement's text determines when the
+ * server is asked whether the transaction has written. The text alone decides only where a {@link WriteProbe} cannot.
  */
 final class RunStatements {
     private static final CallerWarning LEAVES_FENCE = new CallerWarning(
@@ -45,10 +45,13 @@ final class RunStatements {
     private final RunFence fence;
     private final Connection real;
 
-    /** A data source that the application has left out of the guards is borrowed from within Unguarded.run. */
+    /**
+     * Whether the connection was borrowed within {@code Unguarded.run}, as it is from a data source that the
+     * application has excluded from the guards.
+     */
     private final boolean isLeftOut = Unguarded.isDeclared();
 
-    /** The application's hint, which some drivers forget. */
+    /** The application's read-only hint, which some drivers forget. */
     boolean readOnly;
 
     /** Whether auto-commit is off only because a statement has begun a transaction. */
@@ -85,7 +88,7 @@ final class RunStatements {
                     ? sendAlone(rule, sql, statement, send)
                     : sendWithin(rule, sql, false, send);
         } else if (!real.getAutoCommit()) {
-            // The server could not tell later writes from this one.
+            // Check for writes now: afterwards the server could not tell guarded writes from this statement's.
             connection.settle();
             if (!(connection.state instanceof Fenced)) {
                 connection.state = new Watched(WriteProbe.NONE, rule, sql);
@@ -119,7 +122,7 @@ final class RunStatements {
         return rule == Rule.FENCED && isLeftOut && !connection.isOfJobsDatabase ? Rule.FREE : rule;
     }
 
-    /** Remembers a setting that may end with the transaction, as each one does on PostgreSQL behind a pooler. */
+    /** Remembers a setting that may end with the transaction, as every setting does on PostgreSQL behind a pooler. */
     void noteSetting(String sql, Lanes.Settings again) throws SQLException {
         if (connection.state instanceof Fresh fresh
                 && !real.getAutoCommit()
@@ -157,7 +160,10 @@ final class RunStatements {
         }
     }
 
-    /** With auto-commit, most databases keep the part of a batch that has succeeded. */
+    /**
+     * Ends the transaction of a failed auto-commit statement. A fenced batch commits the part that has succeeded,
+     * because most databases keep that part with auto-commit.
+     */
     private void endAlone(Exception failure) throws SQLException {
         try {
             if (failure instanceof BatchUpdateException && connection.state instanceof Fenced) {
@@ -211,7 +217,7 @@ final class RunStatements {
 
     /**
      * Fences a transaction that may write later, so that it reads all writes of earlier terms (invariant E14), and no
-     * rollback to a savepoint undoes its fence. Returns false if it is none, as on a replica.
+     * rollback to a savepoint undoes its fence. Returns false if the transaction is not fenced here, as on a replica.
      */
     private boolean fencesBeforeReading(String sql) throws SQLException {
         boolean mayWrite = SqlText.begins(sql, "SAVEPOINT")

@@ -63,7 +63,10 @@ record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn) {
         }
     }
 
-    /** Returns a task that works for this thread's run on any thread. A listener's task does not, as it may be late. */
+    /**
+     * Returns a task that works for this thread's run on any thread. A task from a transaction listener is returned
+     * unchanged, because it may run late.
+     */
     static <T> Callable<T> handOver(Callable<T> task) {
         RunThread giver = current();
         if (giver == null) {

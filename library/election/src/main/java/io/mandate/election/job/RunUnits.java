@@ -28,7 +28,7 @@ record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTr
         return isNew.get();
     }
 
-    /** Returns whether a piece has committed. After a no, no earlier term can commit it any more. */
+    /** Returns whether a piece has committed. If it has not, no earlier term can commit it any more. */
     boolean isDone(String operationId) throws Exception {
         AtomicBoolean isDone = new AtomicBoolean();
         inUnit((followed, connection) -> isDone.set(followed.isDone(operationId)));
@@ -62,7 +62,7 @@ record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTr
             work.run(connection.unwrap(RunConnection.class), connection);
             return;
         }
-        // Hibernate may have it from a tenant's pool that is not watched, so its commit cannot be intercepted.
+        // Hibernate may have got the connection from a tenant's unwatched pool, so its commit cannot be intercepted.
         RunConnection unseen = new RunConnection(
                 Objects.requireNonNull(RunThread.current()), fence.database.dataSource.unwatched(), connection);
         try {

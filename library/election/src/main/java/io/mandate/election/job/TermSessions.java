@@ -28,13 +28,13 @@ final class TermSessions {
     private final SessionFence fence;
     private final @Nullable TermSessions outer;
 
-    /** By the driver's connection, because a pool wraps it anew for each borrowing. */
+    /** Keyed by the driver's connection, because a pool wraps that connection anew for each borrowing. */
     private final Map<Connection, MarkedSession> marked = new ConcurrentHashMap<>();
 
-    /** A term that one database has refused has ended, so it need not disturb a pool again. */
+    /** A database's refusal of the term. A refused term has ended, so further borrowings fail without using a pool. */
     private volatile @Nullable GuardException refusal;
 
-    /** Whether the work has returned within its lock. */
+    /** Whether the guard is lifted, because the work has returned while its lock was still held. */
     private volatile boolean isLifted;
 
     private TermSessions(Term term, SessionFence.Settings settings, @Nullable TermSessions outer) {
@@ -152,7 +152,7 @@ final class TermSessions {
         MarkedSession session = new MarkedSession(term, fence, mark, physical, source, more, borrowed);
         marked.put(physical, session);
         if (isLifted) {
-            // The lift may have missed this session.
+            // A concurrent lift() may have missed this session.
             marked.remove(physical);
             fence.unmark(borrowed, mark);
             return null;

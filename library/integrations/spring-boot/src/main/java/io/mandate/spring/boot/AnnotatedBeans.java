@@ -87,7 +87,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
     }
 
     private void complete(ApplicationCandidate candidate) {
-        // A listener hears of all elections.
+        // A listener receives the events of all elections, so it counts as work in each.
         listeners.forEach(candidate.work()::add);
         beans.getBeanProvider(LeaseStore.class).ifUnique(candidate.work()::shareIn);
         Method locked = lockNames.get(candidate.name());
@@ -99,7 +99,10 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
         }
     }
 
-    /** A lazy bean was examined by its declared type, which may not have the annotations of its class. */
+    /**
+     * Rejects a lazy bean whose actual class has leader work. The startup scan saw only the bean's declared type, which
+     * may lack the annotations.
+     */
     private void requireExamined(String name, Class<?> type) {
         if (!examined.getOrDefault(name, type).equals(type)
                 && (!jobs(type).isEmpty()
@@ -165,7 +168,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                 && !LeaderOnlyMethods.listensFor(LeadershipLostEvent.class, method);
     }
 
-    /** Null for other methods. */
+    /** Returns the method if it listens for {@link LeadershipGainedEvent}, and otherwise null. */
     private static @Nullable Method listenerOfGain(Method method) {
         boolean listens = AnnotatedElementUtils.hasAnnotation(method, EventListener.class);
         return listens && LeaderOnlyMethods.listensFor(LeadershipGainedEvent.class, method) ? method : null;
@@ -226,7 +229,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
             candidate(annotation.election()).add((Lifecycle) singleton(name));
             candidate(annotation.election()).work().addEssential(name);
             startedByLeader.add(name);
-            // So the candidate stops the bean before Spring does.
+            // This dependency makes the candidate stop the bean before Spring does.
             beans.registerDependentBean(name, beans.getBeanNamesForType(ApplicationCandidates.class)[0]);
         }
     }
@@ -234,7 +237,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
     private Object singleton(String name) {
         if (!beans.isSingleton(name)) {
             throw new MandateConfigurationException(
-                    "Bean '" + name + "' is started by the leader, but is no singleton.", "Remove its scope.");
+                    "Bean '" + name + "' is started by the leader, but is not a singleton.", "Remove its scope.");
         }
         return beans.getBean(name);
     }

@@ -39,7 +39,10 @@ import org.springframework.context.SmartLifecycle;
 public final class ApplicationCandidate {
     private static final Logger LOG = LoggerFactory.getLogger(ApplicationCandidate.class);
 
-    /** The interruption follows the end of a term at once. One that comes later would disturb the stop of beans. */
+    /**
+     * How long to wait for the interruption that follows the end of a term at once. An interruption that arrived later
+     * would disturb the stopping of the beans.
+     */
     private static final long INTERRUPTION_MILLIS_MAX = 100;
 
     private final String name;
@@ -115,7 +118,7 @@ public final class ApplicationCandidate {
         return work;
     }
 
-    /** Among equal priorities, an instance that has more of the leader's work leads before one that has less. */
+    /** Among equal priorities, an instance that has more of the leader's work is preferred as the leader. */
     private int weight() {
         return work.size()
                 + (int) jobs.stream().filter(LeaderJob::needsThisElection).count();
@@ -126,7 +129,10 @@ public final class ApplicationCandidate {
         return Optional.ofNullable(calls).flatMap(TermCalls::admit);
     }
 
-    /** For a call by work of a term: that goes on during a hand-over. What the call defers may outlast its caller. */
+    /**
+     * Admits a call from work that already runs in this term, even during a hand-over. The call gets its own admission
+     * if possible, because work that it defers may outlast its caller.
+     */
     Admission admitWithin(Term term) {
         return Optional.ofNullable(calls)
                 .filter(present -> present.term() == term)
@@ -150,7 +156,7 @@ public final class ApplicationCandidate {
         work.compareIn(joined);
     }
 
-    /** A start of the context by hand starts all beans. */
+    /** Stops the leader-only beans that no term has started, because a manual start of the context starts all beans. */
     void stopBeansOfNoTerm() {
         synchronized (started) {
             beans.stream()
@@ -185,7 +191,7 @@ public final class ApplicationCandidate {
                 term.resignRequested().get();
             }
         } catch (InterruptedException over) {
-            // What follows is the same as in a hand-over.
+            // The clean-up below is the same as in a hand-over.
         } finally {
             try {
                 current.beginCleanUp();
@@ -199,7 +205,7 @@ public final class ApplicationCandidate {
         }
     }
 
-    /** A listener that outlasts the term does not keep the beans running. */
+    /** Publishes the event, and stops the beans at the term's end even if a listener is still running. */
     private void announceGain(Term term) {
         CompletableFuture<Void> stopInstead = term.ended().thenRun(() -> {
             TermScope current = TermScope.enter(term);
@@ -217,7 +223,10 @@ public final class ApplicationCandidate {
         }
     }
 
-    /** Beans first, because they may make calls until they have stopped. */
+    /**
+     * Stops the beans and then waits for running calls. The beans come first, because they may make calls until they
+     * have stopped.
+     */
     private void drain(TermCalls admitted) {
         stopBeans(admitted.term());
         admitted.close();
@@ -234,7 +243,7 @@ public final class ApplicationCandidate {
         synchronized (started) {
             TermCalls latest = calls;
             if (latest == null || latest.term() != term) {
-                return; // they are those of a later term
+                return; // the started beans belong to a later term
             }
             for (Lifecycle bean = started.poll(); bean != null; bean = started.poll()) {
                 try {

@@ -39,7 +39,7 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
 
     private volatile @Nullable LeaseStore store;
 
-    /** Completes at the stop; null while it does not run. */
+    /** Completes when the candidates have stopped; null while they are not running. */
     private volatile @Nullable CompletableFuture<Boolean> running;
 
     /**
@@ -138,7 +138,10 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
         }
     }
 
-    /** Comes before any candidate starts, so that a refused start does not disturb the instances that run. */
+    /**
+     * Checks the declared jobs against the stored jobs. This precedes the start of any candidate, so that a refused
+     * start does not disturb the running instances.
+     */
     private void compareJobs(LeaseStore shared) {
         Map<String, List<LeaderJob>> declared =
                 all().stream().collect(Collectors.toMap(ApplicationCandidate::name, ApplicationCandidate::jobs));

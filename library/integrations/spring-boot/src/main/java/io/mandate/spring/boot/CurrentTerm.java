@@ -24,7 +24,7 @@ public final class CurrentTerm {
         TermScope current = TermScope.INNERMOST.get();
         if (current == null) {
             throw new IllegalStateException(
-                    "this thread works in no term: call a @LeaderOnly method of another bean, or pass"
+                    "this thread has no current term: call a @LeaderOnly method of another bean, or pass"
                             + " the term to this thread");
         }
         return current.term();

@@ -35,7 +35,7 @@ public @interface GuardedJob {
     @AliasFor(annotation = LeaderScheduled.class)
     String cron() default "";
 
-    /** The time zone of {@link #cron}. Defaults to that of the JVM. */
+    /** The time zone of {@link #cron}. Defaults to the JVM's time zone. */
     @AliasFor(annotation = LeaderScheduled.class)
     String zone() default "";
 
@@ -100,6 +100,8 @@ public @interface GuardedJob {
     @AliasFor(annotation = LeaderScheduled.class)
     String initialDelay() default "";
 
-    /** The name or qualifier of the transaction manager. Defaults to the one that {@code @Transactional} would use. */
+    /**
+     * The name or qualifier of the transaction manager. Defaults to the manager that {@code @Transactional} would use.
+     */
     String transactionManager() default "";
 }

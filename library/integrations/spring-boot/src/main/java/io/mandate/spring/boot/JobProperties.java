@@ -27,8 +27,8 @@ public record JobProperties(
         @DefaultValue("1m") Duration lateTolerance,
         @Nullable Duration timeLimit) {
     /**
-     * Also takes further properties, so that Spring Boot knows them. They are read where they are needed, and are no
-     * components, because a further component would break the record patterns of applications.
+     * Accepts additional properties only so that Spring Boot does not reject them as unknown; they are read where they
+     * are needed. They are not record components, because a new component would break applications' record patterns.
      */
     @ConstructorBinding
     @SuppressWarnings("UnusedVariable")

@@ -87,7 +87,7 @@ public class LeaderAnnotationsConfiguration {
         return new AnnotatedBeans(beans, candidates, jobs, locks);
     }
 
-    /** Also with {@code spring.aop.auto=false}. */
+    /** Registers Spring's auto-proxy creator, so that the annotations work even with {@code spring.aop.auto=false}. */
     static final class Proxies implements ImportBeanDefinitionRegistrar {
         @Override
         public void registerBeanDefinitions(AnnotationMetadata importer, BeanDefinitionRegistry registry) {

@@ -88,7 +88,8 @@ final class LeaderOnlyAdvisor extends AdmissionAdvisor {
             if (LeaderOnlyMethods.isStart(method, type)) {
                 return Optional.empty();
             }
-            // A hand-over waits for a transaction, so it must not skip half of the calls in it.
+            // Reuse the transaction's admission: a hand-over waits for the transaction, so its remaining calls must not
+            // be skipped.
             return transactions
                     .again(candidate)
                     .or(() -> candidate.admit().map(first -> SharedAdmission.of(candidate, first, false)))
@@ -96,7 +97,7 @@ final class LeaderOnlyAdvisor extends AdmissionAdvisor {
         }
         Term term = ofCaller.get();
         if (caller == null || !caller.cleansUp()) {
-            // Work of a term that is over must not go on with the token of a later one.
+            // Work of a term that is over must not go on with the token of a later term.
             term.requireValid(Duration.ZERO);
         } else if (term.remaining().isZero() && !LeaderOnlyMethods.listensFor(LeadershipLostEvent.class, method)) {
             return skip(method, annotation, candidate);

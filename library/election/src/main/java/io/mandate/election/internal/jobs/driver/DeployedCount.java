@@ -17,8 +17,8 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /**
- * Finds the count of partitions that an operator's request should make run. While the job is paused, that is the count
- * of the instances that are alive, so a deployment that was broken off resumes the former count. Thread-safe.
+ * Finds the partition count to which an operator's request applies. While the job is paused, the live instances decide
+ * the count, so an aborted deployment resumes with the former count. Thread-safe.
  *
  * @param delays runs a task after so many nanoseconds
  */
@@ -65,7 +65,9 @@ record DeployedCount(JobAdmin admin, BiConsumer<Long, Runnable> delays) {
                 + " unknown: start an instance first, or try again in some seconds");
     }
 
-    /** An instance without partitions shows itself by taking the job's own record, as it does even in a pause. */
+    /**
+     * An instance without partitions is detected by its ownership of the job's record, which it takes even in a pause.
+     */
     private CompletionStage<Boolean> hasInstance(JobFamily family, int count) {
         if (count > 1) {
             return ElectionQueue.livingLeader(
@@ -86,14 +88,16 @@ record DeployedCount(JobAdmin admin, BiConsumer<Long, Runnable> delays) {
     }
 
     /**
-     * A store with leases keeps the keys of a dead instance for a TTL, in which the others may be waiting behind them.
-     * So an instance has to answer. On other stores, reading the leader has already waited for a renewal that was due.
+     * Requires a live instance to answer a probe. A store with leases keeps the keys of a dead instance for a TTL, and
+     * live instances may be queued behind those keys. Other stores need no probe, because reading the leader has
+     * already waited for a renewal that was due.
      */
     private CompletionStage<?> requireAnswer(JobFamily family, int count) {
         if (admin.store().guarantees().expiry() != StoreGuarantees.Expiry.STORE) {
             return CompletableFuture.completedFuture(count);
         }
-        // A partition answers only between its runs. A run in a pause is an operator's, and counts as an answer.
+        // A partition answers only between its runs. A run during a pause was requested by an operator, and counts as
+        // an answer.
         String idle = family.of(count).statuses().stream()
                 .min((one, other) -> Boolean.compare(
                         one.running().isPresent(), other.running().isPresent()))

@@ -17,12 +17,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
 /**
- * Refuses to start a guarded job in another election than the one that its fence belongs to, where every run would be
- * refused. Taking the fence over is no way out: the job's slots are recorded in the other election, and another
- * application's job of the same name looks the same.
+ * Refuses to start a guarded job whose fence belongs to another election, because the guard would refuse every run.
+ * Taking over the fence would be unsafe: the job's slots are recorded in the fence's election, and the fence may belong
+ * to another application's job of the same name.
  *
- * <p>A job passes if its whole election may have been renamed, because a move repairs that while the instances run. It
- * was not renamed if this process still joins it, or if the new election has been running other jobs than it.
+ * <p>A job passes if its whole election may have been renamed, because a move repairs that while the instances run. A
+ * rename is ruled out if this process still joins the old election, or if the new election has run jobs that the old
+ * election does not have.
  *
  * @param fence of the job's resource; {@link Fence#NONE} if it is unknown
  */
@@ -96,7 +97,7 @@ public record ElectionCheck(String job, Fence fence) {
                 + "' is another application's, give this one another name";
     }
 
-    /** A move closes the former election, so it is advised only if that has no other job. */
+    /** Suggests merging the elections only if the former election has no other job, because a move closes it. */
     private String merger(String election, String owner, Set<String> itsJobs) {
         return itsJobs.equals(Set.of(job))
                 ? ". If nothing else uses '" + owner + "', you can instead merge it into '" + election

@@ -27,7 +27,8 @@ final class EveryTermWork {
     private static final long RESIGN_DELAY_NANOS = 1_000_000_000;
 
     /**
-     * How long the candidate campaigns with weight 0 after a failure, so that a healthy one with less work can lead.
+     * How long the candidate campaigns with weight 0 after a failure, so that a healthy candidate with less work can
+     * lead.
      */
     private static final long STAND_BACK_NANOS = 30_000_000_000L;
 

@@ -33,7 +33,9 @@ import java.util.function.UnaryOperator;
  * each partition is a job; {@link WholeJobs} puts them together. The caller need not be the leader. Thread-safe.
  */
 public final class JobAdmin {
-    /** The leader writes a record twice for each run, so nearly every second try wins even at the shortest period. */
+    /**
+     * The leader writes a record twice for each run, so nearly half of all tries succeed even at the shortest period.
+     */
     private static final int TRIES_MAX = 50;
 
     /** Most names in a message. */
@@ -75,7 +77,8 @@ public final class JobAdmin {
     /**
      * Reads a job with its partitions; empty if its own record is missing or unreadable.
      *
-     * @param always false to look for partitions only if that record is paused, as it is while they run
+     * @param always false to look for partitions only if the job's own record is paused, which it is while partitions
+     *     run
      */
     CompletableFuture<Optional<JobFamily>> family(String job, boolean always) {
         return store.read(keys(job).record())
@@ -143,7 +146,7 @@ public final class JobAdmin {
     }
 
     /**
-     * What the record of a job says.
+     * Returns the status that a job's stored record describes.
      *
      * @throws IllegalArgumentException if the text is no record that this version knows
      */
@@ -234,7 +237,7 @@ public final class JobAdmin {
                 .findFirst()
                 .orElseThrow(() -> new NoSuchElementException("job '" + job + "' has no unfinished slot at " + slot
                         + (slots.isEmpty()
-                                ? ", and no other one"
+                                ? ", and has no other unfinished slots"
                                 : ": name one of "
                                         + slots.stream()
                                                 .map(UnfinishedSlots.Slot::slot)
@@ -268,7 +271,7 @@ public final class JobAdmin {
     private CompletableFuture<JobRecord> write(JobKeys keys, UnaryOperator<JobRecord> change, int tries) {
         if (tries == 0) {
             return CompletableFuture.failedFuture(new StoreException("the leader of job '" + keys.name()
-                    + "' was faster in each of " + TRIES_MAX + " tries to change it: try again"));
+                    + "' wrote its record first in all " + TRIES_MAX + " tries to change the job: try again"));
         }
         return existing(keys).thenCompose(entry -> {
             JobRecord job = parse(entry);
@@ -284,8 +287,9 @@ public final class JobAdmin {
     }
 
     /**
-     * Changes the job's listing, which the leader watches. A missing listing is created first, because its creation
-     * tells the leader nothing. If this is lost, the leader finds the change by its own next reading.
+     * Notifies the leader by rewriting the job's listing key, which the leader watches. A missing key is created first
+     * and then rewritten, because the leader ignores its creation. If the notification is lost, the leader finds the
+     * change when it next reads the job's record.
      */
     private CompletionStage<Boolean> tellLeader(JobKeys keys) {
         return touch(keys.listing())
@@ -302,8 +306,8 @@ public final class JobAdmin {
     }
 
     /**
-     * Deletes the listing last, because that makes a leader read the record. If a leader has written the record again
-     * meanwhile, the job gets its listing back.
+     * Deletes the job's record and then its listing key, because deleting the listing makes a leader read the record.
+     * If a leader has written the record again meanwhile, the job gets its listing back.
      */
     public CompletableFuture<Void> forget(String job) {
         JobKeys keys = keys(job);

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class JobChanges {
     /**
-     * A store without leases polls for a watch every second, which an idle application should not pay for. This is a
-     * little less than the pause between a leader's polls of its election, so that one request makes both.
+     * The poll interval. A watch on a store without leases polls every second, which is too costly for an idle
+     * application. The interval is a little shorter than the leader's interval for polling its election, so that one
+     * request serves both polls.
      */
     private static final long POLL_NANOS = 4_500_000_000L;
 

@@ -71,17 +71,17 @@ public record JobKeys(String election, String name) {
         return election + SPREAD + name;
     }
 
-    /** The election in which the instances queue up that have the job with this count of partitions. */
+    /** Returns the election that all instances join which run the job with this partition count. */
     String membersElection(int count) {
         return spreadElection() + "~of" + count;
     }
 
-    /** Whether an election is one that a job of this name has to itself, under any name of the application's. */
+    /** Whether this is the election of a spread job with this name, whatever the application's election is called. */
     public static boolean isSpread(String election, String job) {
         return election.endsWith(SPREAD + job);
     }
 
-    /** Returns the application's election for the one that a spread job has to itself, and any other as it is. */
+    /** Strips the job's suffix from the name of a spread job's election. Returns any other name unchanged. */
     static String withoutSpreading(String election, String job) {
         return isSpread(election, job) ? election.substring(0, election.length() - (SPREAD + job).length()) : election;
     }
@@ -91,12 +91,12 @@ public record JobKeys(String election, String name) {
         return listings(election) + name;
     }
 
-    /** The prefix of the listings of all jobs of an election. The sign lets a name be empty. */
+    /** The prefix of the listings of all jobs of an election. The equals sign lets a name be empty. */
     public static String listings(String election) {
         return TermHistory.PREFIX + election + "/jobs/=";
     }
 
-    /** The name of the job that a key with the prefix of the listings lists; empty if it is another kind of key. */
+    /** Returns the job's name from a key below the listings' prefix; empty if the key is not a listing. */
     static Optional<String> nameOfListing(String election, String key) {
         return Optional.of(key.substring(listings(election).length())).filter(name -> name.indexOf('/') < 0);
     }

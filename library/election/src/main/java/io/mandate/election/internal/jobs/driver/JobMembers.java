@@ -83,7 +83,9 @@ final class JobMembers {
                 }));
     }
 
-    /** An instance that is not in the queue keeps its share, because it has no terms either. */
+    /**
+     * Computes this instance's share. If the instance is not in the queue, it keeps its share: it has no terms either.
+     */
     private void found(List<Entry> candidates) {
         String own = memberOf(queue.options().candidate());
         List<PlanMember> members = candidates.stream()
@@ -104,7 +106,10 @@ final class JobMembers {
         }
     }
 
-    /** The name depends on the job too, or the same instances would get the odd partitions of all jobs. */
+    /**
+     * Hashes the job into the member's name. Otherwise the same instances would get the extra partitions of every job
+     * whose partitions do not divide evenly.
+     */
     private String memberOf(String candidate) {
         String both = queue.options().name() + "/" + candidate;
         return UUID.nameUUIDFromBytes(both.getBytes(StandardCharsets.UTF_8)).toString();

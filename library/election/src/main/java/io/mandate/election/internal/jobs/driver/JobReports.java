@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class JobReports implements JobLog {
     private static final Logger LOG = LoggerFactory.getLogger(JobReports.class);
 
-    /** What a job waits for whose {@code notBefore} has failed. */
+    /** The "waits for" text of a job whose {@code notBefore} stage has failed. */
     static final String NEVER_READY = "nothing: what it had to wait for has failed, so it is closed";
 
     private final ElectionMonitor.Job job;
@@ -39,7 +39,7 @@ public final class JobReports implements JobLog {
     private @Nullable Instant loggedAhead;
     private @Nullable JobStatus reported;
 
-    /** @param monitors makes a call of each monitor, later */
+    /** @param monitors applies a call to each monitor asynchronously */
     public JobReports(JobKeys keys, Consumer<Consumer<ElectionMonitor>> monitors) {
         this.job = new ElectionMonitor.Job(keys.election(), keys.name());
         this.fields = keys.logFields();

@@ -78,7 +78,10 @@ record JobRequests(StoreLoop loop, Consumer<JobsEvent> jobs) {
         });
     }
 
-    /** If this is lost, each other candidate reads the job's record when it is the job's turn. */
+    /**
+     * Rewrites the listing key to notify the other candidates. If the write is lost, each candidate still reads the
+     * job's record when its periodic sweep reaches the job.
+     */
     void touchListing(JobKeys keys) {
         loop.store()
                 .read(keys.listing())

@@ -118,7 +118,7 @@ final class JobsDriver {
         return lastTerm == null || lastTerm.isOver();
     }
 
-    /** Adds the work of every term. From any thread. */
+    /** Registers the work that runs in every term. From any thread. */
     void runInEveryTerm(TermAction work) {
         election.campaignEndlessly(new Round());
         election.keepJvmAliveUntil(ended);
@@ -183,7 +183,7 @@ final class JobsDriver {
         }
     }
 
-    /** Checks in a later task, so that a schedule that replaces the closed one at once keeps the term. */
+    /** Checks in a later task, so that the term is kept if a new schedule replaces the closed schedule at once. */
     private void leaveLaterIfIdle() {
         scheduler.execute(() -> {
             if (candidate.campaign() instanceof Round round && !hasWork()) {

@@ -16,7 +16,7 @@ final class OpenSchedule implements StartedSchedule {
     final ScheduleSettings settings;
     final RunWork work;
 
-    /** Confined to the loop, but for its last failures. */
+    /** Confined to the loop, except that any thread may read the last failures. */
     final JobReports reports;
 
     private final ElectionDriver election;
@@ -99,13 +99,13 @@ final class OpenSchedule implements StartedSchedule {
         shown = health;
     }
 
-    /** The schedule does nothing any more. Runs on the loop. */
+    /** Reports that the schedule has stopped. Runs on the loop. */
     void stopped() {
         reports.closed();
         stopped.run();
     }
 
-    /** It has stopped, and the candidate has left if it had to. */
+    /** Completes the close. Called once the schedule has stopped and, if necessary, the candidate has left. */
     void end() {
         election.candidate().workers().execute(() -> closed.complete(null));
     }

@@ -147,7 +147,7 @@ final class PartitionedSchedule implements StartedSchedule {
         partition.whenClosed().thenRun(() -> loop.execute(() -> left(index)));
     }
 
-    /** The partition may have become this instance's again while it was leaving. */
+    /** Removes a closed partition, and reopens it if it was assigned to this instance again while it was closing. */
     private void left(int index) {
         open.remove(index);
         followShare();
@@ -179,7 +179,7 @@ final class PartitionedSchedule implements StartedSchedule {
         return settings.name();
     }
 
-    /** Describes the partition here that is furthest in a run, and the failures of any. */
+    /** Returns the state of the local partition that is furthest in a run, with the failures of any local partition. */
     @Override
     public ScheduleHealth health() {
         if (closed.isDone() || election.isClosed()) {

@@ -14,7 +14,8 @@ import java.util.stream.IntStream;
 
 /**
  * Creates the missing records of a job's partitions, if the {@link JobFamily} admits their count. No record is ever
- * overwritten, so any number of instances can do this at once, and one can complete what another has begun.
+ * overwritten, so any number of instances can do this at once, and an instance can complete what another instance has
+ * begun.
  *
  * @param started when the job was started on this instance; a new job has slots from then on
  */
@@ -40,7 +41,7 @@ record PartitionsCreation(JobAdmin admin, ScheduleSettings settings, Instant sta
         return RequestLimits.oneByOne(missing, keys -> create(keys, created)).thenApply(all -> Optional.empty());
     }
 
-    /** Lists the job first, so that no record exists that an operator's request would miss. */
+    /** Writes the listing key before the record, because an operator's request would miss an unlisted record. */
     private CompletionStage<CasResult> create(JobKeys keys, JobRecord record) {
         return admin.store()
                 .compareAndSet(keys.listing(), 0, "", 0)

@@ -19,12 +19,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the time of one run: it works until its time limit, and may wait for a connection in between. A long wait is
- * marked in the job's record, for the console, and so that a successor knows if the work has not begun. The
- * {@link RunSignals} come from the work's thread; all else is confined to the loop.
+ * Measures the working time of one run against its time limit. Time spent waiting for a connection does not count. A
+ * long wait is marked in the job's record, for the console, and so that a successor knows if the work has not begun.
+ * The {@link RunSignals} come from the work's thread; all else is confined to the loop.
  */
 final class RunClock extends RunSignals {
-    /** A shorter wait is not worth two writes. */
+    /** A wait is marked in the job's record only after this time, because the mark costs two writes. */
     private static final long MARKED_AFTER_NANOS = 1_000_000_000;
 
     private enum Phase {
@@ -51,7 +51,7 @@ final class RunClock extends RunSignals {
     private boolean isMarked;
     private boolean hasPassedLimit;
 
-    /** For the time limit while the run works, and for the mark while it waits. */
+    /** Fires at the time limit while the run works. While the run waits, it fires when the wait is to be recorded. */
     private Scheduler.@Nullable Timer timer;
 
     RunClock(OpenSchedule job, long token, JobsEffect.StartWork start, ElectionDriver election, Runnable atTimeLimit) {
@@ -66,7 +66,7 @@ final class RunClock extends RunSignals {
         this.since = loop.now();
     }
 
-    /** Lets the time of the work run. */
+    /** Starts or resumes counting the working time. */
     void start() {
         since = loop.now();
         job.settings
@@ -134,7 +134,10 @@ final class RunClock extends RunSignals {
         waits = Wait.NONE;
     }
 
-    /** Only a further attempt has setbacks to clear, and a successor must know of that after a crash. */
+    /**
+     * Notes that the run has committed a new piece, which clears the slot's setbacks. Only a repeated attempt has
+     * setbacks. The change is stored at once, so that a successor sees it after a crash.
+     */
     @Override
     public void advanced() {
         if (!hasAdvanced) {
@@ -148,7 +151,7 @@ final class RunClock extends RunSignals {
         }
     }
 
-    /** A run yields only if its settings are sure to repeat it. */
+    /** Returns whether the run should stop for a hand-over. It stops only if the job's policy is sure to repeat it. */
     @Override
     public boolean yields() {
         JobPolicy policy = job.settings.policy();

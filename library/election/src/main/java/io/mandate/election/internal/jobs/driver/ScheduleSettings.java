@@ -42,7 +42,7 @@ public record ScheduleSettings(
         if (partitions > 1) {
             if (keys.name().isEmpty() || PartitionName.of(keys.name()).count() > 1) {
                 throw new IllegalArgumentException("a schedule of election " + keys.election() + " has partitions, so"
-                        + " it needs a name, other than one like bill~3of16");
+                        + " it needs a name that does not look like a partition's name, such as bill~3of16");
             }
             Names.requireElection(new JobKeys(keys.election(), last.text()).spreadElection());
         }

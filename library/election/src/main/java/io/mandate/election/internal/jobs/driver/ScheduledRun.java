@@ -61,7 +61,7 @@ final class ScheduledRun {
         this.thread = new InterruptibleRun(
                 election.candidate().threads(),
                 () -> {
-                    // The executor may have been slow.
+                    // The term may have ended while the task waited in the executor.
                     if (!term.isOver()) {
                         begun = true;
                         call(new Run(term.term(), job.name(), run.slot(), run.attempt(), run.requested()));
@@ -129,7 +129,10 @@ final class ScheduledRun {
         }
     }
 
-    /** An interruption decides the result only if it has ended the work. JDBC, for one, ignores it and commits. */
+    /**
+     * Determines the run's result. An interruption counts only if it has ended the work, because some work, such as a
+     * JDBC call, ignores the interruption and commits.
+     */
     private void returned(@Nullable Throwable thrown) {
         timers.forEach(Scheduler.Timer::cancel);
         boolean hasBegun = begun && signals.hasBegunWork();

@@ -40,10 +40,13 @@ public final class Schedules {
 
     private final Map<String, PartitionedSchedule> partitioned = new HashMap<>();
 
-    /** Keeps a store that does not answer from delaying the start of each job. Needs no lock. */
+    /**
+     * Set once a check gets no answer, so that an unreachable store does not delay the start of every job. Needs no
+     * lock.
+     */
     private volatile boolean storeWasSilent;
 
-    /** Null until the first work, which most candidates never get. */
+    /** Created for the first schedule or {@code runInEveryTerm} work. Most candidates never have either. */
     private @Nullable JobsDriver campaign;
 
     private boolean hasTermWork;
@@ -92,7 +95,10 @@ public final class Schedules {
         return open(settings, given);
     }
 
-    /** If the store does not answer, the job starts, and runs nothing unless its count is admitted. */
+    /**
+     * Checks the job's partition count. If the store does not answer, the job starts anyway, but runs nothing until its
+     * count is admitted.
+     */
     private void requireCount(ScheduleSettings settings) {
         try {
             if (!storeWasSilent) {
@@ -136,7 +142,10 @@ public final class Schedules {
         return started;
     }
 
-    /** A thread of the application's own executor is kept, because that may have prepared it for the work. */
+    /**
+     * Moves the work from a library thread to a {@code RunPool}. Work on the application's own executor stays there,
+     * because the executor may have prepared its thread for the work.
+     */
     private static RunWork inPool(RunWork work) {
         return run -> {
             if (OwnedThreads.includeThisThread()) {
@@ -179,11 +188,11 @@ public final class Schedules {
         return 1 + new SplittableRandom(seed).nextInt(CandidacyOptions.WEIGHT_MAX);
     }
 
-    /** Adds the work of every term, which stays until the election is closed. */
+    /** Registers the work that runs in every term, until the election is closed. */
     public synchronized void runInEveryTerm(TermAction work) {
         if (hasTermWork) {
-            throw new IllegalStateException(
-                    "election " + electionName() + " has work for every term already: do both in one");
+            throw new IllegalStateException("election " + electionName() + " has work for every term already:"
+                    + " combine both actions in one call of runInEveryTerm");
         }
         campaign().runInEveryTerm(work);
         hasTermWork = true;

@@ -12,7 +12,7 @@ public interface StartedSchedule {
     CompletableFuture<Void> closeAsync();
 
     /**
-     * Returns unless the work of this candidate calls it.
+     * Refuses a blocking call from this candidate's own work, which would wait for itself.
      *
      * @param call the call that would wait, for the message
      * @throws IllegalStateException if the work of this candidate calls it

@@ -25,8 +25,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * The implementation behind the public {@code Jobs}. It shows and steers a partitioned job as one job, by the rule of
- * {@link JobFamily}, and leaves every other job to the {@link JobAdmin}. All partitions get the same time of a request,
- * so they agree on its slots. Thread-safe.
+ * {@link JobFamily}, and leaves every other job to the {@link JobAdmin}. A request has the same timestamp in all
+ * partitions, so they agree on the slots that it affects. Thread-safe.
  */
 public final class WholeJobs {
     private final JobAdmin admin;
@@ -156,7 +156,10 @@ public final class WholeJobs {
         });
     }
 
-    /** A partition may have begun a slot before its pause was stored. The others must not skip that slot. */
+    /**
+     * Moves the start of the pause to the latest slot that a partition has begun before its pause was stored, because
+     * the other partitions must not skip that slot.
+     */
     private CompletionStage<?> keepBegunSlot(List<String> paused, Instant from, PartitionRecords after) {
         return after.lastCommonSlot()
                 .filter(from::isBefore)

@@ -26,10 +26,12 @@ import java.util.Optional;
  * the slots, the job rests until the {@link Sweep} wakes it.
  */
 record Follower(Records records, JobRules rules, Step step) {
-    /** How late a slot must be to count as overdue. Even a newly elected leader claims it sooner. */
+    /** How late a slot must be to count as overdue. Even a newly elected leader claims a slot within this time. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
-    /** The longer wait if the leader owns the job. It may have closed the job, but more likely it is slow or dead. */
+    /**
+     * The longer wait if the leader owns the job. The leader may have closed the job, but is more likely slow or dead.
+     */
     private static final Duration GRACE_OF_HOLDER = Duration.ofSeconds(15);
 
     private static final Duration FIRST_POLL = Duration.ofSeconds(1);
@@ -65,7 +67,7 @@ record Follower(Records records, JobRules rules, Step step) {
         JobRecord job = records.current();
         records.report(log -> log.found(job));
         if (records.job().isEmpty()) {
-            // The job exists from now on, even if every candidate that has it is restarted before its first slot.
+            // Store the job now, so that it exists even if all its candidates are restarted before its first slot.
             records.write(job);
             return new Registering(overdue);
         }
@@ -92,7 +94,7 @@ record Follower(Records records, JobRules rules, Step step) {
         return next;
     }
 
-    /** @param ofHolders the token of the leader of the election whose term has taken the job */
+    /** @param ofHolders the current leader's token in the election that the job's record names as its holder */
     private JobState judge(FindingHolder state, long ofHolders) {
         boolean held = ofHolders != 0 && ofHolders == state.job().holder().token();
         // A leader of an earlier release takes no job, and only claims slots.

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * and when the term can be given up.
  *
  * <p>The leader is <em>outranked</em> if another candidate waits for it to become idle, such as one that requests a
- * hand-over or has a larger weight. That interrupts no run, unlike the urgent claim of a higher priority at the same
- * weight. Each job finishes one run that was due when the hand-over began, and leaves any backlog to the successor. For
- * as long as that takes, the other jobs go on; then the candidate resigns.
+ * hand-over or has a larger weight. Being outranked interrupts no run, unlike the urgent claim of a candidate with the
+ * same weight and a higher priority. Each job finishes one run that was due when the hand-over began, and leaves any
+ * backlog to the successor. For as long as that takes, the other jobs go on; then the candidate resigns.
  *
  * <p>Once the candidate resigns, no run begins. But a run that ignores its interruption keeps the term, and must not
  * stop all other jobs with it: they go on while it is stuck.
@@ -85,7 +85,10 @@ final class HandOver {
         this.step = step;
     }
 
-    /** Returns whether a job may begin a run that became due at this time. No job counts as a reason for itself. */
+    /**
+     * Returns whether a job may begin a run that became due at this time. Only the state of other jobs can allow a
+     * further run during a hand-over.
+     */
     boolean allows(String job, Instant due) {
         Stream<Job> others = jobs.stream().filter(other -> !other.spec.name().equals(job));
         if (state instanceof State.Finishing finishing) {

@@ -34,7 +34,7 @@ final class Job {
     final JobSpec spec;
     final Records records;
 
-    /** The number of the last {@link Sweep} in which it was this job's turn. */
+    /** The number of the last {@link Sweep} that has picked this job for its periodic read. */
     long lastTurn;
 
     private final JobRules rules;
@@ -170,7 +170,7 @@ final class Job {
         return state instanceof Waiting || state instanceof Following ? wakeAt : null;
     }
 
-    /** Whether the job, if left alone, may send no request by this time. */
+    /** Whether the job may stay idle past this time, without sending a request, unless something wakes it. */
     boolean restsBeyond(Moment time) {
         Moment until = restsUntil();
         return until != null && (until.nanosSince(time) > 0 || (state instanceof Waiting waiting && waiting.paused()));
@@ -220,7 +220,10 @@ final class Job {
         return drainAt;
     }
 
-    /** Interrupts the work. Returns true if it gives up a claim or a record instead, which leaves a run cut off. */
+    /**
+     * Interrupts the work at the drain timeout. If the run is still being claimed or recorded, abandons that write
+     * instead and returns true; the run then counts as cut off.
+     */
     boolean drainOverdue() {
         if (step.isDue(drainAt)) {
             drainAt = null;

@@ -37,7 +37,7 @@ sealed interface JobState {
         JobRun run();
     }
 
-    /** What a follower has seen of an overdue job. All of it stays the same unless a leader attends to the job. */
+    /** What a follower has read about an overdue job. These values change only if a leader works on the job. */
     record Sight(Optional<JobRecord> job, Optional<SlotRecord> slot, long leader, boolean held) {}
 
     /** Since when a follower has seen the same {@link Sight} of an overdue job, and whether it requests a hand-over. */
@@ -53,12 +53,15 @@ sealed interface JobState {
 
     record Registering(Overdue overdue) implements Follows {}
 
-    /** Without a slot that is due, the job only waits for a leader to adopt this candidate's schedule. */
+    /**
+     * The follower looks up the leader. If {@code due} is empty, no slot is overdue, and the job only waits for a
+     * leader to adopt this candidate's schedule.
+     */
     record FindingLeader(Overdue overdue, JobRecord job, Optional<Instant> due) implements Follows {}
 
     record FindingHolder(Overdue overdue, JobRecord job, Optional<Instant> due, long leader) implements Follows {}
 
-    /** A term has begun, and the job lets those that are due use the store first. */
+    /** A term has begun, and this job lets the jobs that are due use the store first. */
     record Deferred(Moment wakeAt) implements Timed {}
 
     record Reading() implements Reads {}
@@ -85,13 +88,16 @@ sealed interface JobState {
 
     record Running(Instant due, JobRun run, boolean isStuck) implements Runs {}
 
-    /** The jitter of the pause before a retry is drawn once, for all tries of the write. */
+    /**
+     * The run's end is being written. {@code jitter} scales the pause before the slot's next attempt; it is drawn once,
+     * so that all tries of the write use the same value.
+     */
     record RecordingEnd(Instant due, JobRun run, boolean isExtra, boolean hasAdvanced, Obstacle obstacle, double jitter)
             implements Runs {}
 
     record RecordingSlot(Instant due, JobRun run) implements Runs {}
 
-    /** The slot record keeps the claim without an end, as after a crash. */
+    /** A cut-off run is being recorded. The slot record keeps its claim without an end, as after a crash. */
     record RecordingCutOff(Instant due, JobRun run, boolean hasBegun, Instant end) implements Runs {}
 
     /** The term is over, and the work has not returned. */

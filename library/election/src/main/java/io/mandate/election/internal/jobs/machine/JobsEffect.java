@@ -190,7 +190,7 @@ public sealed interface JobsEffect {
         }
     }
 
-    /** A job has failed by a defect, and rests until the term changes. Throw that to the loop's supervisor. */
+    /** Throw a job's unexpected exception to the loop's supervisor. The job is inactive until the term changes. */
     record Rethrow(Throwable defect) implements JobsEffect {
         @Override
         public void accept(Handler handler) {
@@ -198,7 +198,7 @@ public sealed interface JobsEffect {
         }
     }
 
-    /** Send a tick then, instead of the one planned before. */
+    /** Send a tick at this time, instead of the tick that was planned before. */
     record WakeAt(Moment when) implements JobsEffect {
         @Override
         public void accept(Handler handler) {

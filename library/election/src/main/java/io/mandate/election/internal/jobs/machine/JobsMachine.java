@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * end together then need only one pass, and closing a job and starting its replacement does not end the term.
  */
 public final class JobsMachine {
-    /** When a term begins, the jobs that may be due within this time have the store to themselves for a moment. */
+    /** When a term begins, the jobs that may be due within this time get a head start at the store. */
     private static final Duration DUE_SOON = Duration.ofSeconds(15);
 
     private static final Duration HEAD_START = Duration.ofMillis(500);
@@ -54,7 +54,8 @@ public final class JobsMachine {
     /**
      * Returns the effects of an event at this moment.
      *
-     * @param termIsOver by the clocks or by a guard, of which the event may still be on its way
+     * @param termIsOver whether the clocks or a guard have ended the term, even if {@code TermEnded} has not arrived
+     *     yet
      */
     public List<JobsEffect> on(JobsEvent event, Moment now, boolean termIsOver) {
         List<JobsEffect> effects = step.begin(now, termIsOver);
@@ -108,7 +109,7 @@ public final class JobsMachine {
         try {
             transition.accept(job);
         } catch (RuntimeException | Error defect) {
-            // The other jobs of this event count on their effects.
+            // Rethrow later, so that the effects of this event for the other jobs are not lost.
             job.retire();
             step.add(new JobsEffect.Rethrow(defect));
         }
@@ -123,7 +124,10 @@ public final class JobsMachine {
         jobs.values().forEach(job -> change(job, transition));
     }
 
-    /** Taking a job is a write. A run that the last leader has left must not wait behind hundreds of those. */
+    /**
+     * Takes over the jobs in a new term, first the jobs that may be due soon. Each take-over is a write, and a run that
+     * the last leader has left must not wait behind hundreds of writes.
+     */
     private void takeJobs(JobTerm begun) {
         Moment soon = step.after(DUE_SOON);
         boolean anyIsDue = jobs.values().stream().anyMatch(job -> job.hasStarted() && !job.followsUntil(soon));
@@ -147,7 +151,7 @@ public final class JobsMachine {
 
     private void drain(Job job) {
         if (job.drainOverdue()) {
-            // To the other candidates the run seems to be under way for as long as this term lasts.
+            // Hand over, because the other candidates see the run as in progress for as long as this term lasts.
             handOver.outranked(true);
         }
     }

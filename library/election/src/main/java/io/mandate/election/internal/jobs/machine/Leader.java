@@ -52,7 +52,9 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
     /** How often to check whether the term of another election still has the job. */
     private static final Duration OTHER_HOLDER_POLL = Duration.ofSeconds(2);
 
-    /** A change of the job's record is made again if an operator has written first. */
+    /**
+     * Handles the store's answer. If an operator has written the job's record first, the leader repeats its own change.
+     */
     JobState answered(JobState state, Records.Answer answer) {
         boolean written = answer.written();
         if (state instanceof Reading) {
@@ -98,7 +100,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         } else if (holder.token() <= term.token()) {
             return take();
         } else if (TermOrigin.counterOf(term.origin().writer()) == 0) {
-            // Another term helps only if this one has begun without knowing the store's moves.
+            // A new term can have a larger token only if this term began without knowing the store's moves.
             return endTerm(Optional.of(new Refusal(
                     "job " + spec.name(), term.token(), holder.token(), "a later move", true, StoreException.class)));
         }
@@ -107,9 +109,10 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
     }
 
     /**
-     * After a move, the elections that are to run the jobs have the larger tokens, and a resource that they have
-     * written refuses the others. So a job stays with them through a change of their leader. It is taken before a slot
-     * is too late, because a deployment without guards may have changed the spreading without a move.
+     * Decides whether to leave the job to the other election that holds it. After a move, the elections that should run
+     * the jobs have the larger tokens, and a resource that they have written refuses all other elections. So the job
+     * stays with such an election while its leader changes. This leader still takes the job before a slot becomes too
+     * late, because a deployment without guards may have changed the spreading without a move.
      */
     private JobState holderChecked(long itsLeader) {
         JobRecord.Holder holder = stored().holder();
@@ -187,8 +190,8 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
     }
 
     /**
-     * Reports first: a slot that is reported twice does less harm than one that is lost in silence. The next decision
-     * has the same time, or a slow store would make each next slot too late in turn.
+     * Reports the note and then stores it, because reporting a slot twice does less harm than losing it silently. The
+     * next decision reuses {@code decidedAt}; otherwise a slow store would make one slot after the other too late.
      */
     private JobState note(JobStep.Note note, Instant decidedAt) {
         records.report(log -> log.noted(note));
@@ -247,7 +250,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
 
     // 4. Run the work.
 
-    /** The time that the claim has taken is no part of the run. */
+    /** Starts the work. The run's start time is set now, so that its duration excludes the claim. */
     private JobState run(Instant due, JobRun claimed) {
         JobStep.Begin begin = new JobStep.Begin(claimed.slot(), claimed.attempt(), claimed.requested());
         JobRun run = JobRuns.running(begin, term.candidate(), now());
@@ -271,7 +274,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         records.report(log -> log.returned(ended, thrown));
         boolean isExtra = stored().isExtra(run);
         if (!isExtra && (refusal.isPresent() || rules.attempts().mayRetry(run))) {
-            // If the term ends before this is stored, the next one must not take the slot for done.
+            // If the term ends before this is stored, the next term must not treat the slot as done.
             records.ownRun.undone();
         } else if (!isExtra) {
             records.ownRun.ended(slotOf(ended), ended);
@@ -314,7 +317,10 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         return stored().progress().running().isPresent() && writes(noteOf(state).changed()) ? state : decide(now());
     }
 
-    /** The next leader counts the run. This one records what only it knows: a refusal, or that no work began. */
+    /**
+     * Handles work that has returned after its term. The next leader counts the run, so this candidate records only
+     * what no successor can know: that a guard refused the run, or that the work never began.
+     */
     void returnedLate(JobsEvent.Returned work) {
         uncounted(work, "its term is over");
         if (!work.hasBegun()) {
@@ -354,12 +360,12 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         return lostTo(holderInThisElection());
     }
 
-    /** The slot record does not say of which election its token is. */
+    /** Ignores the slot record's token for a spread job, because the record does not name the token's election. */
     private JobState lostSlot() {
         return lostTo(spec.spread() ? 0 : records.slot().orElseThrow().token());
     }
 
-    /** A late write of an earlier leader counts, and this leader continues after it. */
+    /** Ends the term if a later term has written. A late write of an earlier term is valid, and is read again. */
     private JobState lostTo(long token) {
         if (token <= term.token()) {
             return read();

@@ -60,7 +60,7 @@ final class OwnRun {
                         stored.isEmpty() || own.slot().isAfter(stored.get().slot()));
     }
 
-    /** Returns the stored slot record, or the run if the store lacks its claim or its end. */
+    /** Returns the stored slot record, or the remembered record if the store has lost that run's claim or end. */
     Optional<SlotRecord> orStored(Optional<SlotRecord> stored) {
         Optional<SlotRecord> same = Optional.ofNullable(last)
                 .filter(own -> stored.equals(Optional.of(new SlotRecord(own.slot(), own.token(), Optional.empty()))));

@@ -31,7 +31,7 @@ final class Records {
     private record Read(Stored<?> record, boolean thenSlot) implements Request {}
 
     private record Write<R>(Stored<R> record, R value, String text) implements Request {
-        /** Also true if an earlier try has taken effect. */
+        /** Caches the entry, and returns whether it holds this write's value, possibly from an earlier try. */
         boolean isIn(Optional<Entry> entry) {
             boolean written = entry.isPresent() && entry.get().value().equals(text);
             if (written) {
@@ -58,7 +58,7 @@ final class Records {
     /**
      * The outcome of a request.
      *
-     * @param written false if a write has found another value, which these records have now
+     * @param written false if a write has found another value, which is now cached
      * @param leader the token that a search for a leader has found
      */
     record Answer(boolean written, long leader) {}
@@ -117,7 +117,7 @@ final class Records {
         return job().map(found::withHistoryOf).orElse(found);
     }
 
-    /** From now on slots are due, unless the store knows of earlier ones. */
+    /** Records the job's start. Slots are due from this time on, unless the store already has a record of the job. */
     void start() {
         started = step.now().wallTime();
         since = started;
@@ -226,7 +226,7 @@ final class Records {
         boolean written = write.isIn(entry);
         complete(write.record);
         if (written && before.isPresent() && !hasScheduleOf(before.get())) {
-            // A follower with the former schedule has to bring it back if this candidate leaves.
+            // Notify the followers: a follower with the former schedule must restore it if this candidate leaves.
             step.add(new JobsEffect.TouchListing(name));
         }
         if (entry.isEmpty()) {
@@ -247,7 +247,10 @@ final class Records {
         return new Answer(false, token);
     }
 
-    /** No run waits for the listing, which only operators need. */
+    /**
+     * Ends the pending request, and creates the job's listing key if necessary. No run waits for that write, because
+     * only operators need the listing.
+     */
     private void complete(@Nullable Stored<?> seen) {
         pending = null;
         report(JobLog::storeAnswered);
@@ -287,7 +290,7 @@ final class Records {
         return awaits(0) ? failedUntil() : null;
     }
 
-    /** As {@link #retryAt}, and also during that try. */
+    /** As {@link #retryAt}, but stays set while the retry is in flight. */
     @Nullable
     Moment failedUntil() {
         return pending == null ? null : pending.retryAt;

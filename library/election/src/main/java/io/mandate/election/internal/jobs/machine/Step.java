@@ -22,7 +22,7 @@ final class Step {
     private Moment now = new Moment(0, 0);
     private boolean termIsOver;
 
-    /** Numbers the requests of all jobs, so that a new job ignores answers meant for a closed one of the same name. */
+    /** Numbers the requests of all jobs, so that a new job ignores answers meant for a closed job of the same name. */
     private long attempts;
 
     Step(String election, Duration ttl, RandomGenerator random) {

@@ -25,7 +25,7 @@ final class Sweep {
     private static final Duration FOLLOWERS_PERIOD = Duration.ofMinutes(1);
     private static final int TURNS_MAX = 10;
 
-    /** How far the wall clock may move against a timer before that is set again. A run can be late by so much. */
+    /** How far the wall clock may drift from a job's timer before the timer is reset. A run can be this late. */
     private static final long SKEW_NANOS_MAX = 100_000_000;
 
     private final Collection<Job> jobs;

@@ -36,7 +36,7 @@ final class Transitions {
     /** A job begins anew when a term begins or ends, when it is closed, and when another term has written. */
     static final Set<Class<?>> ROLE = Set.of(Following.class, Reading.class, Retired.class);
 
-    /** A leader without a run does what {@code JobRules} says. */
+    /** The states that a leader without a run can enter, as {@code JobRules} decides. */
     static final Set<Class<?>> STEP =
             Set.of(Waiting.class, Refreshing.class, Noting.class, Held.class, Beginning.class);
 

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides, when an attempt has ended without success, whether and when its slot runs again. Pure and immutable.
  *
- * <p>A slot's <em>deadline</em> is when the next slot is due, as seen from its first failure. A job that catches up
- * goes past the deadline without a bound only while it cannot use its database, where no later slot could commit
- * either.
+ * <p>A slot's <em>deadline</em> is when the next slot is due, as seen from the slot's first failure. A job that catches
+ * up retries past the deadline without a limit only while it cannot use its database, because no later slot could
+ * commit either.
  *
  * <table>
  *   <caption>The next attempt of a job that retries and catches up</caption>
@@ -51,7 +51,7 @@ public final class Attempts {
         /** A guarded job has begun, and has then lost its connection or a conflict. */
         SETBACK;
 
-        /** Returns what a guarded job has said by its exception. */
+        /** Classifies the exception of a guarded job. */
         public static Obstacle of(@Nullable Throwable thrown) {
             if (thrown instanceof DatabaseOutageException) {
                 return OUTAGE;
@@ -67,10 +67,13 @@ public final class Attempts {
 
     private static final int SETBACKS_PAST_DEADLINE = 3;
 
-    /** More than for other setbacks, because one rolling deployment can kill several leaders in turn. */
+    /**
+     * Cut-off runs get more attempts than other setbacks, because one rolling deployment can kill several leaders in
+     * turn.
+     */
     private static final int CUT_OFFS_PAST_DEADLINE = 5;
 
-    /** A run may be what ends its process. */
+    /** Limits the attempts after cut-offs, because the run itself may be what crashes the process. */
     private static final int CUT_OFFS_MAX = 9;
 
     /** Up to this attempt, a hand-over is no setback, and a new piece or an outage clears the earlier setbacks. */
@@ -94,7 +97,7 @@ public final class Attempts {
     /**
      * Records a run that has returned within its term. The job is unchanged if that is recorded already.
      *
-     * @param jitter the part of its bound that the pause takes, from 0.5 to 1
+     * @param jitter the factor by which the longest pause is multiplied, from 0.5 to 1
      */
     public JobStep.Note returned(JobRecord job, JobRun run, Obstacle obstacle, double jitter) {
         Instant end = run.ended().orElseThrow();
@@ -130,7 +133,10 @@ public final class Attempts {
                 run.slot(), run.attempt() + 1, at, passesDeadline ? Optional.empty() : tally.deadline(), tally);
     }
 
-    /** Uses up no attempt. The pauses grow, because each refusal may end the term, and with it the other jobs' runs. */
+    /**
+     * Plans the repetition of a refused run, which uses up no attempt. The pauses grow, because each refusal may end
+     * the term, and with it the other jobs' runs.
+     */
     private static Repeat afterRefusal(JobRecord job, JobRun run, Instant now) {
         Instant at = earlier(later(now, now.plus(Duration.between(run.slot(), now))), now.plus(MINUTE));
         return new Repeat(run.slot(), run.attempt(), at, Optional.empty(), tallyOf(job, run));
@@ -158,7 +164,7 @@ public final class Attempts {
         return cutOff(job, run, now, true);
     }
 
-    /** Leaves a slot due whose work has not begun. That is no run, and no attempt. */
+    /** Keeps a slot due if its work has not begun. The slot is charged neither a run nor an attempt. */
     public JobStep.Note withdrawn(JobRecord job, JobRun run, Instant now) {
         Instant late = later(following(now), now.plus(policy.lateTolerance()));
         Repeat same = new Repeat(
@@ -227,7 +233,10 @@ public final class Attempts {
                 : new JobStep.Begin(repeat.slot(), repeat.attempt(), requested);
     }
 
-    /** A longer wait than any pause of this slot comes from a clock that was set back. */
+    /**
+     * Returns when the attempt is due. If the wait is longer than any pause that this slot can have, the clock was set
+     * back, and the attempt is due now.
+     */
     static Instant dueAt(Repeat repeat, Instant now) {
         Instant latest = later(
                 now.plus(AFTER_FAILURES.bound(repeat.tally().failures())),
@@ -235,7 +244,7 @@ public final class Attempts {
         return repeat.at().isAfter(latest) ? now : repeat.at();
     }
 
-    /** Ends a long pause after a failure if this process is newer than the failure, because it may bring the fix. */
+    /** Cuts the pause after a failure to one minute if this process started after the failure: it may bring the fix. */
     public static JobRecord afterStart(JobRecord job, Instant started, Instant now) {
         return job.totals()
                 .last()

@@ -31,7 +31,10 @@ record Extras(Attempts attempts) {
                 .map(extra -> attempts.step(job, extra.repeat(), extra.requested(), now));
     }
 
-    /** A request resumes an earlier one that is still open, because a new slot would repeat its finished pieces. */
+    /**
+     * Handles a request to run now. If an earlier request is still open, its slot is resumed, because a new slot would
+     * repeat the finished pieces.
+     */
     private static JobStep requested(JobRecord job, Instant asked, Instant now) {
         return job.unfinished().extras().stream()
                 .filter(Extra::requested)
@@ -43,7 +46,10 @@ record Extras(Attempts attempts) {
                 .orElse(new JobStep.Begin(asked, 1, true));
     }
 
-    /** The slot begins with a new deadline. A slot that has succeeded since the operator asked stays as it is. */
+    /**
+     * Plans the retry of a slot, with a new deadline. A slot that has succeeded since the operator asked stays as it
+     * is.
+     */
     private static JobRecord retried(JobRecord job, Retry retry, Instant now) {
         UnfinishedSlots.Slot slot = job.unfinishedSlots().slots().stream()
                 .filter(each -> each.slot().equals(retry.slot()))

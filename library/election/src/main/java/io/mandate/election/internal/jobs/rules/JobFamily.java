@@ -82,7 +82,7 @@ public record JobFamily(String name, SortedMap<Integer, PartitionRecords> counts
         return counts.lastKey() > 1;
     }
 
-    /** Returns the count that operators see: the one that is not paused, or else the one that has run last. */
+    /** Returns the count that operators see: the count that is not paused, or else the count that has run last. */
     public PartitionRecords shown() {
         Comparator<PartitionRecords> order = Comparator.comparing((PartitionRecords each) -> !each.isPaused())
                 .thenComparing(each -> each.lastBegun().map(JobRun::began).orElse(Instant.MIN))

@@ -24,20 +24,22 @@ import java.util.stream.Stream;
  * Decides from the stored records of a job and the wall clock which slot runs next, and which ones never will. Pure and
  * immutable: all state is in the records, so it makes no difference which leader asks.
  *
- * <p>Slots are counted from {@link Progress#through} and not from now. That time only passes a slot that was claimed,
- * or that is reported as skipped. So a leader whose clock is behind that of its predecessor waits, instead of running a
- * slot again. This waiting is bounded: if the stored time is ahead of this machine's next slot by more than the clock
- * tolerance, one of the two clocks is wrong, and the job follows this machine's clock.
+ * <p>Slots are counted from {@link Progress#through} and not from now. That time moves past a slot only when the slot
+ * is claimed or reported as skipped. So a leader whose clock is behind its predecessor's clock waits, instead of
+ * running a slot again. This waiting is bounded: if the stored time is ahead of this machine's next slot by more than
+ * the clock tolerance, one of the two clocks is wrong, and the job follows this machine's clock.
  *
- * <p>One schedule is in force at any time: that of the last leader that has taken the job. Slots that were due before
- * stay due, and the {@link Timetable} has them. {@link Attempts} decides on a slot that has not succeeded, and
- * {@link Extras} on those that operators ask for.
+ * <p>One schedule is in force at any time: the schedule of the last leader that has taken the job. Slots that were due
+ * before stay due, and the {@link Timetable} has them. {@link Attempts} decides on a slot that has not succeeded, and
+ * {@link Extras} on the slots that operators ask for.
  */
 public final class JobRules {
     /** The slots of a paused job are counted in batches, so that it costs little. */
     private static final Duration PAUSE_COUNTED_AFTER = Duration.ofSeconds(30);
 
-    /** The slots of the oldest stretch are skipped if a job has more, because it never catches up. */
+    /**
+     * The most stretches of a job. A job with more never catches up, so the slots of its oldest stretch are skipped.
+     */
     private static final int STRETCHES_MAX = 32;
 
     private final JobPolicy policy;
@@ -74,7 +76,7 @@ public final class JobRules {
         Optional<JobRun> claimed =
                 progress.running().filter(run -> run.requested() || !run.slot().isAfter(progress.through()));
         JobRecord found = job.with(progress.withRunning(claimed));
-        // The mark is about the run that the job's record names.
+        // The mark of a wait for a connection applies only to the run that the job's record names.
         return claimed.equals(known.running()) ? found : found.with(Unfinished.Wait.NONE);
     }
 
@@ -89,14 +91,14 @@ public final class JobRules {
         return known.from(slot, idleSince).withRunning(running).withRepeat(Optional.empty());
     }
 
-    /** The job in the hands of a term, whose schedule is in force from now on. */
+    /** Returns the job as owned by this term, with this candidate's schedule in force from now on. */
     public JobRecord taken(JobRecord job, String election, long token, Instant now) {
         Optional<Repeat> repeat =
                 job.progress().repeat().map(it -> changesSchedule(job) ? it.lapsingBy(following(now)) : it);
         return own.adopted(job.with(job.progress().withRepeat(repeat)), now).heldBy(election, token);
     }
 
-    /** Whether the schedule that is in force is another one than this candidate's. */
+    /** Whether the schedule in force differs from this candidate's schedule. */
     public boolean changesSchedule(JobRecord job) {
         return !own.isInForce(job);
     }
@@ -114,7 +116,7 @@ public final class JobRules {
         return timetable(progress).next();
     }
 
-    /** Since when, or from when on, the job needs a leader if this candidate took it now; empty while it is paused. */
+    /** Returns when the job is due, in the past or future, if this candidate took it now; empty while it is paused. */
     public Optional<Instant> dueAt(JobRecord job, Instant now) {
         Progress progress = own.adopted(job, now).progress();
         Optional<Instant> scheduled = job.control().paused()
@@ -127,7 +129,7 @@ public final class JobRules {
                 .map(due -> isBelieved(progress.through(), now) ? due : Instant.EPOCH);
     }
 
-    /** What a leader does next who has {@linkplain #taken taken} the job, and has no run of it under way. */
+    /** Returns the next step of a leader that has {@linkplain #taken taken} the job and is not running it. */
     public JobStep step(JobRecord job, Instant now) {
         Progress progress = job.progress();
         if (!isBelieved(progress.through(), now)) {
@@ -211,10 +213,13 @@ public final class JobRules {
         };
     }
 
-    /** A job that is slower than its period would never be on time again if the slots that it missed ran late. */
+    /**
+     * Returns the run's end if the run took longer than the period. The slots up to then are skipped, because such a
+     * job would never be on time again if they ran late.
+     */
     private Optional<Instant> endOfOverrun(JobRecord job, JobRun run) {
         Duration period = Duration.between(run.slot(), timetable(job.progress()).slotAfter(run.slot()));
-        // The time of an extra run is no overrun of the schedule's own.
+        // A run on an operator's behalf does not count as an overrun of the schedule.
         return run.ended()
                 .filter(end -> !run.requested()
                         && !end.isAfter(job.progress().idleSince())
@@ -237,8 +242,8 @@ public final class JobRules {
     }
 
     /**
-     * The job with a run under way; unchanged if it is that already, or if an operator has paused it meanwhile, even if
-     * that pause has ended.
+     * Returns the job with this run in progress. The job is unchanged if it already has a run in progress, or if an
+     * operator has paused it meanwhile, even if that pause has ended.
      */
     public static JobRecord begun(JobRecord job, JobRun run) {
         Control control = job.control();
@@ -256,13 +261,16 @@ public final class JobRules {
                 : running;
     }
 
-    /** After how long a run keeps the next slot from running in time; empty if it never does. */
+    /** Returns how long a run may take before the next slot is too late; empty if there is no such limit. */
     public Optional<Duration> overrunAfter(JobRun run) {
         return Optional.of(Duration.between(run.began(), following(run.began())).plus(policy.lateTolerance()))
                 .filter(wait -> !delayed && wait.compareTo(Schedule.PERIOD_MAX) < 0);
     }
 
-    /** Whether a stored slot is ahead of this machine's clock, so that slots are left out or it is ignored. */
+    /**
+     * Whether a stored slot is ahead of this machine's clock, so far that either slots are left out or the stored slot
+     * is ignored.
+     */
     public boolean isAhead(Instant slot, Instant now) {
         return slot.isAfter(now) && !following(now).isAfter(slot);
     }

@@ -21,10 +21,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reconciles the schedule that this candidate is configured with and the one in the job's stored record. They differ
- * after a deployment has changed the schedule. The new schedule then applies from the moment of the take-over, and
- * slots that were already due under the old one stay due, as far as its {@link ScheduleText} determines them. Pure and
- * immutable.
+ * Reconciles the schedule that this candidate is configured with and the schedule in the job's stored record. They
+ * differ after a deployment has changed the schedule. The new schedule then applies from the moment of the take-over,
+ * and slots that were already due under the old schedule stay due, as far as its {@link ScheduleText} determines them.
+ * Pure and immutable.
  */
 final class OwnSchedule {
     private final JobPolicy policy;
@@ -49,7 +49,8 @@ final class OwnSchedule {
     /**
      * Returns the record of a job that has none.
      *
-     * @param claim of 0.0.2, which keeps no other record. If it is no slot of this schedule, this one is new
+     * @param claim the slot record of release 0.0.2, which keeps no other record. If its slot does not fit this
+     *     schedule, the schedule counts as changed
      */
     JobRecord created(Optional<SlotRecord> claim, Instant since) {
         Instant first = schedule instanceof Schedule.FixedDelay fixed && policy.startsAtOnce()
@@ -62,14 +63,14 @@ final class OwnSchedule {
         return new JobRecord(new Holder("", 0, text), Control.NONE, progress, Totals.NONE, Unfinished.NONE);
     }
 
-    /** Whether a slot is a whole second, as those of cron are, and none of this schedule. */
+    /** Whether a slot is on a whole second, as cron slots are, but is not a slot of this schedule. */
     private boolean isOfOtherTimes(Instant slot) {
         return !delayed
                 && slot.truncatedTo(ChronoUnit.SECONDS).equals(slot)
                 && !schedule.next(slot.minusNanos(1), slot).equals(slot);
     }
 
-    /** The next slot of the record tells two schedules with the same text apart. */
+    /** Marks the stored schedule as different if it has this schedule's text but another next slot. */
     JobRecord identified(JobRecord job) {
         boolean other = ambiguous
                 && isInForce(job)
@@ -77,9 +78,12 @@ final class OwnSchedule {
         return other ? job.scheduledBy("other slots, " + text) : job;
     }
 
-    /** Returns the job with this schedule in force from now on. What the former one still owes becomes a stretch. */
+    /**
+     * Returns the job with this schedule in force from now on. The former schedule's outstanding slots become a
+     * stretch.
+     */
     JobRecord adopted(JobRecord job, Instant now) {
-        // A stretch that ends in the future is that of a wrong clock.
+        // A stretch that ends in the future was written by a leader with a wrong clock.
         Instant believed = now.plus(policy.clockTolerance());
         List<Stretch> stretches = new ArrayList<>();
         job.progress()
@@ -92,7 +96,10 @@ final class OwnSchedule {
         return withNext(job.scheduledBy(text).with(job.progress().withStretches(stretches)));
     }
 
-    /** Returns the slots that the former schedule may owe. A fixed delay that replaces another one takes its run. */
+    /**
+     * Returns the schedule text for the former schedule's outstanding slots. If one fixed delay replaces another, there
+     * are none, because the new delay takes over the pending run.
+     */
     private String owedBy(JobRecord job) {
         String former = job.holder().schedule();
         if (ScheduleText.slotsOf(former).isPresent()) {

@@ -20,14 +20,14 @@ import java.util.stream.Stream;
  * @param records by the partitions' names, in the order of their indexes
  */
 public record PartitionRecords(String job, int count, Map<String, JobRecord> records) {
-    /** The history of the whole job has so many of the latest runs, and as many earlier failures. */
+    /** The whole job's history shows at most this many recent runs, and at most this many earlier failures. */
     private static final int RUNS_SHOWN_MAX = 30;
 
     boolean isComplete() {
         return records.size() == count;
     }
 
-    /** True also if there is no record. */
+    /** Returns whether all partitions are paused; true also if there is no record. */
     public boolean isPaused() {
         return records.values().stream().allMatch(each -> each.control().paused());
     }
@@ -108,7 +108,9 @@ public record PartitionRecords(String job, int count, Map<String, JobRecord> rec
         return all.stream().map(field).flatMap(Optional::stream);
     }
 
-    /** Returns each slot that is unfinished in any partition, with its most attempts and its earliest next one. */
+    /**
+     * Returns each slot that is unfinished in any partition, with its highest attempt count and earliest next attempt.
+     */
     public UnfinishedSlots unfinished() {
         List<UnfinishedSlots> all =
                 records.values().stream().map(JobRecord::unfinishedSlots).toList();

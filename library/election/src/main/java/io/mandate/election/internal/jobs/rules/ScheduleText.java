@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Converts a schedule to and from the description in a job's stored record, such as {@code every PT1M}. Operators read
- * the text, and a leader with a changed schedule parses it to find the slots that are still due under the old one.
+ * the text, and a leader with a changed schedule parses it to find the slots that are still due under the old schedule.
  *
  * <p>The text of a framework's schedule, or of a very long cron expression, cannot be parsed back. A change of such a
  * schedule is detected by the stored next slot, and only that slot stays due.

@@ -12,7 +12,7 @@ import java.util.Optional;
  * estimates instead of enumerating, so that a long outage or a wrong clock cannot stall it. Pure and immutable.
  */
 public final class Slots {
-    /** Most missed runs that are caught up; of more, the latest ones. */
+    /** The most missed runs that are caught up. If more were missed, only the latest runs are caught up. */
     public static final int CATCH_UP_MAX = 1_000;
 
     /** Most slots that are counted one by one: if a clock once stood at 1970, there are more than a billion. */
@@ -61,7 +61,10 @@ public final class Slots {
         return slots;
     }
 
-    /** Bisects the time for the slot that so many follow. More than that must follow {@code after}. */
+    /**
+     * Finds by bisection the slot that is followed by {@code kept} slots up to {@code through}. More than {@code kept}
+     * slots must follow {@code after}.
+     */
     private Instant lastBut(int kept, Instant after, Instant through) {
         Instant early = after;
         Instant late = through;

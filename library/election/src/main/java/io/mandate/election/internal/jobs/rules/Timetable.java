@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Computes the slots (due times) of a job across schedule changes and pauses. It gives first the outstanding slots of
- * each {@link Stretch}, and then those of the current schedule. Pure and immutable.
+ * each {@link Stretch}, and then the slots of the current schedule. Pure and immutable.
  *
  * <p>A stretch is a past period with the schedule that applied in it. If a job is paused while older slots are still
  * outstanding, the pause becomes a stretch without slots. A job keeps 32 stretches; beyond that, the slots of the
@@ -67,7 +67,7 @@ final class Timetable {
         return Times.later(tidy.idleSince(), tidy.through()).plus(fixed.delay());
     }
 
-    /** Returns the progress without the first stretches, as far as they have no slots left. */
+    /** Returns the progress without the leading stretches that have no slots left. */
     Progress tidied() {
         Instant slot = slotAfter(progress.through());
         int over = 0;
@@ -78,7 +78,7 @@ final class Timetable {
             return progress;
         }
         Instant until = stretches.get(over - 1).until();
-        // A fixed delay goes on counting from the last run, and is due at its own begin at the earliest.
+        // A fixed delay goes on counting from the last run, but is not due before it came into force.
         Instant through = over == stretches.size() && present instanceof Schedule.FixedDelay fixed
                 ? until.minus(fixed.delay())
                 : until;

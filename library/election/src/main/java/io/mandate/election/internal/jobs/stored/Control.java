@@ -52,7 +52,7 @@ public record Control(List<Pause> pauses, Optional<Instant> requested, List<Retr
         return paused() && last().from.isBefore(time);
     }
 
-    /** With a pause that has no slots. A leader of any release removes it at once, and so shows that it is alive. */
+    /** Adds a probe, which is an empty pause. A leader of any release removes it at once, and so shows it is alive. */
     public Control withProbe() {
         return hasProbe()
                 ? this
@@ -63,7 +63,7 @@ public record Control(List<Pause> pauses, Optional<Instant> requested, List<Retr
         return pauses.contains(PROBE);
     }
 
-    /** With a later begin of the present pause, if that has begun at the given time. */
+    /** Moves the start of the current pause to {@code later}, if that pause started at {@code from}. */
     public Control withPauseMoved(Instant from, Instant later) {
         return paused() && last().from.equals(from)
                 ? with(pauses.size() - 1, new Pause(later, Optional.empty()))
@@ -79,7 +79,7 @@ public record Control(List<Pause> pauses, Optional<Instant> requested, List<Retr
         return pauses.stream().flatMap(pause -> pause.until.stream()).reduce((before, later) -> later);
     }
 
-    /** With a request for a run, unless one waits. */
+    /** Adds a request for a run, unless a request is already pending. */
     public Control request(Instant now) {
         return new Control(pauses, requested.or(() -> Optional.of(now)), retries);
     }
@@ -88,7 +88,7 @@ public record Control(List<Pause> pauses, Optional<Instant> requested, List<Retr
         return new Control(pauses, Optional.empty(), retries);
     }
 
-    /** With a request to retry a slot, in place of an earlier one for the same slot. */
+    /** Adds a request to retry a slot, which replaces an earlier request for the same slot. */
     public Control retry(Instant slot, Instant now) {
         List<Retry> all = new ArrayList<>(retries);
         all.removeIf(retry -> retry.slot.equals(slot));

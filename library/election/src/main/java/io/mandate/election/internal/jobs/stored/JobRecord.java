@@ -24,7 +24,7 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
     /**
      * A term that has the job.
      *
-     * @param election the job's own, if it is spread
+     * @param election the term's election, which is the job's own election if the job is spread
      * @param token 0 if no term has taken the job yet
      * @param schedule the schedule that is in force: see {@code ScheduleText}
      */
@@ -135,15 +135,15 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
     }
 
     /**
-     * The job after a move: no term has it, and a slot that waits to be repeated is due at once. It keeps the name of
-     * its election, which a move that was cut off has to hold again.
+     * The job after a move: no term has it, and a slot that waits to be repeated is due at once. The record keeps the
+     * name of its election, because an interrupted move has to hold that election again.
      */
     public JobRecord arrived() {
         Optional<Repeat> due = progress.repeat.map(it -> it.dueAt(it.slot()));
         return heldBy(holder.election, 0).with(progress.withRepeat(due));
     }
 
-    /** Returns the job with the runs of an older copy, if 0.0.3 or 0.0.4 has written it without them since. */
+    /** Restores the run history from an older copy of the record, if release 0.0.3 or 0.0.4 has dropped it since. */
     public JobRecord withHistoryOf(JobRecord seen) {
         if (!totals.earlier.isEmpty() || totals.runs < seen.totals.runs) {
             return this;
@@ -152,12 +152,12 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
         return with(totals.withRuns(totals.last, earlier));
     }
 
-    /** The job in the hands of another term. */
+    /** Returns the job as owned by another term. */
     public JobRecord heldBy(String election, long token) {
         return new JobRecord(new Holder(election, token, holder.schedule), control, progress, totals, unfinished);
     }
 
-    /** The job without what it shows as under way or due again of a run that has ended, or of its earlier attempts. */
+    /** Removes the running or planned attempt of an ended run's slot, unless that attempt is later than the run. */
     public JobRecord without(JobRun ended) {
         Optional<JobRun> running = progress.running.filter(
                 run -> run.requested() || !run.slot().equals(ended.slot()) || run.attempt() > ended.attempt());
@@ -204,7 +204,10 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
                 : progress.repeat.filter(repeat -> repeat.slot().equals(run.slot()));
     }
 
-    /** Returns the unfinished slots as users see them. One that an operator has asked to retry is due since then. */
+    /**
+     * Returns the unfinished slots as users see them. A slot that an operator has asked to retry is due from the time
+     * of the request.
+     */
     public UnfinishedSlots unfinishedSlots() {
         List<UnfinishedSlots.Slot> slots = Stream.of(
                         progress.repeat.stream().map(repeat -> shown(repeat, false)),
@@ -230,7 +233,7 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
         return new UnfinishedSlots.Slot(slot, requested, attempts, asked.or(() -> next));
     }
 
-    /** As users see it. */
+    /** Returns the job's status as users see it. */
     public JobStatus status(String name) {
         return new JobStatus(
                 name,

@@ -39,7 +39,7 @@ public final class JobRecordText {
     private static final String ABSENT = "-";
     private static final int SHOWN_CHARS_MAX = 60;
 
-    /** Of a failure or of a description of a schedule. */
+    /** The maximum length of a failure's text or of a schedule's description. */
     public static final int TEXT_CHARS_MAX = 300;
 
     private JobRecordText() {}
@@ -51,7 +51,7 @@ public final class JobRecordText {
                 : field(text.substring(0, text.offsetByCodePoints(0, TEXT_CHARS_MAX - 1))) + "…";
     }
 
-    /** The beginning of any text, as a field can hold it. */
+    /** Truncates a text to fit a field, and replaces control characters and lone surrogates with spaces. */
     public static String field(String text) {
         StringBuilder field = new StringBuilder();
         text.codePoints()
@@ -161,7 +161,7 @@ public final class JobRecordText {
         } catch (DateTimeException | IllegalArgumentException | NoSuchElementException unreadable) {
             throw new IllegalArgumentException(
                     "the store's record of this job begins with '"
-                            + field(text.substring(0, Math.min(text.length(), SHOWN_CHARS_MAX))) + "', and is no "
+                            + field(text.substring(0, Math.min(text.length(), SHOWN_CHARS_MAX))) + "', and is not "
                             + FORMAT + ": something else writes this key; delete it by Jobs.forget or"
                             + " mandate jobs --forget, or name the schedule differently",
                     unreadable);
@@ -278,7 +278,10 @@ public final class JobRecordText {
             return items;
         }
 
-        /** 0.0.3 drops the line of the pauses when it writes the record, and knows no begin of a pause. */
+        /**
+         * Reads the control line. Release 0.0.3 drops the pauses line when it writes the record, and does not store
+         * when a pause began, so such a pause starts in 1970.
+         */
         Control control(Optional<Fields> pauses, Optional<Fields> retries) {
             boolean paused = is("paused", "active");
             Optional<Instant> resumed = optionalTime();

@@ -27,12 +27,12 @@ final class RunHistory {
     private static final int FAILURES_MAX = 10;
     private static final int DAYS_MAX = 7;
 
-    /** The size of the text, which is an eighth of the value that every store takes. */
+    /** The maximum size of the history's text: an eighth of the value size that every store accepts. */
     static final int BYTES_MAX = 8_192;
 
     private RunHistory() {}
 
-    /** Returns the runs to keep after a further one. Both lists have the latest run first. */
+    /** Returns the runs to keep after another run has ended. Both lists have the latest run first. */
     static List<NumberedRun> plus(List<NumberedRun> earlier, NumberedRun latest) {
         List<NumberedRun> all = new ArrayList<>(earlier);
         all.add(0, RunHistoryText.rounded(latest));

@@ -45,7 +45,8 @@ public record SlotRecord(Instant slot, long token, Optional<Instant> finished) {
     private static IllegalArgumentException foreign(String text, @Nullable Exception cause) {
         return new IllegalArgumentException(
                 "the store's record of this schedule reads '" + text
-                        + "', which is none: something else writes this key; delete it, or name the schedule "
+                        + "', which is not a slot record: something else writes this key;"
+                        + " delete it, or name the schedule "
                         + "differently",
                 cause);
     }

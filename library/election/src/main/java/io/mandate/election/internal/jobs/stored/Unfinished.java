@@ -23,7 +23,7 @@ public record Unfinished(List<Extra> extras, List<GivenUp> givenUp, long givenUp
     /** Whether a run waits for its turn at the connection pool. */
     public enum Wait {
         NONE,
-        /** The work has not begun, and will not begin until the store has lost this mark. */
+        /** The work has not begun, and will not begin until this mark is removed from the store. */
         BEFORE_WORK,
         WITHIN_WORK
     }

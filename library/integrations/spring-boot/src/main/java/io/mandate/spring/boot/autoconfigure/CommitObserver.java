@@ -9,13 +9,14 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * Asks PostgreSQL each second which transactions have committed. A fence then knows that another instance's last write
- * is older than the entities of its transaction, and leaves those alone. It borrows its own connection, so that the
- * application's sessions get no further statement. It stops with the context, also for a checkpoint. Thread-safe.
+ * is older than the entities of its transaction, and does not reload those entities. The observer borrows its own
+ * connection, so that the application's sessions get no further statement. It stops with the context, also for a
+ * checkpoint. Thread-safe.
  */
 final class CommitObserver implements SmartLifecycle, DisposableBean {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** The pause doubles up to this while the question fails. */
+    /** The longest pause between queries. The pause doubles after each failed query. */
     private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
 
     private enum Answer {
@@ -84,7 +85,7 @@ final class CommitObserver implements SmartLifecycle, DisposableBean {
         }
     }
 
-    /** A driver may swallow the interrupt. */
+    /** Whether this thread should go on. The interrupt alone is not enough, because a JDBC driver may swallow it. */
     private synchronized boolean isOwnThread() {
         return Thread.currentThread().equals(thread);
     }

@@ -28,7 +28,7 @@ final class CompositeDurations extends AbstractBindHandler {
         if (OURS.isAncestorOf(name) && target.getType().toClass() == Duration.class) {
             String text = textOf(name, context);
             try {
-                // Spring's parser takes a lone sign for zero.
+                // Spring's parser would read a lone plus or minus sign as zero.
                 if (text.chars().anyMatch(Character::isDigit)) {
                     Duration read = DurationFormatterUtils.parse(text, DurationFormat.Style.COMPOSITE);
                     return onSuccess(name, target, context, read);

@@ -51,7 +51,10 @@ final class DatabaseGuards implements TransactionalGuards {
         }
     }
 
-    /** Starts the observer if a fence would use its answers. A routing data source needs a caller to choose for it. */
+    /**
+     * Starts the observer if a fence would use its answers. A routing data source is not observed, because only a
+     * caller can choose its target.
+     */
     void observeWith(CommitObserver observer) {
         if (EarlierEntities.arePossible()
                 && properties.refreshEntities()

@@ -20,7 +20,7 @@ final class EmbeddedStore {
 
     private final Node node;
 
-    /** Does not wait for the other nodes, whose applications may start only when this one has. */
+    /** Does not wait for the other nodes, because their applications may start only after this application has. */
     EmbeddedStore(Path directory, StoreProperties.Embedded properties) throws IOException {
         this.node = Node.start(NodeOptions.builder(properties.name(), directory)
                 .listenClientUrls(List.of(properties.listenClientUrl()))

@@ -35,8 +35,8 @@ import org.springframework.util.ClassUtils;
  * Runs each {@code @SchedulerLock} method under a {@link SessionGuard}, with the term of the lock that ShedLock has
  * just taken. Thread-safe.
  *
- * <p>ShedLock's advisor and that of {@code @Transactional} have the same order by default. If the transaction were the
- * outer one, it would borrow its connection before there is a term, and commit after the lock's release. So this
+ * <p>The advisors of ShedLock and of {@code @Transactional} have the same order by default. If the transaction were the
+ * outer advice, it would borrow its connection before there is a term, and commit after the lock's release. So this
  * post-processor arranges each proxy as lock, guard, transaction.
  */
 final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInitializingSingleton {
@@ -69,7 +69,7 @@ final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInitializin
         this.beans = beans;
     }
 
-    /** Marks the guard's advisor among those of a proxy. */
+    /** The guard's advice. Its type identifies the guard among a proxy's advisors. */
     private record Guarding(BeanFactory beans) implements MethodInterceptor {
         @Override
         public @Nullable Object invoke(MethodInvocation call) throws Throwable {
@@ -173,7 +173,10 @@ final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInitializin
         }
     }
 
-    /** A nightly job would warn only at night. A provider of another class may wrap Mandate's, so its runs tell. */
+    /**
+     * Warns at startup of lock providers that cannot be guarded, because a nightly job would warn only at night. A
+     * provider that is not ShedLock's own may wrap Mandate's provider, so it is checked only when a job runs.
+     */
     private void warnOfOtherProviders() {
         beans.getBeanProvider(LockProvider.class).stream()
                 .map(provider -> provider.getClass().getName())

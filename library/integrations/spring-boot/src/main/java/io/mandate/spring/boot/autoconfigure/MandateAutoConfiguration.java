@@ -230,7 +230,10 @@ public class MandateAutoConfiguration {
         }
     }
 
-    /** Without elections, each start would issue the same tokens again. */
+    /**
+     * Guards {@code @SchedulerLock} methods. This is off with {@code mandate.enabled=false}, because each start would
+     * then issue the same tokens again.
+     */
     @Configuration(proxyBeanMethods = false)
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     @ConditionalOnClass(name = GuardedSchedulerLocks.ANNOTATION)

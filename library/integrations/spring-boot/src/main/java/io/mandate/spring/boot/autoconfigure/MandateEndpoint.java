@@ -210,7 +210,7 @@ public final class MandateEndpoint {
                         invalid("the application does not campaign: it is starting, or mandate.enabled is false"));
     }
 
-    /** By default Spring Boot does not send the reason to the caller. */
+    /** Logs the reason too, because by default Spring Boot does not send the reason to the caller. */
     private static InvalidEndpointRequestException invalid(String reason) {
         LoggerFactory.getLogger(MandateEndpoint.class)
                 .warn("endpoint-request-refused cause=\"{}\"", reason.replaceAll("[\\p{Cntrl}\"]", " "));

@@ -103,7 +103,10 @@ public record MandateProperties(
         return Objects.requireNonNullElse(election, environment.getProperty("spring.application.name", ""));
     }
 
-    /** With a misspelt name an instance would lead another election. The other prefixes check themselves. */
+    /**
+     * Rejects unknown {@code mandate.*} properties, because a misspelt property could make an instance lead another
+     * election. Sections such as {@code mandate.store} are checked by their own properties classes.
+     */
     static void refuseUnknown(Environment environment) {
         List<ConfigurationPropertySource> sources = new ArrayList<>();
         ConfigurationPropertySources.get(environment)

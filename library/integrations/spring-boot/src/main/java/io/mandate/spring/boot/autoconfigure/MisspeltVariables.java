@@ -62,7 +62,7 @@ final class MisspeltVariables {
         }
     }
 
-    /** Returns what all spellings of a name have in common. The digits of a list's index are left out too. */
+    /** Reduces a name to its lower-case letters, which all its spellings share. This also drops a list's index. */
     private static String letters(String name) {
         return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z]", "");
     }

@@ -36,7 +36,7 @@ final class MoveAtStart implements SmartLifecycle, AutoCloseable {
 
     private final NamesInCode inCode;
 
-    /** Held while a move runs. The follower's callbacks take the monitor meanwhile. */
+    /** Held while a move runs. It is separate from the monitor, which the follower's callbacks take during the move. */
     private final ReentrantLock moving = new ReentrantLock();
 
     private @Nullable LeaseStore former;
@@ -55,7 +55,8 @@ final class MoveAtStart implements SmartLifecycle, AutoCloseable {
             Function<StoreProperties, LeaseStore> stores) {
         if (properties.name() == null && (properties.from() != null || properties.formerElection() != null)) {
             throw new MandateConfigurationException(
-                    "The move has no name.", "Set mandate.move.name, as to today's date, the same for all instances.");
+                    "The move has no name.",
+                    "Set mandate.move.name, for example to today's date, the same for all instances.");
         }
         this.properties = properties;
         this.names = names;
@@ -144,7 +145,8 @@ final class MoveAtStart implements SmartLifecycle, AutoCloseable {
     }
 
     /**
-     * A move that 0.0.4 has made without the integrations' locks stays complete, because its former store may be gone.
+     * Returns the names to move, or none if the move is complete. A move that release 0.0.4 has made without the
+     * integrations' locks counts as complete, because its former store may be gone.
      */
     private NavigableSet<String> due(String name) throws InterruptedException {
         NavigableSet<String> all = names.declared();
@@ -198,7 +200,10 @@ final class MoveAtStart implements SmartLifecycle, AutoCloseable {
         }
     }
 
-    /** A name from the code may have brought another follower meanwhile, which needs the former store. */
+    /**
+     * Stops a completed follower, unless a name first used in code has replaced it with a new follower, which still
+     * needs the former store.
+     */
     private synchronized void stopFollowing(MoveFollower complete) {
         if (follower == complete) {
             replaceFollower(null).thenRun(this::closeUnlessFollowed);

@@ -58,7 +58,7 @@ class MoveConfiguration {
                         .describe(next, "mandate/move")
                         .runtime(runtime)
                         .shutdownHook(false);
-                // A TTL that the next store does not support must stop this start, and not the elections in the move.
+                // Validate the TTLs now: an unsupported TTL must fail this start, not the elections during the move.
                 inNext.lock().close();
                 properties
                         .elections()

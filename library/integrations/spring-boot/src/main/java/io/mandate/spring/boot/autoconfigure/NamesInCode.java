@@ -24,7 +24,10 @@ import org.slf4j.LoggerFactory;
 final class NamesInCode {
     private static final Logger LOG = LoggerFactory.getLogger(NamesInCode.class);
 
-    /** Each name takes a second to move, and leaves records that every term reads. More names are keys of one lock. */
+    /**
+     * Each name takes a second to move, and leaves records that every term reads. More names than this are taken to be
+     * the keys of one lock.
+     */
     private static final int MOVED_MAX = 16;
 
     private static final int WARNINGS_MAX = 100;
@@ -34,7 +37,7 @@ final class NamesInCode {
     private final Supplier<LeaseStore> target;
     private final Function<StoreProperties, LeaseStore> stores;
 
-    /** The names that need no further look, nor do the names below them. */
+    /** The names that need no further check. An entry also covers all names below it. */
     private final Set<String> settled = ConcurrentHashMap.newKeySet();
 
     /** The first parts of the names that got a warning. */

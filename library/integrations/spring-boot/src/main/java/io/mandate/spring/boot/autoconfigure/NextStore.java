@@ -24,7 +24,10 @@ final class NextStore implements AutoCloseable {
     private final MoveFollower follower;
     private final Map<String, LeaseStore> storesOfCandidates = new ConcurrentHashMap<>();
 
-    /** @param inNext describes any election in the next store: a follower sees all names that leave the present one */
+    /**
+     * @param inNext a builder for any election in the next store. Its name does not matter, because a follower sees all
+     *     names that leave the present store
+     */
     NextStore(LeaseStore present, LeaseStore next, ElectionBuilder inNext) {
         this.present = present;
         this.next = next;
@@ -48,7 +51,7 @@ final class NextStore implements AutoCloseable {
         }));
     }
 
-    /** The runtime has closed the follower before. */
+    /** Closes only the store, because the runtime has already closed the follower. */
     @Override
     public void close() {
         next.close();

@@ -9,8 +9,8 @@ import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadata;
 import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider;
 
 /**
- * Shows Spring Boot's providers of pool metadata the pool in place of a guard's proxy. They read the pool's fields,
- * which are empty in the proxy, so the gauges of the pool would vanish.
+ * Passes the real pool, instead of a guard's proxy, to Spring Boot's providers of pool metadata. The providers read the
+ * pool's fields, which are empty in the proxy, so the pool's gauges would otherwise vanish.
  */
 final class PoolsBehindProxies implements BeanPostProcessor {
     /** The providers' interface moved to a module of its own in Spring Boot 4, which an application may lack. */
@@ -18,7 +18,7 @@ final class PoolsBehindProxies implements BeanPostProcessor {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        // An application's own provider may be injected by its class.
+        // Wrap only Spring Boot's providers, because an application's own provider may be injected by its class.
         return bean instanceof DataSourcePoolMetadataProvider provider
                         && bean.getClass().getName().startsWith("org.springframework.boot.")
                 ? (DataSourcePoolMetadataProvider) dataSource -> ask(provider, dataSource)
@@ -26,8 +26,8 @@ final class PoolsBehindProxies implements BeanPostProcessor {
     }
 
     /**
-     * Returns the innermost answer. A proxy may stand before the pool, before each data source that wraps it, and
-     * before the one from which the pool takes its connections.
+     * Returns the metadata of the innermost pool. A proxy may wrap the pool, each data source that wraps the pool, and
+     * the data source from which the pool takes its connections.
      */
     private static @Nullable DataSourcePoolMetadata ask(DataSourcePoolMetadataProvider provider, DataSource source) {
         DataSourcePoolMetadata outer = provider.getDataSourcePoolMetadata(source);

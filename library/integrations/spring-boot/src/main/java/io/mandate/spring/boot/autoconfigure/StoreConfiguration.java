@@ -166,7 +166,7 @@ class StoreConfiguration {
 
     private static void requireEtcdClient(ClassLoader classes) {
         require("io.mandate.store.etcd.EtcdStore", classes, "Add the dependency io.mandate:mandate-store-etcd.");
-        require("io.netty.channel.IoHandler", classes, "Set the Maven or Gradle property netty.version to one of 4.2.");
+        require("io.netty.channel.IoHandler", classes, "Set the Maven or Gradle property netty.version to 4.2.x.");
     }
 
     private static void require(String type, ClassLoader classes, String remedy) {
@@ -180,7 +180,7 @@ class StoreConfiguration {
         if (dataSource == null) {
             throw new MandateConfigurationException(
                     "Elections need a store, and there is no mandate.store.url and no single or primary DataSource.",
-                    "Set mandate.store.url, as to etcd://host:2379 or kubernetes:, or define a"
+                    "Set mandate.store.url, for example to etcd://host:2379 or kubernetes:, or define a"
                             + " DataSource or a LeaseStore. For the application's MongoClient, set"
                             + " mandate.store.mongodb.database. In a test, use @AutoConfigureMandate.");
         }

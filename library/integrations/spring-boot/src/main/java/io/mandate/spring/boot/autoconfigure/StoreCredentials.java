@@ -14,12 +14,12 @@ import org.springframework.core.env.Environment;
 
 /**
  * Lets a store with a JDBC URL of its own reuse the user and password from {@code spring.datasource.*}. They are reused
- * only if both URLs name the same server, so that the password is never sent to another one.
+ * only if both URLs name the same server, so that the password is never sent to another server.
  */
 final class StoreCredentials {
     private static final Logger LOG = LoggerFactory.getLogger(StoreCredentials.class);
 
-    /** Driver and hosts; all before the parameters if the URL has no two slashes. */
+    /** Matches a URL's driver and hosts. In a URL without two slashes, it matches everything before the parameters. */
     private static final Pattern SERVER = Pattern.compile("[^?;]*?//[^/?;]*|[^?;]*");
 
     private static final Pattern PARAMETER = Pattern.compile("[?&;]([^?&;=]+)=([^&;]*)");
@@ -34,7 +34,7 @@ final class StoreCredentials {
 
     private StoreCredentials() {}
 
-    /** Empty if the URL or the environment has credentials for the store. */
+    /** Returns the login to reuse. It is empty if the URL or the environment has credentials for the store. */
     static Properties of(String url, Environment environment) {
         Properties login = new Properties();
         String user = first(environment, "hikari.username", "username");

@@ -38,7 +38,7 @@ record StoreHealth(String status, Map<String, Object> details) {
         if (!refusals.isEmpty()) {
             details.put("refusals", refusals);
         }
-        // Among the keys of an election, which a user with few permissions may read too.
+        // Read a key below an election, because a user with few permissions may read those keys too.
         String key = (states.isEmpty() ? "mandate" : states.firstKey()) + "/health";
         await(store.read(key), details);
         if (!details.containsKey("error") && !candidates.lockNames().isEmpty()) {

@@ -56,7 +56,11 @@ public final class AsyncCalls {
         return !proxy.isFrozen() && Stream.of(proxy.getAdvisors()).anyMatch(AsyncAnnotationAdvisor.class::isInstance);
     }
 
-    /** Adds a task decorator to an executor that takes one. A {@code @GuardedJob} follows only the two usual kinds. */
+    /**
+     * Adds a task decorator to an executor that takes one. A {@code @GuardedJob} is propagated only by
+     * {@code ThreadPoolTaskExecutor} and {@code SimpleAsyncTaskExecutor}; other executors propagate only a
+     * {@link SessionGuard}.
+     */
     static void decorateIfKnown(Object executor) {
         if (executor instanceof ThreadPoolTaskExecutor
                 || (executor instanceof SimpleAsyncTaskExecutor && !(executor instanceof TaskScheduler))) {
@@ -76,14 +80,17 @@ public final class AsyncCalls {
         }
     }
 
-    /** Has an executor of the usual kinds pass on both guards. */
+    /** Makes an executor propagate both a {@code @GuardedJob} and a {@link SessionGuard} to its tasks. */
     static void decorate(Object executor) {
         if (!addDecorator(executor, task -> inQueue(task, GuardedRuns::handOver))) {
             NOT_FOLLOWED.log("type=" + executor.getClass().getName());
         }
     }
 
-    /** Spring has no getter for the decorator that the application may have set. Returns false if it takes none. */
+    /**
+     * Wraps the decorator that the application may have set, which is read by reflection because Spring has no getter.
+     * Returns false if the executor takes no decorator.
+     */
     private static boolean addDecorator(Object executor, TaskDecorator outer) {
         DirectFieldAccessor fields = new DirectFieldAccessor(executor);
         if (fields.getPropertyType(DECORATOR) != TaskDecorator.class) {
@@ -118,7 +125,10 @@ public final class AsyncCalls {
                 };
     }
 
-    /** The method's executor may be of any kind, so each of the call's two threads gets an interceptor. */
+    /**
+     * Propagates the guards to {@code @Async} methods. Their executor may be of any kind, so one interceptor runs on
+     * the calling thread and another on the executor's thread.
+     */
     static void follow(Advised proxy) {
         for (Advisor each : proxy.getAdvisors()) {
             if (each instanceof AsyncAnnotationAdvisor async) {
@@ -141,7 +151,7 @@ public final class AsyncCalls {
         return ((Optional<?>) ((Callable<?>) rest).call()).orElse(null);
     }
 
-    /** Proceeds where no {@link Throwable} may be thrown. */
+    /** Proceeds with the call for a caller that cannot throw an arbitrary {@link Throwable}. */
     public static Optional<Object> proceed(MethodInvocation call) throws Exception {
         try {
             return Optional.ofNullable(call.proceed());

@@ -10,8 +10,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /**
  * Warns when a {@code @WithLock} method may see stale data, because its thread had a database snapshot or loaded JPA
- * entities before it took the lock. There is no warning if the method calls any guard's fence, even one that does not
- * refresh entities. An instance monitors one call.
+ * entities before it took the lock. There is no warning if the method calls any guard's fence, even a fence that does
+ * not refresh entities. An instance monitors one call.
  */
 public final class EarlierReads {
     private static final CallerWarning WARNING = new CallerWarning(
@@ -39,7 +39,7 @@ public final class EarlierReads {
 
     private static boolean hasSnapshot(ConnectionHolder holder) {
         try {
-            // A question would make a lazy proxy connect before the application has chosen its database.
+            // Skip a lazy proxy: a query would make it connect before the application has chosen its database.
             return holder.getConnectionHandle() != null
                     && !holder.getConnection().toString().startsWith("Lazy Connection")
                     && Snapshots.hasBegun(holder.getConnection());

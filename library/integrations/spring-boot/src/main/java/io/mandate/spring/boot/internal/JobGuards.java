@@ -78,7 +78,7 @@ public final class JobGuards {
     }
 
     /**
-     * Returns the guard for a job as it is.
+     * Returns the session guard, which guards a job without changing its transactions.
      *
      * @throws IllegalArgumentException if a data source cannot be guarded
      */

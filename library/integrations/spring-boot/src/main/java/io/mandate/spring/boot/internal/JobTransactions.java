@@ -53,7 +53,7 @@ record JobTransactions(
             TransactionDefinition.PROPAGATION_MANDATORY);
 
     /**
-     * @param qualifier names the manager; empty for that of {@code @Transactional}
+     * @param qualifier names the manager; empty for the manager that {@code @Transactional} would use
      * @throws IllegalArgumentException if a guard could not protect these transactions
      */
     static JobTransactions of(

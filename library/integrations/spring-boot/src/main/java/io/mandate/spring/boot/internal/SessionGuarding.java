@@ -6,8 +6,8 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
- * The properties that say what the guard for jobs as they are covers. Bean post-processors need them before the beans
- * of properties exist.
+ * The properties that say which jobs and data sources the session guard covers. They are bound here, because bean
+ * post-processors need them before the configuration properties beans exist.
  *
  * @param coversAllJobs {@value #ALL_JOBS}
  * @param unguardedDataSources {@value #UNGUARDED_DATA_SOURCES}, which names beans

@@ -42,7 +42,7 @@ public final class SessionGuards {
     /**
      * Checks each data source, once for all jobs.
      *
-     * @throws IllegalArgumentException if one cannot be guarded
+     * @throws IllegalArgumentException if a data source cannot be guarded
      */
     public void check() {
         checked.obtain();

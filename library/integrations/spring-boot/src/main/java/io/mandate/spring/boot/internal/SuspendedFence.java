@@ -60,7 +60,7 @@ public final class SuspendedFence implements TransactionSynchronization {
         connection = fenced;
     }
 
-    /** Throws if the transaction that is about to commit has left a fence, and that fence is lost. */
+    /** Throws if the committing transaction has suspended a fenced transaction whose term or session is lost. */
     public static void beforeInnerCommit(boolean readOnly) {
         SuspendedFence suspended = INNERMOST.get();
         if (suspended == null) {
@@ -73,7 +73,7 @@ public final class SuspendedFence implements TransactionSynchronization {
         }
     }
 
-    /** Comes first, so that a refusal finds no other synchronization suspended. */
+    /** Runs first, so that no other synchronization is already suspended if {@link #suspend} throws. */
     @Override
     public int getOrder() {
         return HIGHEST_PRECEDENCE;

@@ -18,8 +18,8 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Notices that a guarded job chooses another tenant within one transaction, whose connection stays with the first. It
- * asks Spring's routing data source and Hibernate's tenant resolver. Confined to the transaction's thread.
+ * Notices that a guarded job chooses another tenant within one transaction, whose connection stays with the first
+ * tenant. It asks Spring's routing data source and Hibernate's tenant resolver. Confined to the transaction's thread.
  */
 final class Tenants {
     private static final Method KEY = ofRouting("determineCurrentLookupKey");
@@ -76,7 +76,7 @@ final class Tenants {
         }
     }
 
-    /** Returns null while the transaction's tenant is current, and otherwise names both. */
+    /** Returns null while the transaction's tenant is current, and otherwise names both tenants. */
     @Nullable
     String other() {
         Tenant now = current();
@@ -96,7 +96,10 @@ final class Tenants {
         return tenant == null ? "the default tenant" : "tenant '" + tenant + "'";
     }
 
-    /** A route to a replica is no tenant. JPA may flush while the job has chosen it for a query. */
+    /**
+     * Whether another routing target holds the same tenant's data. A replica does not count as another tenant, because
+     * JPA may flush while the job has chosen the replica for a query.
+     */
     private boolean hasSameData(DataSource target) {
         try (Connection other = target.getConnection()) {
             return other.isReadOnly()
@@ -119,7 +122,10 @@ final class Tenants {
         }
     }
 
-    /** Pools for one URL may still differ by a setting on which row-level security depends. */
+    /**
+     * Identifies the data that a connection sees. The pool's init SQL is included, because pools for one URL may differ
+     * in a setting on which row-level security depends.
+     */
     private static List<?> placeOf(Connection connection, @Nullable DataSource pool) throws SQLException {
         BeanWrapper properties = new BeanWrapperImpl(pool == null ? "" : pool);
         return Arrays.asList(

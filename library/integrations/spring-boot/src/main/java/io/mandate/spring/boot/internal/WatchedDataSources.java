@@ -92,7 +92,7 @@ public final class WatchedDataSources implements BeanPostProcessor {
         return (DataSource) proxy.getProxy();
     }
 
-    /** A subclass can still be injected as the pool's own type. */
+    /** Whether the proxy can be a subclass, which is preferred because it can be injected as the pool's own type. */
     private static boolean canBeExtended(Class<?> type) {
         Method connect = ClassUtils.getMethod(type, "getConnection", new Class<?>[0]);
         return !Modifier.isFinal(type.getModifiers() | connect.getModifiers())

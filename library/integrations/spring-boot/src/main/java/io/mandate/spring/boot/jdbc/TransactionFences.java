@@ -34,7 +34,7 @@ final class TransactionFences implements TransactionSynchronization {
     /** The transaction's fences, in the order in which they were entered. */
     private final List<Fence> fences = new ArrayList<>();
 
-    /** How many fences were entered before each savepoint. One that is missing is older than all of them. */
+    /** How many fences were entered before each savepoint. A savepoint without an entry is older than all fences. */
     private final IdentityHashMap<Object, Long> enteredBefore = new IdentityHashMap<>();
 
     private final SuspendedFence suspension = SuspendedFence.register();
@@ -117,7 +117,7 @@ final class TransactionFences implements TransactionSynchronization {
         }
     }
 
-    /** The first fence of a resource is the last to be confirmed, and so has left its row. */
+    /** Notifies the fences in reverse order, as they were confirmed: a resource's first fence wrote the row last. */
     @Override
     public void afterCommit() {
         for (int i = fences.size() - 1; i >= 0; i--) {
@@ -127,7 +127,7 @@ final class TransactionFences implements TransactionSynchronization {
 
     /**
      * Arranges a check for whether a successor has terminated this transaction. The check takes time, so it covers only
-     * one fence: that of a term which has ended, or else the oldest.
+     * one fence: the fence of a term that has ended, or else the oldest fence.
      */
     @Override
     public void afterCompletion(int status) {

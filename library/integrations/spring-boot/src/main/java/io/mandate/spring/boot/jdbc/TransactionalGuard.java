@@ -141,7 +141,7 @@ public final class TransactionalGuard {
                     + " connection";
         }
         if (name != null) {
-            return "the propagation of " + name + " has begun none: use REQUIRED or REQUIRES_NEW";
+            return "the propagation of " + name + " has begun no transaction: use REQUIRED or REQUIRES_NEW";
         }
         return "there is none: use @Transactional or a TransactionTemplate. The annotation has no effect on a call"
                 + " from within its own bean, on a private or final method, or on work in another thread";

@@ -33,7 +33,7 @@ public final class AnnotationTexts {
     public String resolve(String text) {
         String known = resolved.get(text);
         if (known == null) {
-            // Not within the map: the expression may make a bean that resolves a text.
+            // Avoid computeIfAbsent: the expression may create a bean that calls this method again.
             known = evaluate(beans.getBean(Environment.class).resolveRequiredPlaceholders(text));
             resolved.put(text, known);
         }
@@ -73,10 +73,10 @@ public final class AnnotationTexts {
                 return DurationFormatterUtils.parse(value, DurationFormat.Style.COMPOSITE);
             } catch (IllegalArgumentException neither) {
                 throw new IllegalArgumentException(
-                        attribute + " '" + value + "' is no duration: write it as 30s, 1h30m or PT90M", neither);
+                        attribute + " '" + value + "' is not a duration: write it as 30s, 1h30m or PT90M", neither);
             } catch (NoClassDefFoundError olderSpring) {
                 throw new IllegalArgumentException(
-                        attribute + " '" + value + "' is no duration before Spring Boot 3.4: write it as 30s or PT90M",
+                        attribute + " '" + value + "' is not a duration before Spring Boot 3.4: write 30s or PT90M",
                         notOfBoot);
             }
         }

@@ -21,7 +21,7 @@ public final class BehaveLike implements BeanFactoryPostProcessor, DisposableBea
 
     private final Runnable takeBack;
 
-    /** Being a post-processor, this bean is created before those that depend on the switch. */
+    /** Being a post-processor, this bean is created before the beans that depend on the switch. */
     public BehaveLike(Environment environment) {
         takeBack = ofApplication(environment).contains("0.0.4") ? Frameworks.behaveLike("0.0.4") : () -> {};
     }

@@ -37,7 +37,7 @@ import org.springframework.util.ClassUtils;
  * as a controller method that returns a {@code Callable}.
  */
 public final class Interception {
-    /** Spring MVC runs these, or lets others fill them, after the method of a controller has returned. */
+    /** Return types that Spring MVC runs, or that other threads complete, after a controller method has returned. */
     private static final Set<String> DEFERRED = Set.of(
             "java.util.concurrent.Callable",
             "org.springframework.web.context.request.async.WebAsyncTask",
@@ -83,7 +83,7 @@ public final class Interception {
             throw ignored(
                     annotation,
                     method,
-                    "its bean was made before there were proxies",
+                    "its bean was created too early to get a proxy",
                     "Do not inject the bean into a post-processor.");
         }
         if (AnnotatedElementUtils.hasAnnotation(type, Controller.class)

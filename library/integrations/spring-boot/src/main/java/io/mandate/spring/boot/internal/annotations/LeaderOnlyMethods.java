@@ -23,7 +23,7 @@ import org.springframework.util.ReflectionUtils;
 public final class LeaderOnlyMethods {
     private LeaderOnlyMethods() {}
 
-    /** The annotation that restricts a method, its own or that of its class. */
+    /** Returns the annotation that restricts a method, from the method or else from its class. */
     public static @Nullable LeaderOnly annotation(Method called, Class<?> type) {
         if (!AnnotationUtils.isCandidateClass(type, LeaderOnly.class)) {
             return null;
@@ -44,7 +44,7 @@ public final class LeaderOnlyMethods {
         if (isHiddenFromProxy(method, type)) {
             return false;
         }
-        // A public final method is refused at the start; other final ones are taken for the class's own helpers.
+        // A public final method is refused at the start; other final methods count as the class's own helpers.
         int exempt =
                 Modifier.PRIVATE | Modifier.STATIC | (Modifier.isPublic(method.getModifiers()) ? 0 : Modifier.FINAL);
         return Lifecycle.class.isAssignableFrom(type)
@@ -52,7 +52,10 @@ public final class LeaderOnlyMethods {
                 : (method.getModifiers() & exempt) == 0 && !ReflectionUtils.isObjectMethod(method);
     }
 
-    /** A proxy is a subclass in the package of the bean's class. */
+    /**
+     * Whether the method is package-private in another package. The proxy cannot override such a method, because the
+     * proxy is a subclass in the package of the bean's class.
+     */
     static boolean isHiddenFromProxy(Method method, Class<?> type) {
         return (method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) == 0
                 && !method.getDeclaringClass().getPackageName().equals(type.getPackageName());

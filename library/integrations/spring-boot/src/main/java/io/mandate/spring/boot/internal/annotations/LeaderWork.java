@@ -56,7 +56,7 @@ public final class LeaderWork {
         names.add(name);
     }
 
-    /** Adds work for which this instance leads before one with a higher priority. */
+    /** Adds essential work. An instance with such work is preferred as leader even over a higher priority. */
     public void addEssential(String name) {
         add(name);
         essential.add(name);
@@ -88,7 +88,7 @@ public final class LeaderWork {
         }
     }
 
-    /** Compares this instance's work with that of each new leader, until the candidate is closed. */
+    /** Compares this instance's work with each new leader's work, until the candidate is closed. */
     public void compareIn(Election candidate) {
         LeaseStore shared = store;
         if (shared != null && !names.isEmpty()) {

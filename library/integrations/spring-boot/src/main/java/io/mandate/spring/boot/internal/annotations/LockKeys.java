@@ -32,7 +32,7 @@ final class LockKeys {
     private LockKeys() {}
 
     /**
-     * Parses a key. SpEL takes an unknown variable for null, so calls would share a lock because of a typo.
+     * Parses a key. SpEL evaluates an unknown variable to null, so calls would share a lock because of a typo.
      *
      * @throws IllegalArgumentException if it names an argument that the method does not have
      */
@@ -46,8 +46,8 @@ final class LockKeys {
                 || variables(expression.getAST())
                         .anyMatch(name -> !known.contains(name.replaceFirst("^#a(?=\\d+$)", "#p"))
                                 && !name.matches("#root|#this"))) {
-            throw new IllegalArgumentException("the key '" + key + "' names what is none of the arguments " + known
-                    + "; their own names need the compiler's -parameters");
+            throw new IllegalArgumentException("the key '" + key + "' uses a name other than the arguments " + known
+                    + "; to use parameter names, compile with -parameters");
         }
         return expression;
     }
@@ -61,7 +61,7 @@ final class LockKeys {
     }
 
     /**
-     * Encodes a value, so that different ones stay different. A long one is replaced by its hash.
+     * Encodes a value, so that different values stay different. A long value is replaced by its hash.
      *
      * @throws IllegalArgumentException if it is null or empty, or its text differs from process to process
      */

@@ -84,7 +84,7 @@ public final class WithLockAdvisor extends AdmissionAdvisor {
         this.observer = SingletonSupplier.of(() -> observers.stream().findFirst());
         this.texts = texts;
         setAdvice((MethodInterceptor) this::invoke);
-        // A follower takes no lock, and the lock outlasts the transaction.
+        // Run after @LeaderOnly, so a follower takes no lock, and before the transaction, so the lock outlasts it.
         setOrder(ORDER + 1);
     }
 
@@ -147,7 +147,7 @@ public final class WithLockAdvisor extends AdmissionAdvisor {
     }
 
     private DistributedLock open(Lock lock, String name) {
-        // The settings under mandate.elections are those of the lock, whatever its key.
+        // The settings under mandate.elections are looked up by the lock's name without its key.
         ElectionBuilder builder = elections.get().named(lock.name).name(name);
         lock.holdLimit.ifPresent(builder::holdLimit);
         return builder.lock();

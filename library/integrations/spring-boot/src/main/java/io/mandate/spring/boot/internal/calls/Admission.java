@@ -22,7 +22,7 @@ public final class Admission {
         this(term, leave, null);
     }
 
-    /** @param shared what this is a share of */
+    /** @param shared the shared admission to which this share belongs */
     Admission(Term term, Supplier<CompletableFuture<Void>> leave, @Nullable SharedAdmission shared) {
         this.shared = shared;
         this.term = term;
@@ -43,7 +43,7 @@ public final class Admission {
         return Optional.ofNullable(shared);
     }
 
-    /** The same admission, with an action for when it has left. */
+    /** Returns the same admission with an action that runs after its release. */
     Admission afterLeaving(Runnable action) {
         return new Admission(term, () -> leave().whenComplete((left, failure) -> action.run()), shared);
     }

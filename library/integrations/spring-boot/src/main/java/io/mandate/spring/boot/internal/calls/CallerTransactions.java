@@ -9,11 +9,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The Spring transactions that are open when a {@code LeaderOnly} or {@code WithLock} method is called. The active ones
- * keep the call's lock or leadership until they complete, and later calls within them reuse it.
+ * The Spring transactions that are open when a {@code LeaderOnly} or {@code WithLock} method is called. The active
+ * transactions keep the call's lock or leadership until they complete, and later calls within them reuse it.
  *
- * @param open all uncompleted transactions, the outermost first. Even a suspended one waits for the call, so waiting
- *     for a lock that it keeps would deadlock
+ * @param open all uncompleted transactions, the outermost first. Even a suspended transaction waits for the call, so
+ *     waiting for a lock that it keeps would deadlock
  * @param active the open transactions that the call works in
  */
 public record CallerTransactions(List<KeptAdmissions> open, List<KeptAdmissions> active) {
@@ -62,7 +62,7 @@ public record CallerTransactions(List<KeptAdmissions> open, List<KeptAdmissions>
         Function<Void, CompletableFuture<Admission>> admit = done -> again(key)
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> acquire.apply(Duration.ofNanos(Math.max(0, endNanos - System.nanoTime()))));
-        // On the thread of the call before, a long queue would overflow the stack.
+        // Continue asynchronously: on the previous call's thread, a long queue would overflow the stack.
         CompletableFuture<Admission> admitted = earlierCalls.isDone()
                 ? earlierCalls.thenCompose(admit)
                 : earlierCalls

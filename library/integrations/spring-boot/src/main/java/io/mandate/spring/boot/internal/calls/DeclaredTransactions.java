@@ -32,7 +32,7 @@ public final class DeclaredTransactions {
 
     /**
      * Whether none of the method's work is in the caller's transaction. With several managers, the method may suspend
-     * the transaction of one and write in that of another.
+     * one manager's transaction and write in another manager's transaction.
      */
     static boolean suspendsCaller(MethodInvocation call, ListableBeanFactory beans) {
         return leavesCaller(call) && beans.getBeanNamesForType(TransactionManager.class).length == 1;

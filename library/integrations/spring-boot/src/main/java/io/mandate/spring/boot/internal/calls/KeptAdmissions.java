@@ -35,7 +35,7 @@ public final class KeptAdmissions {
         return latest.containsKey(key);
     }
 
-    /** Admits a further call to a term that is kept, unless that is over. */
+    /** Admits a further call to a term that is kept, unless the term is over. */
     synchronized Optional<Admission> again(Object key) {
         return Optional.ofNullable(latest.get(key))
                 .filter(shared -> !shared.term().remaining().isZero())

@@ -94,11 +94,11 @@ public final class ReactiveCalls {
         }
         Term term = current.term();
         AtomicBoolean cut = new AtomicBoolean();
-        // A listener for the end of the term works after it.
+        // Clean-up is never cancelled, because a listener for the term's end runs after that end.
         Mono<Boolean> over = current.cleansUp()
                 ? Mono.never()
                 : Mono.create(sink -> sink.onDispose(TermEnds.whenOver(term, () -> sink.success(true))::run));
-        // An error of the other publisher would not cancel the work, and a value does.
+        // Signal the term's end by a value, because takeUntilOther would not cancel the work on an error.
         return Flux.from(Objects.requireNonNull(ADAPTERS.getAdapter(result.getClass()))
                         .toPublisher(result))
                 .takeUntilOther(over.doOnNext(cut::set))

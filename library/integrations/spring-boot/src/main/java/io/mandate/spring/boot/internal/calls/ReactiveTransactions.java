@@ -72,9 +72,10 @@ final class ReactiveTransactions {
     }
 
     /**
-     * Lets an admission outlast the transaction that the work begins, also if the subscriber cancels: a commit that is
-     * under way then goes on. Its end is signalled to nobody, and it is too late to register a synchronization. So this
-     * makes the transaction's context, as Spring would in its next step, and polls that.
+     * Holds an admission until the work's transaction has ended, even if the subscriber cancels, because a commit in
+     * progress then continues. Nothing signals the end of that commit, and it is too late to register a
+     * synchronization. So this method creates the transaction context, as Spring would in its next step, and polls the
+     * context.
      */
     static Flux<Object> outlastingCancellation(Flux<Object> work, Admission admission) {
         return Flux.deferContextual(outer -> {

@@ -41,7 +41,7 @@ public final class SharedAdmission {
         return admission.term();
     }
 
-    /** Returns another share; empty if the last one has left. */
+    /** Returns another share; empty if the last share was released. */
     synchronized Optional<Admission> enter() {
         if (users == 0) {
             return Optional.empty();
@@ -70,7 +70,8 @@ public final class SharedAdmission {
         } catch (TermEndedException over) {
             if (!hasHoldLimit || !over.reason().equals(Optional.of(TermEnd.OVERDUE))) {
                 throw new TermEndedException(
-                        "the transaction is rolled back, because another may have taken over the work of a call in it: "
+                        "the transaction is rolled back, because another instance may have taken over"
+                                + " the work of a call in it: "
                                 + over.getMessage() + "; run the transaction again",
                         over.reason().orElse(null));
             }

@@ -74,7 +74,7 @@ public final class TermScope {
         }
     }
 
-    /** From now on this thread stops beans and tells listeners, which a refused call must not cut short. */
+    /** Marks that this thread now stops beans and notifies listeners, which a refused call must not cut short. */
     public void beginCleanUp() {
         cleansUp = true;
     }

@@ -69,7 +69,7 @@ final class ThreadTransactions {
         OPEN.set(open);
     }
 
-    /** One transaction; a savepoint is none. */
+    /** One open transaction. A savepoint does not count as a transaction. */
     static final class Open implements TransactionSynchronization {
         final KeptAdmissions admissions = new KeptAdmissions();
         final Object manager;

@@ -52,7 +52,7 @@ public final class JobDefaults implements ApplicationListener<ApplicationReadyEv
         });
     }
 
-    /** Returns the guard for a job as it is, if its annotation or the properties ask for one. */
+    /** Returns the session guard, if the job's annotation or the properties ask for it. */
     Optional<SessionGuard> sessionGuard(LeaderScheduled annotation) {
         if (!annotation.guarded()
                 && !SessionGuarding.of(context.getEnvironment()).coversAllJobs()) {

@@ -46,7 +46,7 @@ import org.springframework.util.ReflectionUtils;
  * until that result completes.
  */
 public final class JobMethod implements RunWork {
-    /** Spring would call the method for these too, on every instance and beside the job. */
+    /** With these annotations, Spring would also call the method on every instance, outside the job. */
     private static final List<Class<? extends Annotation>> OTHER_CALLERS =
             List.of(Scheduled.class, Schedules.class, EventListener.class, PostConstruct.class);
 
@@ -118,7 +118,7 @@ public final class JobMethod implements RunWork {
         }
         Class<?> result = method.getReturnType();
         if (guarded != null && result != void.class) {
-            throw new IllegalArgumentException("a guarded job returns nothing and is no suspend function, because its"
+            throw new IllegalArgumentException("a guarded job returns nothing and must not suspend, because its"
                     + " transaction is bound to one thread");
         }
         if (!suspends && result != void.class && !Calls.isFuture(result) && !Calls.isReactive(result)) {
@@ -127,7 +127,7 @@ public final class JobMethod implements RunWork {
         }
     }
 
-    /** @throws IllegalArgumentException if the method cannot run side by side with itself, each time for a share */
+    /** @throws IllegalArgumentException if the method cannot run concurrently, once for each partition */
     void requirePartitionable() {
         if (Stream.of(method.getParameterTypes()).noneMatch(Set.of(JobPartition.class, Run.class)::contains)) {
             throw new IllegalArgumentException("each partition would do all the work, because the method does not know"

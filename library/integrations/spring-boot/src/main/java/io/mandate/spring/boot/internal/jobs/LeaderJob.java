@@ -131,7 +131,7 @@ public record LeaderJob(
         return defaults.properties().enabled();
     }
 
-    /** Whether it runs only while this instance leads the election that the annotation names. */
+    /** Whether the job runs only while this instance leads the election that the annotation names. */
     public boolean needsThisElection() {
         return isEnabled() && !defaults.spreads(annotation) && annotation.partitions() == 1;
     }

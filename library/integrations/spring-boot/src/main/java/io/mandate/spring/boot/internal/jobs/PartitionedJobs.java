@@ -62,7 +62,8 @@ public final class PartitionedJobs {
      * Refuses a partitioned job that has been injected with a bean which only the leader starts.
      *
      * @param startedByLeader the names of such beans
-     * @param candidates the names of the candidates' beans, which depend on all of those only to stop them in order
+     * @param candidates the names of the candidates' beans, which depend on all leader-only beans merely to stop them
+     *     in order
      */
     public static void requireNoLeaderBean(
             ConfigurableListableBeanFactory beans,

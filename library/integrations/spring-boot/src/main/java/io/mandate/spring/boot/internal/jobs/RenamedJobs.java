@@ -13,10 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns at a start if a job that the store does not know seems to replace one that the application no longer has. The
- * two do not know of each other's slots, so both run in a rolling deployment, and a rollback can repeat every slot
- * since. A job seems to replace one of its election that has its schedule, and one of another election that has its
- * name. A paused job is left out, because it repeats nothing.
+ * Warns at startup if a new job seems to be a renamed version of a stored job that the application no longer has. The
+ * two jobs do not share their slots, so both run in a rolling deployment, and a rollback can repeat every slot since
+ * the rename. A rename is suspected if the old job has the same election and schedule, or the same name in another
+ * election. A paused job is ignored, because it repeats nothing.
  */
 public final class RenamedJobs {
     private static final Logger LOG = LoggerFactory.getLogger(RenamedJobs.class);

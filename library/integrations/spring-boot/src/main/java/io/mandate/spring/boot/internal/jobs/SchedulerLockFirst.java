@@ -21,7 +21,7 @@ import org.springframework.aop.support.AopUtils;
 /**
  * Takes the {@code @SchedulerLock} of a {@code GuardedJob} before the job's transaction, and releases it after the
  * commit. ShedLock writes its lock in transactions of its own, which the job would refuse. The lock is reentrant, so
- * the call of the method passes it. Thread-safe.
+ * ShedLock's own interception of the method's call succeeds. Thread-safe.
  *
  * <p>A lock that is held means that an older instance runs the slot. But the job itself may have kept it, through a
  * crash or {@code lockAtLeastFor}. So a repeated attempt waits for the lock, and so does a slot of a backlog.

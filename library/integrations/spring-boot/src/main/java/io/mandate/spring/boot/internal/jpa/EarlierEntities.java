@@ -19,7 +19,7 @@ import org.springframework.util.ClassUtils;
  * thread.
  */
 public final class EarlierEntities {
-    /** The class that shows Spring's support for JPA. */
+    /** The class whose presence shows that Spring's JPA support is on the class path. */
     public static final String HOLDER = "org.springframework.orm.jpa.EntityManagerHolder";
 
     private static final boolean JPA = isPresent(HOLDER);
@@ -52,7 +52,7 @@ public final class EarlierEntities {
         return anySession(session -> SessionRefresh.hasEntities(session));
     }
 
-    /** Whether another transaction can have changed one of those entities, as it cannot a new one. */
+    /** Whether another transaction can have changed one of this thread's entities. It cannot change a new entity. */
     public static boolean mayBeOutdated() {
         return anySession(session -> SessionRefresh.mayBeOutdated(session));
     }

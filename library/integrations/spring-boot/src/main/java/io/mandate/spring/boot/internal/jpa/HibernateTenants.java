@@ -68,7 +68,7 @@ public final class HibernateTenants {
         return new HibernateTenants(resolver);
     }
 
-    /** A proxy fits the listeners' methods in every version of Hibernate. */
+    /** Registers a listener as a dynamic proxy, which fits the listener interface of every Hibernate version. */
     private static <T> void listen(EventListenerRegistry registry, EventType<T> type) {
         Class<?> listener = type.baseListenerInterface();
         InvocationHandler handler = (proxy, method, arguments) -> {

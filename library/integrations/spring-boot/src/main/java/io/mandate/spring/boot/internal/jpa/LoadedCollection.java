@@ -56,7 +56,8 @@ final class LoadedCollection {
         List<Element> added = without(stored, loaded);
         List<Element> removed = without(loaded, stored);
         if (mapping.isInverse() && mapping.isOneToMany()) {
-            // The children's rows define it, and applications save and delete those without telling the parent.
+            // The children's rows define this collection, and applications save and delete children without updating
+            // the parent.
             added.removeIf(child -> managed(child) != null && !moved.contains(managed(child)));
             removed.removeIf(child -> !moved.contains(managed(child)));
         }
@@ -86,7 +87,7 @@ final class LoadedCollection {
         return elements;
     }
 
-    /** Subtracts as between multisets. */
+    /** Returns the multiset difference: each of the others removes at most one equal element. */
     private List<Element> without(List<Element> elements, List<Element> others) {
         Map<Integer, List<Element>> byHash = new HashMap<>();
         others.forEach(other -> byHash.computeIfAbsent(values.hash(type, other.value), first -> new ArrayList<>())

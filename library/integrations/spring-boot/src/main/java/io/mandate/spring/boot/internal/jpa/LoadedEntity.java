@@ -62,7 +62,9 @@ record LoadedEntity(SessionImplementor session, Object entity, EntityEntry entry
         return entry.getLockMode() == LockMode.WRITE;
     }
 
-    /** Whether this transaction has written or locked the entity's row, so that no other one can change the row. */
+    /**
+     * Whether this transaction has written or locked the entity's row, so that no other transaction can change the row.
+     */
     boolean isLocked() {
         return isWritten() || entry.getLockMode() == LockMode.PESSIMISTIC_WRITE;
     }
@@ -100,7 +102,7 @@ record LoadedEntity(SessionImplementor session, Object entity, EntityEntry entry
     }
 
     /**
-     * Takes over what has changed in the database, and returns whether a reference to an entity is among it. The
+     * Applies the database's changes to the entity, and returns whether a reference to another entity has changed. The
      * version stays, so that optimistic locking still refuses a write that rests on the earlier read.
      */
     boolean update(Object[] stored) {

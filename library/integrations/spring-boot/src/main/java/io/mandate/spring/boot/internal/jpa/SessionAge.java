@@ -77,7 +77,9 @@ final class SessionAge extends BaseSessionEventListener {
         }
     }
 
-    /** The next connection may be to the primary, after one to a replica. */
+    /**
+     * Forgets the age, because the released connection may have led to a replica, and the next may lead to the primary.
+     */
     @Override
     public void jdbcConnectionReleaseEnd() {
         forget();

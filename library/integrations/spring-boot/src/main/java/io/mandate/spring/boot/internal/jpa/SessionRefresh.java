@@ -82,7 +82,8 @@ final class SessionRefresh {
     void run(Connection fenced) throws SQLException {
         boolean isFirst = !hasRun;
         hasRun = true;
-        // With a snapshot, the entities agree with it from the first fence on, and each later fence tests it.
+        // Under snapshot isolation, one refresh is enough: the entities match the snapshot from the first fence on, and
+        // each later fence validates the snapshot.
         if (!hasEntities(session)
                 || (!isFirst && fenced.getTransactionIsolation() >= Connection.TRANSACTION_REPEATABLE_READ)) {
             return;
@@ -109,7 +110,10 @@ final class SessionRefresh {
         });
     }
 
-    /** Some entities only map the result of a native query. The first of each type is tried within a savepoint. */
+    /**
+     * Some entities only map the result of a native query. They have no table, so the first entity of each type is
+     * loaded within a savepoint as a test.
+     */
     private boolean hasTable(LoadedEntity sample, Connection connection) throws SQLException {
         Boolean known = HAS_TABLE.get(sample.entry().getPersister());
         if (known != null) {
@@ -133,7 +137,7 @@ final class SessionRefresh {
         return found;
     }
 
-    /** The new session has the tenant and the filters of the application's. */
+    /** The new session has the tenant and the filters of the application's session. */
     private SessionImplementor openOn(Connection connection) {
         SessionBuilder options = session.sessionWithOptions();
         SessionImplementor copies =

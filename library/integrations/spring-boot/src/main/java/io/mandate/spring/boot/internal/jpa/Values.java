@@ -60,7 +60,7 @@ record Values(SessionImplementor session) {
                         && agree(type, type.deepCopy(stored, session.getFactory()), stored));
     }
 
-    /** Whether the database would store a value as the other one. Collections are not compared. */
+    /** Whether the database would store {@code value} as {@code stored}. Collections are not compared. */
     boolean agree(Type type, @Nullable Object value, @Nullable Object stored) {
         if (value == stored || type.isCollectionType()) {
             return true;
@@ -74,7 +74,7 @@ record Values(SessionImplementor session) {
         } else if (type instanceof EntityType reference) {
             return agree(idType(reference), idOf(value), idOf(stored));
         }
-        // The class behind a converter often has no equals, but what Hibernate would cache of it has.
+        // The class behind a converter often has no equals, so also compare the form that Hibernate would cache.
         return type.isEqual(value, stored)
                 || isRoundedTo(value, stored)
                 || (type.isMutable()
@@ -118,7 +118,10 @@ record Values(SessionImplementor session) {
                 .getIdentifierType();
     }
 
-    /** Whether the stored value is the given one after rounding. A saved entity keeps digits that its column drops. */
+    /**
+     * Whether the stored value equals the given value after rounding. A saved entity keeps digits that its column
+     * drops.
+     */
     @SuppressWarnings("JavaUtilDate") // Entities have such attributes.
     private static boolean isRoundedTo(Object value, Object stored) {
         if (value instanceof BigDecimal exact && stored instanceof BigDecimal rounded) {
