@@ -68,7 +68,7 @@ public final class NestedWrites {
         Set<Write> underWay = UNDER_WAY.get();
         if (underWay != null && underWay.contains(new Write(resource, term))) {
             throw new IllegalStateException("a write to " + name + " began within the work of another one, which would"
-                    + " conflict with it each time: make all changes by what the work was given, or write after it");
+                    + " conflict with it each time: make all changes on the work's argument, or write after the work");
         }
     }
 
@@ -101,7 +101,7 @@ public final class NestedWrites {
         }
         Write write = new Write(resource, term);
         if (!underWay.add(write)) {
-            // Work that joins the transaction of other work must leave that one's entry in place.
+            // Work that joins the transaction of other work must leave the outer work's entry in place.
             return work.run();
         }
         try {

@@ -23,7 +23,10 @@ public final class WrongElectionException extends GuardException {
                 null);
     }
 
-    /** Also tells the term's candidate, whose log and health then name the resource. */
+    /**
+     * Creates the exception and reports the refusal to the term's candidate, whose log and health status then name the
+     * resource.
+     */
     WrongElectionException(String resource, String owner, long largestToken, Term term) {
         this(resource, owner, term);
         TermAccess.stateOf(term)
@@ -37,7 +40,10 @@ public final class WrongElectionException extends GuardException {
                         remedy(owner, term)));
     }
 
-    /** A move to another name closes the former election, and so stops whatever else has remained in it. */
+    /**
+     * Returns the advice for the message. It suggests a move only for an unused election, because a move to another
+     * name closes the former election, and so stops all other work in that election.
+     */
     private static String remedy(String owner, Term term) {
         if (PartitionName.of(term.election()).count() > 1) {
             return "each partition of a job has its own election, so add JobPartition.name() to the resource, or write"
@@ -45,7 +51,7 @@ public final class WrongElectionException extends GuardException {
         } else if (TermOrigin.isWithin(owner, term.election()) || TermOrigin.isWithin(term.election(), owner)) {
             return "give each election its own resource, or after a change of spreading, " + Refusal.REMEDY;
         }
-        return "do this work in that election, or give it its own resource; a guarded job gets one by another name."
+        return "do this work in that election, or give it its own resource; for a guarded job, change the job's name."
                 + " Only if nothing uses that election any more, as after a rename, use 'mandate move --former-name'"
                 + " or mandate.move.former-election";
     }

@@ -150,7 +150,7 @@ public final class FileGuard implements Guard<FileDraft> {
     static FileGuard at(Path path, FileOptions options) {
         Path absolute = path.toAbsolutePath().normalize();
         if (absolute.getFileName() == null) {
-            throw new IllegalArgumentException(path + " names no file: name one in it");
+            throw new IllegalArgumentException(path + " names no file: give the path of a file below it");
         }
         if (!absolute.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             throw new IllegalArgumentException(path
@@ -328,8 +328,8 @@ public final class FileGuard implements Guard<FileDraft> {
                 }
                 if (System.nanoTime() - began > CONTENTION_NANOS_MAX) {
                     throw new IOException(
-                            "other writers were faster for " + TimeUnit.NANOSECONDS.toSeconds(CONTENTION_NANOS_MAX)
-                                    + " s; let fewer write at a time, or try again");
+                            "other writers won each race for " + TimeUnit.NANOSECONDS.toSeconds(CONTENTION_NANOS_MAX)
+                                    + " s; reduce the number of concurrent writers, or try again");
                 }
                 pause(conflicts);
             }

@@ -159,7 +159,7 @@ record Revision(long version, Fence fence, List<CompletedOperation> operations, 
                     contentBytes == file.length - at,
                     "its content has " + (file.length - at) + " bytes, not " + contentBytes);
             FileContent content = FileContent.of(Arrays.copyOfRange(file, at, file.length));
-            require(check.equals(check(head, content)), "its content or head is not what the check sum was made of");
+            require(check.equals(check(head, content)), "its content or its head does not match the stored checksum");
             require(version == expectedVersion, "it says that it is version " + version);
             return VersionNote.read(version, election, token, operations, content);
         }

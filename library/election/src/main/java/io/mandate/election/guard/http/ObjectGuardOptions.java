@@ -73,7 +73,7 @@ record ObjectGuardOptions(
         if (contentBytesMax < 1 || contentBytesMax > CONTENT_BYTES_LIMIT) {
             throw new IllegalArgumentException(
                     "a limit of " + contentBytesMax + " bytes is not between 1 and " + CONTENT_BYTES_LIMIT
-                            + ": objects are held in memory; guard a small one that names the large ones");
+                            + ": objects are held in memory; guard a small object that refers to the large objects");
         }
         requireTimeout("request timeout", requestTimeout);
         requireTimeout("operation timeout", operationTimeout);
@@ -82,7 +82,7 @@ record ObjectGuardOptions(
     private static void requireTimeout(String name, Duration timeout) {
         if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(TIMEOUT_LIMIT) > 0) {
             throw new IllegalArgumentException("the " + name + " " + timeout + " is not between 1 ms and "
-                    + TIMEOUT_LIMIT + ": choose less than the time a term goes on after a renewal");
+                    + TIMEOUT_LIMIT + ": choose less than the time that a term stays valid after a renewal");
         }
     }
 

@@ -207,7 +207,7 @@ final class PreconditionProof {
                     + ", all conditional on "
                     + (etag == null ? "If-None-Match: *" : "the same ETag")
                     + ", took effect: the server compares and writes in two steps; use "
-                    + "one that does so in one");
+                    + "a server that does both in one atomic step");
         }
         return winners == 1;
     }
@@ -238,7 +238,7 @@ final class PreconditionProof {
         }
         if (reply instanceof Reply.Lost lost) {
             throw new GuardException(
-                    lost.why() + ": whether this server is safe could not be found out; check that it can be reached",
+                    lost.why() + ": the guard could not verify that this server is safe; check that it can be reached",
                     lost.cause());
         }
         return reply;

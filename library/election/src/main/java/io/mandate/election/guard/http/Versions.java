@@ -143,8 +143,8 @@ final class Versions {
 
     private static GuardException malformed(String name, String header, String text, String what) {
         return new GuardException(
-                "the metadata " + header + " of " + name + " is '" + text + "', which is no " + what
-                        + ": something else than this guard wrote it; find out what, then correct it by hand",
+                "the metadata " + header + " of " + name + " is '" + text + "', which is not a valid " + what
+                        + ": this guard did not write that value; find out what did, then correct the value by hand",
                 null);
     }
 

@@ -156,7 +156,7 @@ final class WriteOperation
         tries++;
         if (tries > ObjectGuardOptions.CONFLICTS_MAX + 1) {
             throw failure(
-                    "each of " + ObjectGuardOptions.CONFLICTS_MAX + " tries met another writer (last status "
+                    "each of " + ObjectGuardOptions.CONFLICTS_MAX + " tries hit a write conflict (last status "
                             + statusOfConflict
                             + "): let fewer processes write to one object; if there are no others, test the server by"
                             + " verifyPreconditions",
@@ -210,7 +210,7 @@ final class WriteOperation
             outcomeUnknown = false;
             return decide(version, lineage);
         }
-        throw unknown("the object was written so often since that its metadata no longer show it");
+        throw unknown("the object has had so many later writes that its metadata no longer show this write");
     }
 
     private Step<GuardedWrite<StoredObject>> written(@Nullable Version version) {

@@ -61,7 +61,10 @@ final class Attempt {
         return guarded.once(id, own -> lend(operation));
     }
 
-    /** Returns if it was written. Every exception but {@link OutcomeUnknownException} says that it was not. */
+    /**
+     * Runs the step and commits. A normal return means that the write took effect. Every exception except
+     * {@link OutcomeUnknownException} means that nothing was written.
+     */
     <T extends @Nullable Object> T run(Step<T> step) throws Exception {
         guarded.begin(transaction);
         try {
@@ -78,7 +81,7 @@ final class Attempt {
     }
 
     private void requireWhole() throws SQLException {
-        // A mark that the work has committed survives a later rollback, and so proves nothing about it.
+        // If the work has committed the mark, the mark survives a later rollback, and so cannot reveal that rollback.
         boolean markMayDeceive = loan.continuity().isInDoubt() && loan.hasLostAConflict();
         boolean mayHaveLostLock = loan.continuity().isInDoubt() || loan.failure() != null;
         if (markMayDeceive || !guarded.tryConfirm(mayHaveLostLock)) {
@@ -94,7 +97,7 @@ final class Attempt {
             return new OutcomeUnknownException(
                     resource,
                     "the work ended the transaction by a procedure or a text of several statements, or the database"
-                            + " ended it after one; a part may have been committed, the rest was rolled back; read"
+                            + " ended it after such SQL; a part may have been committed, the rest was rolled back; read"
                             + " first, and leave the commit to the guard",
                     failure);
         }
@@ -104,7 +107,7 @@ final class Attempt {
                 : failure;
     }
 
-    /** Keeps the caught error as the cause, so that the write is retried if that was a deadlock. */
+    /** Keeps the caught error as the cause, so that the write is retried if the error was a deadlock. */
     private static SQLException rolledBack(@Nullable SQLException caught) {
         return new SQLException(
                 "the database aborted the transaction after an error that the work caught"

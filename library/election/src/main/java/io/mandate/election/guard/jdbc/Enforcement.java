@@ -45,10 +45,16 @@ public final class Enforcement {
 
     private static final Logger LOG = GuardLog.of("Enforcement");
 
-    /** Each is tried for every statement; a prefix stands for any number. */
+    /**
+     * The limit is low because the trigger tests each name for every statement. One prefix can cover any number of
+     * resources.
+     */
     private static final int RESOURCES_MAX = 100;
 
-    /** Writers queue behind a waiting change, so it gives up well before their own lock timeout. */
+    /**
+     * The table's writers queue behind a change that waits for its lock, so the change must give up well before their
+     * own lock timeout.
+     */
     private static final Duration LOCK_TIMEOUT_DEFAULT = Duration.ofSeconds(3);
 
     private final String written;
@@ -92,9 +98,9 @@ public final class Enforcement {
     }
 
     /**
-     * Sets the schema of the guard's tables, as in {@link JdbcGuardBuilder#schema}. By default, they are those that the
-     * connection's search path finds, and missing ones are not created if the database has others that are probably
-     * meant; see {@link GuardFunctions#install(DataSource)}.
+     * Sets the schema of the guard's tables, as in {@link JdbcGuardBuilder#schema}. By default, the connection's search
+     * path finds the tables. Missing tables are then not created if another schema has guard tables that are probably
+     * the intended ones; see {@link GuardFunctions#install(DataSource)}.
      */
     public Enforcement schema(String name) {
         this.schema = PlPgSql.requireShort(SqlName.parse("schema", name));
@@ -117,7 +123,7 @@ public final class Enforcement {
     public Enforcement lockTimeout(Duration timeout) {
         if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(JdbcGuardOptions.LOCK_TIMEOUT_MAX) > 0) {
             throw new IllegalArgumentException("a lock timeout of " + timeout
-                    + " is not between 1 ms and an hour: say how long the table's users may be held up");
+                    + " is not between 1 ms and an hour: set how long the table's users may be blocked");
         }
         this.lockTimeout = timeout;
         return this;
@@ -180,7 +186,10 @@ public final class Enforcement {
                 table, schema, List.copyOf(resources), List.copyOf(prefixes), warnsOnly, lockTimeout);
     }
 
-    /** Without the header, Liquibase would split the block at its semicolons. To other tools it is a comment. */
+    /**
+     * Prepends a Liquibase header, without which Liquibase would split the block at its semicolons. Other tools read
+     * the header as a comment.
+     */
     private static String migration(String block) {
         return "--liquibase formatted sql\n--changeset mandate:enforcement-" + Integer.toHexString(block.hashCode())
                 + " splitStatements:false\n" + block;
@@ -191,7 +200,8 @@ public final class Enforcement {
             try (Connection connection = dataSource.getConnection()) {
                 requirePostgres(connection);
             }
-            // An older snapshot would hide the triggers of the call that this one has waited for.
+            // Use READ COMMITTED: this call may wait for a concurrent call, and an older snapshot would hide the
+            // triggers that the concurrent call has created.
             try (Transaction transaction = Transaction.begin(dataSource, Connection.TRANSACTION_READ_COMMITTED)) {
                 List<SQLWarning> warnings = PlPgSql.run(transaction.connection(), block);
                 SecondFence.report(transaction.connection(), warnings);
@@ -209,8 +219,8 @@ public final class Enforcement {
     }
 
     /**
-     * The triggers of MySQL and MariaDB can share only variables of the session, which would outlive a transaction, and
-     * do not fire for TRUNCATE or cascades.
+     * Refuses every database except PostgreSQL. The triggers of MySQL and MariaDB can share only session variables,
+     * which would outlive a transaction, and they do not fire for TRUNCATE or cascades.
      */
     private static void requirePostgres(Connection connection) throws SQLException {
         Dialect dialect = Dialect.exactlyOf(connection);

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A statement trigger costs nothing for each row, and is the only kind that sees TRUNCATE. But it fires only on the
  * table that a statement names, and also for a foreign key's cascade that finds no row. So tables with a parent,
- * partitioned tables and targets of cascades get row triggers too. PostgreSQL copies those to later partitions.
+ * partitioned tables and targets of cascades get row triggers too. PostgreSQL copies row triggers to partitions that
+ * are added later.
  *
  * <p>The triggers of one call form a <em>family</em>, named by a hash of their definition. A repeated call finds them
  * by name, and then needs neither locks nor rights. A family counts as inherited if a parent table has it too.
@@ -33,7 +34,10 @@ final class EnforcementSql {
     /** The SQLState of the warning that a trigger was left to a later call. */
     static final String INCOMPLETE = "01M12";
 
-    /** An AFTER trigger, because a BEFORE trigger also fires for an INSERT that does nothing on a conflict. */
+    /**
+     * The body of the trigger function that records a passed fence. It runs in an AFTER trigger, because a BEFORE
+     * trigger also fires for an INSERT that does nothing on a conflict.
+     */
     private static final String NOTE = """
             DECLARE
               note text := E'\\t' || txid_current()::text || ' ' || NEW.resource COLLATE "C" || E'\\t';
@@ -47,7 +51,11 @@ final class EnforcementSql {
             END
             """;
 
-    /** Its arguments are the setting, the mode, the fence in words, and what follows the id in the notes it accepts. */
+    /**
+     * The body of the trigger function that checks a write. Its arguments are the setting's name, the mode, a
+     * description of the fence for messages, and then, for each accepted resource or prefix, the text that follows the
+     * transaction id in the setting.
+     */
     private static final String CHECK = """
             DECLARE
               problem text;
@@ -167,7 +175,10 @@ final class EnforcementSql {
               own := own || family;
             """;
 
-    /** A copy that PostgreSQL has made for a partition goes with its original. */
+    /**
+     * Drops the table's outdated or disabled triggers. PostgreSQL drops a partition's copy of a trigger together with
+     * the original.
+     */
     private static final String DROP_OTHER_FAMILIES = """
               FOR item IN SELECT tgname, tgrelid::regclass AS member FROM pg_trigger
                   WHERE tgrelid = ANY (tree) AND tgparentid = 0 AND left(tgname, 22) = ANY (own)
@@ -178,9 +189,10 @@ final class EnforcementSql {
             """;
 
     /**
-     * A trigger can wait if those that exist refuse the table's writes: the copied row triggers of a new partition, or
-     * the statement trigger of a table with a new cascade. The right is checked first, because CREATE TRIGGER queues
-     * for the table's lock before it checks.
+     * Creates the missing triggers. A trigger may be left to a later call if existing triggers already refuse the
+     * table's writes: the copied row triggers of a new partition, or the statement trigger of a table with a new
+     * cascade. The privilege is checked first, because CREATE TRIGGER waits for the table's lock before it checks
+     * privileges.
      */
     private static final String CREATE_MISSING_TRIGGERS = """
               FOR item IN SELECT c.oid::regclass AS member, family || suffix AS name, events, level, CASE

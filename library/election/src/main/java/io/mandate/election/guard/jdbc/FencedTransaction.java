@@ -80,9 +80,10 @@ public final class FencedTransaction {
     }
 
     /**
-     * Does what {@link #enter} does, and returns whether data that was read since the given time can lack a write of
-     * the resource. False is certain, and true also stands for "unknown". The writes that count are those that have
-     * passed this fence, and those of this process under the term's lock.
+     * Does what {@link #enter} does, and returns whether data that was read since the given time may be missing a write
+     * to the resource. False means that no write is missing; true means that a write is missing or that the guard
+     * cannot tell. Only two kinds of writes count: writes that have passed this fence, and writes that this process has
+     * made under the term's lock.
      *
      * @since 0.1
      */
@@ -91,7 +92,7 @@ public final class FencedTransaction {
     }
 
     /**
-     * Call this method after the commit, so that {@link #enterAfter} knows that later reads have this write.
+     * Call this method after the commit, so that {@link #enterAfter} knows that later reads include this write.
      *
      * @since 0.1
      */

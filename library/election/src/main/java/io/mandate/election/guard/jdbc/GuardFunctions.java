@@ -59,8 +59,9 @@ public enum GuardFunctions {
             Pattern.compile("(?m)^(DROP|CREATE) (PROCEDURE|FUNCTION) (IF EXISTS )?");
 
     /**
-     * The functions keep the search path of their creation. If its "$user" has led to the installer's schema, it would
-     * lead other roles elsewhere. Otherwise it stays, so that a role with its own tables finds them as its guards do.
+     * Pins the search path if its "$user" entry has resolved to the installer's schema. The functions keep the search
+     * path that they were created with, and for other roles "$user" would resolve to another schema. Otherwise the path
+     * is unchanged, so that a role with its own tables finds them as its guards do.
      */
     private static final String KEEP_OWN_SCHEMA = """
             IF current_user = ANY (current_schemas(false)) THEN
@@ -98,7 +99,7 @@ public enum GuardFunctions {
      * call the routines by that schema, as in {@code ops.mandate_fence(…)}.
      *
      * @param schema an existing schema, or a database on MySQL, as in {@link JdbcGuardBuilder#schema}
-     * @throws IllegalArgumentException if that is no name of a schema
+     * @throws IllegalArgumentException if the name of the schema is invalid
      * @throws GuardException if the database refuses, or is not PostgreSQL, MySQL or MariaDB
      */
     public static void install(DataSource dataSource, String schema) {
@@ -118,7 +119,7 @@ public enum GuardFunctions {
     /**
      * Purges as {@link #purge(DataSource)} does, but in the tables of the given schema.
      *
-     * @throws IllegalArgumentException if that is no name of a schema
+     * @throws IllegalArgumentException if the name of the schema is invalid
      * @throws GuardException if the database refuses
      */
     public static void purge(DataSource dataSource, String schema) {
@@ -136,7 +137,7 @@ public enum GuardFunctions {
     /**
      * Returns a script that does what {@link #install(DataSource, String)} does.
      *
-     * @throws IllegalArgumentException if that is no name of a schema
+     * @throws IllegalArgumentException if the name of the schema is invalid
      */
     public String script(String schema) {
         return scriptFor(SqlName.parse("schema", schema));
@@ -150,7 +151,7 @@ public enum GuardFunctions {
     /**
      * Returns the statements of {@link #script(String)} as a Liquibase changelog in formatted SQL.
      *
-     * @throws IllegalArgumentException if that is no name of a schema
+     * @throws IllegalArgumentException if the name of the schema is invalid
      */
     public String liquibaseChangelog(String schema) {
         return changelogFor(SqlName.parse("schema", schema));
@@ -175,7 +176,7 @@ public enum GuardFunctions {
 
     private static void purgeBy(JdbcGuardBuilder guard) {
         try {
-            // A purge covers all resources, whichever one its guard has.
+            // The name does not matter, because a purge covers all resources.
             guard.resource("any").build().purge();
         } catch (SQLException failure) {
             throw new GuardException("the expired fences were not all deleted: " + failure.getMessage(), failure);
@@ -193,7 +194,10 @@ public enum GuardFunctions {
                         : "splitStatements:false\n" + postgresBlock(schema));
     }
 
-    /** One statement, so that a refusal stops all of it and the search path is restored, however it is run. */
+    /**
+     * Returns the installation as a single statement, so that a refusal stops all of it and the search path is
+     * restored, whichever tool runs it.
+     */
     private String postgresBlock(@Nullable SqlName schema) {
         return "DO $mandate$\nDECLARE\n  home regnamespace;\n  path_before text := current_setting('search_path');\n"
                 + "BEGIN\nPERFORM pg_advisory_xact_lock(" + INSTALLATION_LOCK + ");\n"
@@ -215,7 +219,10 @@ public enum GuardFunctions {
         return String.join(DELIMITER, all) + DELIMITER;
     }
 
-    /** A procedure finds tables and other procedures in its own database. USE would outlast a migration. */
+    /**
+     * Returns the statements, with each routine's name qualified by the schema. That suffices, because a procedure
+     * finds tables and other procedures in its own database. A USE statement would stay in effect after the migration.
+     */
     private List<String> procedures(@Nullable SqlName schema) {
         String qualified = "$0" + Matcher.quoteReplacement(prefix(schema));
         return statements().stream()
@@ -238,7 +245,7 @@ public enum GuardFunctions {
                 ? "CockroachDB"
                 : connection.getMetaData().getDatabaseProductName();
         throw new SQLFeatureNotSupportedException(
-                "they exist for PostgreSQL, MySQL and MariaDB, and this is " + product + "; use JdbcGuard there");
+                "the routines need PostgreSQL, MySQL or MariaDB, and this is " + product + "; use JdbcGuard there");
     }
 
     private void createFunctions(DataSource dataSource, @Nullable SqlName schema) throws SQLException {
@@ -247,7 +254,7 @@ public enum GuardFunctions {
             SecondFence.report(transaction.connection(), PlPgSql.run(transaction.connection(), block));
             transaction.commit();
         }
-        // A guard sees whether its connections come through Pgpool-II, and leaves a note for the functions.
+        // Only a guard can detect Pgpool-II. It records the finding in the fence table, where the functions read it.
         JdbcGuardBuilder guard = JdbcGuard.on(dataSource).resource("any");
         (schema == null ? guard : guard.schema(schema.toString())).build().createTables();
     }
@@ -261,7 +268,8 @@ public enum GuardFunctions {
             Connection connection = transaction.connection();
             execute(connection, List.of("DO GET_LOCK('mandate_functions', 60)"));
             try {
-                // Procedures are replaced by dropping them, which takes their grants and fails the calls meanwhile.
+                // Replace only outdated procedures: dropping a procedure removes its grants, and calls fail until it
+                // exists again.
                 if (!areCurrent(connection, schema)) {
                     execute(connection, procedures(schema));
                 }

@@ -78,7 +78,10 @@ import org.jspecify.annotations.Nullable;
  * connection.
  */
 public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connection> {
-    /** With the pauses between them about a second, in which a conflict with each of as many other writers can pass. */
+    /**
+     * The limit of attempts of a write. With their pauses they take about a second, and allow for one conflict with
+     * each of about as many other writers.
+     */
     static final int TRIES_MAX = 10;
 
     private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(4), Duration.ofMillis(250));
@@ -207,8 +210,8 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
 
     /**
      * Asks the database which transactions have committed, and keeps the answer for each {@link ReadTime} that follows.
-     * Without it, a write of another process counts as later than a read until a fence of this process has seen it.
-     * This method is for integrations.
+     * Without this call, a write of another process is assumed to be later than a read, until this process has seen the
+     * write while passing the fence. This method is for integrations.
      *
      * @return false if the database cannot tell, so that further calls are useless. Only PostgreSQL can
      * @since 0.1
@@ -244,7 +247,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
         return options.resource();
     }
 
-    /** Deletes the expired fences of all resources now. Writes start that by themselves, in the background. */
+    /** Deletes the expired fences of all resources now. Writes also start such a purge, in the background. */
     void purge() throws SQLException {
         resource.purge();
     }
@@ -252,10 +255,11 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
     private <T extends @Nullable Object> T exclusively(Term term, Attempt.Step<T> step) {
         if (writers.isCurrentThreadWriting()) {
             throw new IllegalStateException("a write to " + options.resource()
-                    + " began within the work of another one, and would wait for it for ever: use the "
+                    + " began within the work of another write, and would wait for that write for ever: use the "
                     + "connection that the work was given");
         }
-        // A successor must reach the database to end a predecessor that hangs in this process.
+        // With eviction, each token has its own queue, because a successor must reach the database to end the
+        // transaction of a predecessor that hangs in this process.
         long queue = resource.evicts() ? term.token() : 0;
         try {
             if (!writers.enter(queue, options.lockTimeout())) {
@@ -289,7 +293,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
                 if (tries == TRIES_MAX) {
                     throw nothingWritten(
                             "given up after " + TRIES_MAX
-                                    + " tries, each of which lost against another transaction; write less at once,"
+                                    + " tries, each of which conflicted with another transaction; write less at once,"
                                     + " and do not share rows with writers outside of the guard",
                             failure);
                 }
@@ -299,9 +303,10 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
     }
 
     /**
-     * Finds out whether a successor has ended the session of a transaction that has failed before its commit. The
-     * holder must learn that, or it would take the failure for one of its work and not campaign again. The guard does
-     * this itself for its own transactions. It takes a new connection, and returns if the term may still write.
+     * Finds out whether a transaction failed before its commit because a successor ended its session. The former leader
+     * must learn that, or it would mistake the failure for a failure of its work, and would not campaign again. The
+     * guard makes this check itself for its own transactions. This method borrows a new connection, and returns
+     * normally if the term may still write.
      *
      * @param failure is added to the thrown exception as suppressed
      * @throws io.mandate.election.guard.StaleTokenException if a later leader has written
@@ -331,7 +336,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
         }
     }
 
-    /** Random, so that two writers that met once do not meet again each time. */
+    /** Sleeps for a random time, so that two writers that have conflicted once do not conflict on every retry. */
     private void pause(Term term, int tries) {
         try {
             Thread.sleep(

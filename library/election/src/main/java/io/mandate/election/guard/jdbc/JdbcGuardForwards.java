@@ -64,7 +64,7 @@ abstract class JdbcGuardForwards implements Guard<Connection> {
             throw new IllegalStateException(failure.getMessage(), failure);
         }
         if (failure instanceof OutcomeUnknownException) {
-            // Never the cause itself, which a caller would take for a rollback.
+            // Do not return the cause itself, because a caller would mistake it for a rollback.
             return new SQLException(failure.getMessage(), OUTCOME_UNKNOWN, failure);
         }
         if (failure.getCause() instanceof SQLException cause) {

@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is immutable and thread-safe.
  */
 public final class JdbcRow {
-    /** The most that a table of PostgreSQL can have. */
+    /** The maximum number of columns in a PostgreSQL table. */
     private static final int COLUMNS_MAX = 1_600;
 
     private final TableNames table;
@@ -204,7 +204,7 @@ public final class JdbcRow {
                     || (rows < 0 && failure instanceof SQLException answer && SqlFailures.provesNoEffect(answer))) {
                 throw failure;
             }
-            // With a count of rows, only closing the statement has failed, and the outcome is known.
+            // If the row count was returned, only closing the statement has failed, and the outcome is known.
             if (rows < 0) {
                 throw new OutcomeUnknownException(
                         toString(),
@@ -219,14 +219,14 @@ public final class JdbcRow {
     /**
      * The statements of an update.
      *
-     * @param select the token of the row, and its writer if it keeps one
+     * @param select the query for the row's token, and for its writer if the row has a writer column
      */
     private record Update(String sql, List<@Nullable Object> parameters, String select) {}
 
     private Map<SqlName, @Nullable Object> checked(Map<String, ? extends @Nullable Object> values) {
         if (values.isEmpty() || values.size() > COLUMNS_MAX) {
             throw new IllegalArgumentException("an update of " + values.size() + " columns of " + table
-                    + " is not one of 1 to " + COLUMNS_MAX + ": name the columns to be written");
+                    + " is outside the range of 1 to " + COLUMNS_MAX + " columns: name the columns to be written");
         }
         Map<SqlName, @Nullable Object> named = new LinkedHashMap<>();
         values.forEach((column, value) -> named.put(SqlName.parse("column", column), value));
@@ -249,7 +249,7 @@ public final class JdbcRow {
         TableNames.Resolved resolved = table.resolve(connection, columns);
         String tokenColumn = resolved.column(token);
         String versionColumn = resolved.column(version);
-        // The same text for the same columns, so that drivers reuse the prepared statement.
+        // Sort the columns, so that the same columns give the same SQL and drivers reuse the prepared statement.
         SortedMap<String, @Nullable Object> written =
                 new TreeMap<>(resolved.distinguishesCase() ? Comparator.naturalOrder() : String.CASE_INSENSITIVE_ORDER);
         written.put(tokenColumn, null);
@@ -285,7 +285,7 @@ public final class JdbcRow {
                 "SELECT " + fence + " FROM " + resolved.sql() + " WHERE " + condition);
     }
 
-    /** {@link Fence#admit} as a condition, for a row that keeps no election. */
+    /** Returns the rule of {@link Fence#admit} as an SQL condition, for a row that does not store its election. */
     private static Sql admits(Term term, String tokenColumn, @Nullable String writerColumn, long seen) {
         TermOrigin origin = TermAccess.stateOf(term).origin();
         if (writerColumn == null || origin.writer() == Fence.WRITER_NOT_KEPT) {
@@ -313,7 +313,7 @@ public final class JdbcRow {
         written.put(column, value);
     }
 
-    /** After an update of no row: false if there is no such row. */
+    /** Finds out why an update has matched no row. Returns false if the row does not exist, and throws otherwise. */
     private boolean isThere(Connection connection, Term term, String select, String place, long seen)
             throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(select)) {
@@ -325,7 +325,7 @@ public final class JdbcRow {
                 long largest = row.getLong(1);
                 if (row.wasNull()) {
                     throw new IllegalStateException("column " + token + " of " + this
-                            + " is null, which compares with nothing: make it NOT NULL DEFAULT 0");
+                            + " is null, so no token can be compared with it: make the column NOT NULL DEFAULT 0");
                 }
                 long last = largest == term.token() ? seen : Fence.WRITER_NOT_KEPT;
                 if (writer != null) {

@@ -21,7 +21,7 @@ public final class ReadTime {
         return new ReadTime(ReadPoint.now());
     }
 
-    /** Returns the time for data of any age, such as that from a cache or a replica. */
+    /** Returns the read time for data of unknown age, such as data from a cache or a replica. */
     public static ReadTime unknown() {
         return new ReadTime(ReadPoint.UNKNOWN);
     }
@@ -31,7 +31,7 @@ public final class ReadTime {
         return new ReadTime(point.withinTransaction());
     }
 
-    /** Returns the time for the data of both. */
+    /** Returns a read time that covers the reads of both this time and the other time. */
     public ReadTime earliest(ReadTime other) {
         return new ReadTime(point.earliest(other.point));
     }

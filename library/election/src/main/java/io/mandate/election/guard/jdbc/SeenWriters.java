@@ -9,7 +9,7 @@ import java.util.Objects;
  * A partial substitute, known only to this process and limited in size, for the writer column of a {@link JdbcRow}
  * whose table has none. Two stores can issue the same fencing token, and such a row cannot tell their terms apart. So
  * when a row refuses a write, this class remembers the larger token that it found there. A term that later gets the
- * same token cannot have written it, and is refused too. Thread-safe.
+ * same token cannot have written the row, and is refused too. Thread-safe.
  */
 final class SeenWriters {
     private static final int ENTRIES_MAX = 16_384;
@@ -24,7 +24,10 @@ final class SeenWriters {
 
     private SeenWriters() {}
 
-    /** Notes a term before its update, and returns who is known to have written its token into the row. */
+    /**
+     * Notes a term before its update, and returns the writer that is known to have stored the same token in the row, or
+     * {@code WRITER_NOT_KEPT} if this process has not found that token there.
+     */
     static synchronized long beforeUpdate(String row, Term term) {
         TERMS.put(new Token(term.election(), term.token()), Fence.of(term).writer());
         return Objects.requireNonNullElse(ROWS.get(new Token(row, term.token())), Fence.WRITER_NOT_KEPT);
@@ -36,7 +39,10 @@ final class SeenWriters {
         ROWS.computeIfAbsent(new Token(row, token), first -> writer == null ? Fence.WRITER_UNKNOWN : writer);
     }
 
-    /** The row had a smaller token after all, as it has after a restore, and is this term's now. */
+    /**
+     * Forgets the writer of the term's token. Called when the row had a smaller token after all, as after a restore,
+     * and now belongs to this term.
+     */
     static synchronized void forget(String row, Term term) {
         ROWS.remove(new Token(row, term.token()));
     }

@@ -23,7 +23,10 @@ final class Writers {
         return queues.values().stream().anyMatch(queue -> queue.lock.isHeldByCurrentThread());
     }
 
-    /** Waits for the writers that came to this queue before. Unless it returns false, {@link #leave} must follow. */
+    /**
+     * Waits for the earlier writers in this queue, and returns false on a timeout. After true, the caller must call
+     * {@link #leave}.
+     */
     boolean enter(long queue, Duration timeout) throws InterruptedException {
         ReentrantLock lock = join(queue);
         boolean entered = false;

@@ -89,7 +89,7 @@ record FenceRecord(Fence fence, long version, List<Writer> writers) {
         for (String writer : lines[3].split(" ", -1)) {
             int at = writer.indexOf('@');
             if (at < 1) {
-                throw new IllegalArgumentException("its fourth line is no list of writers");
+                throw new IllegalArgumentException("its fourth line is not a list of writers");
             }
             writers.add(new Writer(writer.substring(0, at), Long.parseLong(writer.substring(at + 1))));
         }

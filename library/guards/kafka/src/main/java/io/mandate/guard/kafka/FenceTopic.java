@@ -171,7 +171,7 @@ final class FenceTopic {
         }
         admin.describeTopics(List.of(TRANSACTION_LOG)).allTopicNames().thenApply(topics -> {
             if (topics.values().stream().anyMatch(log -> replicasOf(log) < COPIES_MIN)) {
-                warn(TRANSACTION_LOG, "the topic has one replica, so the loss of one disk can tear transactions");
+                warn(TRANSACTION_LOG, "the topic has one replica, so losing one disk can half-commit transactions");
             }
             return topics;
         });

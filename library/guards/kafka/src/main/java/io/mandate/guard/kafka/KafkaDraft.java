@@ -58,7 +58,7 @@ public final class KafkaDraft<K, V> {
         requireLent();
         String topic = record.topic();
         if (topic.equals(fenceTopic.name())) {
-            throw new IllegalArgumentException("the topic " + topic + " holds the fences: send records to another one");
+            throw new IllegalArgumentException("the topic " + topic + " holds the fences: choose a different topic");
         }
         // Serializers may add headers, and must find none of theirs if the work runs again with the same record.
         Headers headers = new ProducerRecord<>(

@@ -88,7 +88,7 @@ final class KafkaFailure extends Exception {
             return "use one guard for each resource, and raise transaction.timeout.ms if a write takes longer";
         }
         return isTransient()
-                ? "check that the brokers answer and the topics exist; createTopic() creates the one for fences"
+                ? "check that the brokers answer and the topics exist; createTopic() creates the topic for fences"
                 : "correct the record or the producer's setting";
     }
 

@@ -185,7 +185,7 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
             WriteQueue queue = Objects.requireNonNull(current.get());
             if (queue.lock.isHeldByCurrentThread()) {
                 throw new IllegalStateException("a write to " + resource
-                        + " began within the work of another one: make all changes by its draft, or write after it");
+                        + " began within the work of another write: use that write's draft, or write after the work");
             }
             if (queue.token < term.token()) {
                 Retries.until(deadline, resource, () -> {

@@ -76,7 +76,7 @@ final class ResourceState {
         if (unreadable != null) {
             throw new GuardException(
                     "the fence of " + resource + " in topic " + topic.name() + " cannot be read: "
-                            + unreadable.getMessage() + "; upgrade this library if a later one wrote it, and let"
+                            + unreadable.getMessage() + "; upgrade this library if a later release wrote it, and let"
                             + " nothing but guards write to this topic",
                     unreadable);
         }

@@ -140,7 +140,7 @@ final class TopicIndex {
     private void decodeEntry(String line) {
         String[] fields = line.split("\t", -1);
         if (fields.length != 3) {
-            throw new IllegalArgumentException("a line has not three fields");
+            throw new IllegalArgumentException("a line does not have three fields");
         }
         Entry entry = new Entry();
         entry.fence = Long.parseLong(fields[1]);

@@ -28,15 +28,15 @@ public record Claim(
         boolean takes) {
     /** What the update does if the row already has a {@link Mark} of the same term. */
     public enum Marking {
-        /** Keeps it, and sets none. */
+        /** Keeps the existing mark, and sets no new mark. */
         NONE,
-        /** Replaces it: an earlier transaction has left it. */
+        /** Replaces the existing mark, which an earlier transaction has left behind. */
         FIRST,
-        /** Replaces it, and puts it back afterwards: it may be that of an enclosing write. */
+        /** Replaces the existing mark and restores it afterwards, because it may belong to an enclosing write. */
         NESTED
     }
 
-    /** Returns the claim to a row that is the term's already. */
+    /** Returns a claim which assumes that the row already belongs to the term. */
     public static Claim of(Term term, Marking marking, boolean mayHaveSnapshot, boolean readsRow) {
         Mark mark = new Mark(FenceVersion.next(Fence.of(term).writer(), false));
         FenceVersion version = marking == Marking.NONE ? mark.outer : mark.own;
@@ -48,7 +48,7 @@ public record Claim(
         return new Claim(term, Marking.FIRST, mayHaveSnapshot, readsRow, mark, version, found, takes);
     }
 
-    /** An SQL condition: the row is the term's, and can be written without being read. */
+    /** An SQL condition: the row belongs to the term, and can be written without being read. */
     public Sql isRenewable(Dialect dialect) {
         return Sql.of("election = ? AND token = ? AND ", term.election(), term.token())
                 .plus(version.hasSameWriter(dialect, marking != Marking.NESTED));
@@ -77,7 +77,7 @@ public record Claim(
         return new Claim(term, marking, mayHaveSnapshot, readsRow, inner, nested, row, false);
     }
 
-    /** Whether no term has had the row. */
+    /** Whether the term is the first to own the row. */
     public boolean creates() {
         return takes && (found == null || found.token() == 0);
     }

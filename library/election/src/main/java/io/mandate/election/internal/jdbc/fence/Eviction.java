@@ -33,11 +33,17 @@ public final class Eviction {
 
     private static final Logger LOG = GuardLog.of("Eviction");
 
-    /** Begins the advice where no session is ended; the setting that limits a frozen transaction follows. */
+    /**
+     * The start of the remedy that is logged when stale sessions cannot be ended. The caller appends the setting that
+     * limits how long a frozen transaction lasts.
+     */
     public static final String WAITING_REMEDY = "a frozen leader blocks its successor; to accept that, set"
             + " endStaleTransactions(false), and limit the wait by ";
 
-    /** The warnings that were given, by database and remedy. A process may have a guard for each key of a lock. */
+    /**
+     * The warnings that were logged, by database and remedy. The map is static because a process may have a guard for
+     * each key of a lock.
+     */
     private static final Recent<String, AtomicBoolean> WARNED = new Recent<>(256);
 
     private Eviction() {}
@@ -81,7 +87,7 @@ public final class Eviction {
                 LogText.escaped(SqlFailures.summary(failure)));
     }
 
-    /** Says once why the successor has to wait. */
+    /** Logs why the successor has to wait, once for each database and remedy. */
     public static void warnOnce(FenceTable table, String cause, String remedy) throws SQLException {
         warnOnce(String.valueOf(table.connection().getMetaData().getURL()), table.resource(), cause, remedy);
     }

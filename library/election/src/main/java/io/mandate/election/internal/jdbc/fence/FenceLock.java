@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 public interface FenceLock {
     /**
-     * Tries once. One statement suffices if the row is the term's already. Otherwise the row is read and judged, and
-     * replaced if it is still the row that was judged.
+     * Makes one attempt to lock the row. One statement suffices if the row already belongs to the term. Otherwise the
+     * row is read and checked against the term, and replaced if it has not changed in a way that affects the check.
      *
      * @return what was written; null if another transaction has changed the row in between
      */
@@ -25,14 +25,14 @@ public interface FenceLock {
     boolean evicts();
 
     /**
-     * Whether the transaction may have a snapshot already, which the database would keep past the lock. Most databases
-     * fail the write of a row that has changed since the snapshot.
+     * Whether the transaction may already have a snapshot that the database would keep using after the row is locked.
+     * The default is false, because most databases fail a write to a row that has changed since the snapshot.
      */
     default boolean mayHaveSnapshot(Connection connection) throws SQLException {
         return false;
     }
 
-    /** Called on a connection of the guard's own, while no transaction is under way on it. */
+    /** Called before a transaction that the guard manages, while no transaction is open on the connection. */
     default void beforeTransaction(FenceTable table, Term term) throws SQLException {}
 
     /** Runs {@link FenceTable#unmarking}, and returns whether the row had the mark. */

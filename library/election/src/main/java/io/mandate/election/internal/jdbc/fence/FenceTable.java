@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * #4015). The row stays locked until the transaction ends, so that no other term can come between the comparison and
  * the work's writes.
  *
- * @param name of the table, as it stands in a statement
+ * @param name of the table, as written in SQL
  * @param timeout how long a statement waits for a lock
  */
 public record FenceTable(Connection connection, Dialect dialect, String name, String resource, Duration timeout) {
@@ -62,8 +62,9 @@ public record FenceTable(Connection connection, Dialect dialect, String name, St
     }
 
     /**
-     * An SQL condition: the row admits a term as the one that was read did. Further writes of a smaller token do not
-     * change the verdict, and must not starve its successor.
+     * An SQL condition: the row still admits the term, as it did when it was read. Unless the claim needs the exact
+     * row, further writes with the same smaller token are ignored, because they do not change the decision and must not
+     * starve the successor.
      */
     public static Sql admitsAs(FenceRow found, Claim claim) {
         Sql sameTerm = Sql.of("election = ? AND token = ?", found.election(), found.token());
@@ -89,8 +90,8 @@ public record FenceTable(Connection connection, Dialect dialect, String name, St
     }
 
     /**
-     * Returns the UPDATE that takes a mark out, and finds no row if the mark is gone. It reads no snapshot, and holds
-     * the row even if the mark was committed.
+     * Returns the UPDATE that removes a mark, and matches no row if the mark is gone. Unlike a SELECT, an UPDATE does
+     * not read from a snapshot, and locks the row even if the mark was committed.
      */
     public Sql unmarking(Term term, Mark mark) {
         return Sql.of("UPDATE " + name + " SET version = ?", mark.outer.bits())
@@ -99,7 +100,7 @@ public record FenceTable(Connection connection, Dialect dialect, String name, St
                 .plus(mark.own.isAtAnyDepth());
     }
 
-    /** Returns the INSERT of the row. If that exists, PostgreSQL writes nothing, and other databases fail. */
+    /** Returns the INSERT of the row. If the row exists, PostgreSQL writes nothing, and other databases fail. */
     public Sql inserting(Fence fence, FenceVersion version) {
         return Sql.of("INSERT INTO " + name + " (" + dialect.resource() + ", election, token, version)")
                 .plus(" VALUES (?, ?, ?, ?)", resource, fence.election(), fence.token(), version.bits())
@@ -124,8 +125,9 @@ public record FenceTable(Connection connection, Dialect dialect, String name, St
     }
 
     /**
-     * Returns false if another transaction has made the row, as that of another job of the term may. A caller's own
-     * transaction would not be run again, so it goes on where the database allows that.
+     * Inserts the row. Returns false if another transaction, such as another job of the same term, has inserted it
+     * first. A transaction that the caller manages would not be retried, so it continues where the database allows
+     * that.
      */
     private boolean insert(Claim claim) throws SQLException {
         try {

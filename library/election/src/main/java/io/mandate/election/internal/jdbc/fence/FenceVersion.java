@@ -21,8 +21,8 @@ import java.util.concurrent.atomic.AtomicLong;
  *  0..3   depth
  * </pre>
  *
- * <p>Releases up to 0.0.3 add 1, or multiples of 2^20, and may clear the bits below. What they leave has no writer, or
- * one that no term has.
+ * <p>Releases up to 0.0.3 add 1, or multiples of 2^20, and may clear the bits below. A value that they have written
+ * decodes to no writer, or to a writer that belongs to no term.
  *
  * <p>Every write changes the version. With {@code useAffectedRows}, MySQL does not count a row that stays as it is. H2
  * detects an old snapshot by comparing values, and would hide the operations that were recorded since.
@@ -42,7 +42,10 @@ public record FenceVersion(long writer, boolean isMarked, long stamp, long depth
     private static final long MARKED = 1 << 19;
     private static final long DEPTHS = 1 << 4;
 
-    /** Writers of one term are in one process, so that a counter tells their transactions apart. */
+    /**
+     * The source of stamps. All writers of a term are in one process, so a process-wide counter tells their
+     * transactions apart.
+     */
     private static final AtomicLong STAMPS = new AtomicLong();
 
     /** Returns a version with the next stamp. */
@@ -88,7 +91,10 @@ public record FenceVersion(long writer, boolean isMarked, long stamp, long depth
         return "FLOOR(MOD(version, " + MARKED + ") / " + DEPTHS + ")";
     }
 
-    /** An SQL expression for this version, or for {@link #deeper} of the row's own if that is marked. */
+    /**
+     * An SQL expression for this version or, if the row's current version is marked, for {@link #deeper} of the current
+     * version.
+     */
     Sql orDeeper(Dialect dialect) {
         return Sql.of("CASE WHEN version >= ? THEN version - " + dialect.remainder("version", DEPTHS), base() + MARKED)
                 .plus(" + " + dialect.remainder("(version + 1)", DEPTHS) + " ELSE ? END", bits());

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class GuardSchema {
     private final @Nullable SqlName name;
 
-    /** As it stands in a statement, with the dot. It stays for the guard's life, so that its fence is one table. */
+    /** The quoted schema and a dot. It is resolved only once, so that the guard always uses the same fence table. */
     private volatile @Nullable String prefix;
 
-    /** Takes the name of the schema, or null for that of the connection. */
+    /** Takes the name of the schema, or null for the connection's schema. */
     public GuardSchema(@Nullable SqlName name) {
         this.name = name;
         this.prefix = name == null ? "" : null;

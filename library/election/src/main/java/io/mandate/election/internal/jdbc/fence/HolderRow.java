@@ -11,8 +11,8 @@ import java.util.HexFormat;
  * resource's fence row. A new leader reads it to find the session of a frozen former leader.
  *
  * <p>Its name begins with a space, which no resource name does, so it is locked before the fence row. One statement
- * locks both rows and fills in this one, even if the term is then refused, because InnoDB keeps the lock in that case
- * too.
+ * locks both rows and fills in the holder row, even if the term is then refused, because InnoDB keeps the lock in that
+ * case too.
  *
  * <pre>
  * version:   48..61 the term's counter   16..47 the connection   0..15 counts writes
@@ -27,7 +27,7 @@ public record HolderRow(String election, long token, long version) {
         return " holder " + HexFormat.of().formatHex(Eviction.hash(resource), 0, 16);
     }
 
-    /** An SQL expression for the version that follows another one, when this connection locks the row. */
+    /** An SQL expression for the version that replaces {@code before} when this connection locks the row. */
     public static Sql versionAfter(String before, Term term) {
         return Sql.of(
                 "? + MOD(CONNECTION_ID(), " + CONNECTIONS + ") * " + WRITES + " + MOD(" + before + " + 1, " + WRITES

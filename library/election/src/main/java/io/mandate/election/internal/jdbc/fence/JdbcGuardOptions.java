@@ -24,7 +24,7 @@ public record JdbcGuardOptions(
         Duration retentionAge,
         int retentionCount,
         boolean acceptsOldSnapshots) {
-    /** Longer than a write should take, shorter than what a caller takes for a hang. */
+    /** The default is longer than a write should take, but short enough that a caller does not suspect a hang. */
     public static final Duration LOCK_TIMEOUT_DEFAULT = Duration.ofSeconds(10);
 
     public static final Duration LOCK_TIMEOUT_MAX = Duration.ofHours(1);
@@ -50,12 +50,12 @@ public record JdbcGuardOptions(
                         || idleTransactionTimeout.compareTo(IDLE_TIMEOUT_MAX) > 0)) {
             throw new IllegalArgumentException("an idle transaction timeout of " + idleTransactionTimeout
                     + " is not between " + IDLE_TIMEOUT_MIN + " and " + IDLE_TIMEOUT_MAX
-                    + ": say how long the work may compute between two statements");
+                    + ": set it above the longest time that the work computes between two statements");
         }
         GuardRules.requireRetentionAge(retentionAge, RETENTION_AGE_MAX);
         if (retentionCount < 1 || retentionCount > RETENTION_COUNT_MAX) {
             throw new IllegalArgumentException("a retention of " + retentionCount + " operations is not between 1 and "
-                    + RETENTION_COUNT_MAX + ": say how many later operations may come before a retry");
+                    + RETENTION_COUNT_MAX + ": set it to the most operations that can come before a retry");
         }
     }
 

@@ -5,9 +5,9 @@ package io.mandate.election.internal.jdbc.fence;
  * the one whose fencing token was checked.
  *
  * <p>A database may roll a transaction back and run the next statement in a new one, as MySQL does after a deadlock. So
- * a transaction puts a mark into the row's version, and takes it out before it commits. If the mark is gone, so are the
- * lock and the changes until then. Counting versions would not do: another writer of the same term, who waited for the
- * row, reaches the same count.
+ * a transaction puts a mark into the row's version, and takes it out before it commits. If the mark is gone, the row
+ * lock and the earlier changes are gone too. Counting versions would not do: another writer of the same term, who
+ * waited for the row, reaches the same count.
  */
 public final class Mark {
     /** The version while the transaction holds the row. */

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
  * kept open for it.
  *
  * @param server the time at which the server started, because another server or a restored one has other transactions
- * @param next the first id that had not finished, with all later ones
- * @param running the earlier ids that had not finished. Those of subtransactions are not listed
+ * @param next the transaction id from which on no transaction had finished
+ * @param running the earlier ids that had not finished. The ids of subtransactions are not listed
  */
 public record PostgresSnapshot(String server, long next, List<Long> running) {
     /** The SQL expressions for the arguments of {@link #of}. */
@@ -24,7 +24,8 @@ public record PostgresSnapshot(String server, long next, List<Long> running) {
 
     /**
      * Returns true only if the writer of a row had committed at this moment. The writer may be a subtransaction of any
-     * transaction with a smaller id. One that still runs is ruled out, because the row is visible.
+     * transaction with a smaller id. A transaction that still runs in the later snapshot cannot be the writer, because
+     * the row is visible there.
      *
      * @param xmin the low 32 bits of the writer's id
      * @param later the snapshot in which the row was read

@@ -11,13 +11,19 @@ import org.jspecify.annotations.Nullable;
  * whether a guarded write has committed since. Immutable.
  */
 public final class ReadPoint {
-    /** If there are more, all are forgotten, and those in use are seen again. */
+    /**
+     * The limit of remembered tables. At the limit all snapshots are dropped, and tables that are still in use are
+     * added again.
+     */
     private static final int TABLES_MAX = 64;
 
-    /** The latest snapshot for each table of fences. The map is replaced, so that a point can keep it. */
+    /**
+     * The latest snapshot for each fence table. The map is copied on write, so that a read point can keep a reference
+     * to it.
+     */
     private static volatile Map<String, PostgresSnapshot> latest = Map.of();
 
-    /** For reads of any age. */
+    /** The point for reads of unknown age. */
     public static final ReadPoint UNKNOWN = new ReadPoint(Ticks.NEVER, 0, 0, Map.of(), false);
 
     public final long tick;
@@ -50,7 +56,7 @@ public final class ReadPoint {
         return new ReadPoint(tick, wallMillis, nanos, snapshots, true);
     }
 
-    /** Returns a point that precedes the reads of both. */
+    /** Returns a point that precedes the reads of both points. */
     public ReadPoint earliest(ReadPoint other) {
         ReadPoint first = tick <= other.tick ? this : other;
         boolean areWithin = isWithinTransaction && other.isWithinTransaction;
@@ -68,7 +74,10 @@ public final class ReadPoint {
         return snapshots.get(table);
     }
 
-    /** Both clocks must agree, because the monotonic one can stand still with its machine. */
+    /**
+     * Whether this point is younger than the age by both the monotonic clock and the wall clock. The monotonic clock
+     * alone can stop while the machine is suspended.
+     */
     public boolean isYoungerThan(Duration age) {
         return System.nanoTime() - nanos < age.toNanos() && System.currentTimeMillis() - wallMillis < age.toMillis();
     }

@@ -4,7 +4,7 @@ package io.mandate.election.internal.jdbc.fence;
  * The mark that a database session carries while a guarded job uses it. {@code SessionFence} explains its purpose.
  *
  * @param key identifies the mark in its database: an advisory lock's number, a named lock's name, or a row's id
- * @param table the table of the fence with its schema, as it stands in a statement
+ * @param table the schema-qualified name of the fence table, as written in SQL
  * @param version the bits of the fence's {@link FenceVersion} that has admitted the session
  * @param schema the session's current schema when it was marked; empty if it had none
  */

@@ -17,13 +17,16 @@ public interface SessionMarks {
     record Removal(boolean wasMarked, String schema) {}
 
     /**
-     * Marks the session if the fence's row meets a condition, and still does once the mark can be seen. Otherwise
-     * returns null, and leaves no mark.
+     * Marks the session if the fence row meets the condition, and still meets it once other sessions can see the mark.
+     * Otherwise returns null, and leaves no mark.
      */
     @Nullable
     SessionMark markIf(FenceTable table, Sql condition) throws SQLException;
 
-    /** As {@link #markIf}, within an open transaction, which it leaves as it is. Also null if that is not possible. */
+    /**
+     * As {@link #markIf}, but within an open transaction, which stays unchanged. Also returns null if the session
+     * cannot be marked within its transaction.
+     */
     default @Nullable SessionMark markInTransactionIf(FenceTable table, Sql condition) throws SQLException {
         return null;
     }
@@ -39,7 +42,10 @@ public interface SessionMarks {
         return true;
     }
 
-    /** Sets the session's isolation level where single statements can fail by it, and returns the level before. */
+    /**
+     * Sets the session's isolation level on databases where the level can make single statements fail, and returns the
+     * previous level.
+     */
     default String replaceIsolation(Connection connection, String level) throws SQLException {
         return level;
     }
@@ -47,7 +53,7 @@ public interface SessionMarks {
     /** Returns the ids of the other sessions whose marks have this stamp. */
     List<Long> holders(FenceTable table, long stamp) throws SQLException;
 
-    /** Ends the sessions whose marks have this stamp. Returns the obstacle with its remedy if it may not. */
+    /** Ends the sessions whose marks have this stamp. If they cannot be ended, returns the reason and a remedy. */
     Optional<String> end(FenceTable table, long stamp) throws SQLException;
 
     /** Returns the schema in which the session finds the fence or would create it. A transaction may be open. */

@@ -79,7 +79,7 @@ public record TableDefinitions(Dialect dialect) {
     private String result() {
         return switch (dialect) {
             case SQL_SERVER -> "NVARCHAR(MAX) NOT NULL";
-            // An empty text is NULL there, and a VARCHAR2 ends at 4,000 bytes.
+            // Oracle stores an empty string as NULL, and limits a VARCHAR2 to 4,000 bytes.
             case ORACLE -> "CLOB";
             case DB2 -> "VARCHAR(" + Guard.RESULT_BYTES_MAX + ") NOT NULL";
             case SPANNER -> "STRING(MAX) NOT NULL";

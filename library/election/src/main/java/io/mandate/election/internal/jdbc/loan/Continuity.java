@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Before the first such statement, this class sets a savepoint and, where possible, reads the transaction id. If the
  * savepoint still exists later, or the id is unchanged, nothing was committed. The savepoint is also set before the
- * work's own first one, because releasing or rolling back to that would remove a later savepoint. Thread-safe.
+ * work's own first savepoint, because releasing or rolling back to the work's savepoint would remove a later savepoint.
+ * Thread-safe.
  */
 public final class Continuity {
     private static final String SAVEPOINT = "mandate_guard";
@@ -39,10 +40,10 @@ public final class Continuity {
         }
         dialect = Dialect.exactlyOf(connection);
         if (dialect == Dialect.MYSQL) {
-            // As text: outside of a transaction MariaDB's driver skips the rollback to a savepoint without an error.
+            // Use SQL, because outside of a transaction MariaDB's driver silently skips a rollback to a JDBC savepoint.
             execute("SAVEPOINT " + SAVEPOINT);
         } else if (dialect == Dialect.SQL_SERVER) {
-            // Microsoft's driver skips it too: it sends IF @@TRANCOUNT > 0 ROLLBACK TRAN.
+            // Microsoft's driver skips that rollback too: it sends IF @@TRANCOUNT > 0 ROLLBACK TRAN.
             execute("SAVE TRAN " + SAVEPOINT);
         } else if (connection.getMetaData().supportsSavepoints()) {
             savepoint = connection.setSavepoint();

@@ -21,7 +21,9 @@ public final class HiddenCommits {
         this.continuity = new Continuity(connection);
     }
 
-    /** PostgreSQL needs no proof, because it refuses such a commit itself. */
+    /**
+     * Prepares to detect a commit by this statement. Does nothing on PostgreSQL, which refuses such a commit itself.
+     */
     public void beforeStatement(String sql) throws SQLException {
         SqlText text = SqlText.of(sql);
         boolean isSavepoint = text.name().equals("SAVEPOINT");

@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
  * lent.
  */
 public final class LentObject implements InvocationHandler {
-    /** Of a connection: they end the transaction, or change what the guard's own statements and the pool rely on. */
+    /**
+     * The methods of a connection that the work must not call, because they end the transaction, or change what the
+     * guard's own statements and the pool rely on.
+     */
     private static final Set<String> GUARDS_OWN = Set.of(
             "commit",
             "close",
@@ -54,7 +57,7 @@ public final class LentObject implements InvocationHandler {
             for (Class<?> each = type; each != null; each = each.getSuperclass()) {
                 addInterfaces(each, found);
             }
-            // The user's own, which the driver filled.
+            // An SQLData object is the user's own object, which the driver has only filled, so it is not wrapped.
             return found.contains(SQLData.class) ? new Class<?>[0] : found.toArray(Class<?>[]::new);
         }
     };
@@ -87,7 +90,7 @@ public final class LentObject implements InvocationHandler {
 
     private static void addInterfaces(Class<?> type, Set<Class<?>> found) {
         for (Class<?> each : type.getInterfaces()) {
-            // Enumerations such as JDBCType implement SQLType, and lead nowhere.
+            // Enumerations such as JDBCType implement SQLType, but give no access to the connection.
             if (each.getPackageName().equals("java.sql") && !type.isEnum()) {
                 found.add(each);
             }
@@ -142,7 +145,7 @@ public final class LentObject implements InvocationHandler {
         }
     }
 
-    /** Methods that clean up do nothing; the others fail. */
+    /** Handles a call after the loan has ended: methods that clean up do nothing, and the other methods fail. */
     private @Nullable Object afterEnd(Method method) throws SQLException {
         return switch (method.getName()) {
             case "isClosed" -> true;
@@ -160,7 +163,7 @@ public final class LentObject implements InvocationHandler {
             case "unwrap" -> {
                 if (!isOfType(proxy, arguments)) {
                     throw new SQLException("a guarded write cannot unwrap what it is lent, because the driver's own"
-                            + " objects lead out of the guard: for what only they can do, begin a transaction of your"
+                            + " objects would bypass the guard: if you need those objects, begin a transaction of your"
                             + " own and call enter(term, connection) or fence(term, connection) of the guard");
                 }
                 return proxy;
@@ -202,7 +205,7 @@ public final class LentObject implements InvocationHandler {
             for (Object argument : arguments) {
                 if (argument instanceof Class<?> type && !type.isInstance(shown)) {
                     throw new SQLException("a guarded write cannot get a " + type.getName()
-                            + ", which leads out of the guard: ask for the interface of java.sql that it implements");
+                            + ", which would bypass the guard: ask for the interface of java.sql that it implements");
                 }
             }
         }
@@ -238,7 +241,7 @@ public final class LentObject implements InvocationHandler {
             Object element = shown(proxy, array[i]);
             if (element != array[i]) {
                 if (shown == array) {
-                    // An array of a driver's class could not hold it.
+                    // Copy to an Object[], because an array of a driver's class cannot hold a proxy.
                     shown = Arrays.copyOf(array, array.length, Object[].class);
                 }
                 shown[i] = element;

@@ -15,7 +15,7 @@ import java.util.concurrent.locks.Lock;
 final class LentStreams {
     private LentStreams() {}
 
-    /** The stream, for as long as the loan lasts; anything else as it is. */
+    /** Wraps a stream, reader or writer so that it works only during the loan. Returns any other object unchanged. */
     static Object shown(Loan loan, Object result) {
         if (result instanceof InputStream input) {
             return new Input(loan, input);

@@ -22,7 +22,8 @@ public final class Loan {
     private final Continuity continuity;
 
     /**
-     * Shared by calls, so that the end waits for those of other threads, which would otherwise come after the commit.
+     * Each call holds the read lock, so that {@link #end} waits for the calls of other threads, which could otherwise
+     * run after the commit.
      */
     private final ReentrantReadWriteLock calls = new ReentrantReadWriteLock();
 
@@ -35,7 +36,7 @@ public final class Loan {
         this.connection = (Connection) LentObject.of(this, real, null);
     }
 
-    /** For the work. */
+    /** Returns the restricted connection that the work gets. */
     public Connection connection() {
         return connection;
     }
@@ -78,7 +79,7 @@ public final class Loan {
         }
         if (text.effect() == SqlText.Effect.DEFINES && SqlText.definitionsCommit(real)) {
             throw new SQLException("a guarded write cannot execute " + text.name()
-                    + ": on this database it commits the transaction, and the guard with it; do it "
+                    + ": on this database it commits the transaction, which releases the fence; run it "
                     + "outside of the work");
         }
         if (text.effect() != SqlText.Effect.NONE
@@ -100,7 +101,7 @@ public final class Loan {
         }
     }
 
-    /** What explains best why the transaction was aborted, if it was: the first conflict, or else the last failure. */
+    /** Returns the failure that best explains an aborted transaction: the first conflict, or else the last failure. */
     public synchronized @Nullable SQLException failure() {
         return failure;
     }

@@ -18,10 +18,10 @@ import java.util.stream.Stream;
  */
 public record SqlText(Effect effect, String name) {
     enum Effect {
-        /** None on the transaction. */
+        /** The statement has no effect on the transaction. */
         NONE,
         ENDS_TRANSACTION,
-        /** A definition, which commits on some databases. */
+        /** The statement is DDL, which commits on some databases. */
         DEFINES,
         UNKNOWN
     }
@@ -33,7 +33,10 @@ public record SqlText(Effect effect, String name) {
     private static final Pattern WORD =
             Pattern.compile("(?s)(?:[\\s;(]++|--[^\\n]*+|/\\*.*?\\*/)*+([\\p{L}_][\\p{L}\\w$]*+|.)");
 
-    /** What follows the name of a package, a procedure or a variable, and no keyword of a transaction. */
+    /**
+     * Matches the characters that follow the name of a package, a procedure or a variable, but never follow a
+     * transaction keyword.
+     */
     private static final Pattern AFTER_NAME = Pattern.compile("\\s*+[.(:]");
 
     private static final Set<String> HARMLESS =
@@ -55,15 +58,21 @@ public record SqlText(Effect effect, String name) {
     private static final Pattern QUOTED =
             Pattern.compile("(?s)'[^']*+'|\"[^\"]*+\"|`[^`]*+`|--[^\\n]*+|/\\*(?!M?!).*?\\*/");
 
-    /** There, a backslash escapes a quote, and # begins a comment. */
+    /** As {@link #QUOTED}, for MySQL, where a backslash escapes a quote and # begins a comment. */
     private static final Pattern QUOTED_ON_MYSQL =
             Pattern.compile("(?s)'(?:[^'\\\\]++|\\\\.)*+'|\"(?:[^\"\\\\]++|\\\\.)*+\"|#[^\\n]*+|" + QUOTED);
 
-    /** The first group precedes an executed literal. Two minus signs begin a comment only before white space. */
+    /**
+     * As {@link #QUOTED_ON_MYSQL}, but group 1 matches an EXECUTE IMMEDIATE before a literal. Two minus signs begin a
+     * comment only before white space.
+     */
     private static final Pattern QUOTED_OR_EXECUTED_ON_MYSQL =
             Pattern.compile("(\\bEXECUTE\\s++IMMEDIATE\\s*+(?=['\"]))?(-(?=-\\S)|" + QUOTED_ON_MYSQL + ")");
 
-    /** Also dollar quotes and strings with escapes. Of a comment only the beginning, because comments nest there. */
+    /**
+     * As {@link #QUOTED}, plus PostgreSQL's dollar quotes and strings with escapes. It matches only the start of a
+     * block comment, because PostgreSQL's comments nest.
+     */
     private static final Pattern QUOTED_ON_POSTGRESQL = Pattern.compile("(?s)/\\*|--[^\\n\\r]*+|(?<![\\p{L}\\w$])"
             + "(?:(\\$(?!\\d)[\\p{L}\\w]*+\\$).*?(?:\\1|\\z)|[Ee]'(?:[^'\\\\]++|\\\\.|'')*+'?)|" + QUOTED);
 
@@ -89,14 +98,17 @@ public record SqlText(Effect effect, String name) {
     private static final Pattern ENDING_ON_POSTGRESQL =
             Pattern.compile("(?:" + COMMIT_OR_ROLLBACK + "|END|ABORT|PREPARE TRANSACTION$)\\b(?! PREPARED)");
 
-    /** END may close a block there, and a ROLLBACK with a name may be one to a savepoint. */
+    /**
+     * What ends a transaction on other databases. END and a ROLLBACK with a name are left out, because END may close a
+     * block, and the name may be a savepoint.
+     */
     private static final Pattern ENDING_ELSEWHERE =
             Pattern.compile("COMMIT\\b|ROLLBACK(?: WORK| TRAN| TRANSACTION)?$|SET AUTOCOMMIT[ =]++(?:TRUE|ON|1)$");
 
     /** The body of a routine on PostgreSQL. None of its statements begins with END. */
     private static final Pattern ATOMIC_BODY = Pattern.compile("\\bBEGIN ATOMIC(?: END\\b|\\b.*?(?:; ?END\\b|$))");
 
-    /** A write within a query, as in a common table expression. FOR UPDATE and the function INSERT are none. */
+    /** A write within a query, as in a common table expression. FOR UPDATE and the function INSERT do not match. */
     private static final Pattern WRITING = Pattern.compile(
             "(?i)\\b(?:INSERT|MERGE)\\s++INTO\\b|\\bDELETE\\s++FROM\\b|[()]\\s*+(?:UPDATE|DELETE)\\s|/\\*M?!");
 
@@ -106,14 +118,15 @@ public record SqlText(Effect effect, String name) {
         return Set.of(words.split(" "));
     }
 
-    /** Whether a text has a semicolon before its end, if only in a literal or a comment. */
+    /** Whether a text has a semicolon before its end, even if only in a literal or a comment. */
     public static boolean isScript(String sql) {
         int semicolon = sql.indexOf(';');
         return semicolon >= 0 && semicolon < sql.stripTrailing().length() - 1;
     }
 
     /**
-     * Whether a text is one SET, RESET or USE that runs no other statement. A {@linkplain #isScript script} is none.
+     * Whether a text is one SET, RESET or USE that runs no other statement. A {@linkplain #isScript script} does not
+     * count.
      */
     public static boolean isSetting(String sql) {
         return !isScript(sql) && codeOf(sql, QUOTED).matches("(?!" + SET_STATEMENT + ")(?:SET|RESET|USE)\\b.*");
@@ -262,7 +275,10 @@ public record SqlText(Effect effect, String name) {
         return DEFINITIONS.contains(first) && lasts ? Effect.DEFINES : Effect.UNKNOWN;
     }
 
-    /** A semicolon in a literal counts as one between two statements, which costs one check of the transaction. */
+    /**
+     * Returns NONE for a single statement, and otherwise UNKNOWN. A semicolon in a literal also counts as a separator,
+     * which only costs one extra check of the transaction.
+     */
     private static Effect ifAlone(String sql) {
         String text = sql.strip();
         // MySQL and MariaDB execute such a comment.

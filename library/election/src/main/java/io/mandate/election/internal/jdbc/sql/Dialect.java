@@ -69,8 +69,8 @@ public enum Dialect {
     }
 
     /**
-     * The expression for the time. The CURRENT_TIMESTAMP of these databases has no zone, and would be read in the
-     * JVM's.
+     * The expression for the time. Some databases need their own expression, because their CURRENT_TIMESTAMP has no
+     * time zone, and would be read in the JVM's time zone.
      */
     public String now() {
         return switch (this) {
@@ -114,7 +114,7 @@ public enum Dialect {
         };
     }
 
-    /** Whether a definition may commit the transaction, by a setting of which the driver's metadata knows nothing. */
+    /** Whether DDL may commit the transaction, by a setting of which the driver's metadata knows nothing. */
     public boolean mayCommitAtDefinitions() {
         return this == COCKROACHDB || this == SPANNER || this == SPANNER_POSTGRESQL;
     }

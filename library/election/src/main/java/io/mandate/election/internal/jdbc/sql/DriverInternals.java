@@ -97,7 +97,7 @@ public final class DriverInternals {
 
     /**
      * Returns the driver's own connection, which identifies a session through all wrappers. If the driver is unknown,
-     * returns what the outermost wrapper has within it.
+     * returns the connection that the outermost wrapper unwraps to.
      */
     public static Connection physical(Connection connection) throws SQLException {
         String driver = String.valueOf(connection.getMetaData().getDriverName());
@@ -151,7 +151,10 @@ public final class DriverInternals {
         return target.getClass().getMethod(method).invoke(target);
     }
 
-    /** The driver may be visible to the pool, to the application or to the guard alone. */
+    /**
+     * Unwraps to the named type, or returns null. It tries three class loaders, because the driver may be visible only
+     * to the pool, only to the application, or only to the guard.
+     */
     private static @Nullable Object unwrapped(Wrapper wrapper, String typeName) throws SQLException {
         for (ClassLoader loader : new ClassLoader[] {
             wrapper.getClass().getClassLoader(),

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Identifiers {
     /**
-     * PostgreSQL truncates longer names without an error, and could find another table: so the catalogue must have
-     * them.
+     * Longer names are always looked up in the catalogue, because PostgreSQL silently truncates them, and could then
+     * find another table.
      */
     private static final int BYTES_NEVER_CUT_MAX = 63;
 
@@ -69,7 +69,7 @@ public final class Identifiers {
         return new Identifiers(connection, metaData, quote, unquotedAre);
     }
 
-    /** For a statement. */
+    /** Returns the identifier quoted for SQL. */
     public String quoted(String identifier) {
         String escaped = escapesByBackslash
                 ? identifier.replace("\\", "\\\\").replace(quote, "\\" + quote)
@@ -103,7 +103,7 @@ public final class Identifiers {
         };
     }
 
-    /** PostgreSQL leaves other letters as they are. */
+    /** Folds only ASCII letters, as PostgreSQL does. */
     private static String asciiToLowerCase(String text) {
         StringBuilder lower = new StringBuilder(text.length());
         text.chars().forEach(c -> lower.append((char) (c >= 'A' && c <= 'Z' ? c + ('a' - 'A') : c)));
@@ -111,7 +111,7 @@ public final class Identifiers {
     }
 
     /**
-     * The schema, or the catalog where statements name tables by that (MySQL).
+     * Resolves the name of a schema, or of a catalog on databases that qualify tables by catalog (MySQL).
      *
      * @throws SQLSyntaxErrorException if there is none
      */
@@ -131,7 +131,10 @@ public final class Identifiers {
         throw noSuch("schema", name, "in " + metaData.getDatabaseProductName(), NO_SUCH_SCHEMA);
     }
 
-    /** Without a pattern: Oracle's driver reports an escape, but does not apply it to the pattern of a schema. */
+    /**
+     * Whether the schema exists. It lists all schemas instead of passing a pattern, because Oracle's driver reports an
+     * escape character, but does not apply it to schema patterns.
+     */
     private boolean isSchema(String spelling) throws SQLException {
         boolean ofSchemas = metaData.supportsSchemasInDataManipulation();
         try (ResultSet found = ofSchemas ? metaData.getSchemas(connection.getCatalog(), "%") : metaData.getCatalogs()) {
@@ -148,7 +151,7 @@ public final class Identifiers {
      * An existing table.
      *
      * @param schema null if it was not named
-     * @param columns all of them
+     * @param columns the names of all of the table's columns
      */
     record Table(@Nullable String schema, String name, Set<String> columns) {}
 
@@ -211,7 +214,10 @@ public final class Identifiers {
         return names.stream().allMatch(name -> spellings(name).stream().anyMatch(table.columns()::contains));
     }
 
-    /** Matches only this text. Some drivers have no escape, so callers compare the results again. */
+    /**
+     * Returns a search pattern that matches only this text. Some drivers have no escape character, so callers compare
+     * the results again.
+     */
     private String pattern(String text) throws SQLException {
         String escape = metaData.getSearchStringEscape();
         if (escape == null || escape.isEmpty()) {

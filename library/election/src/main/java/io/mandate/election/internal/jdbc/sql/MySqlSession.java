@@ -32,7 +32,10 @@ public record MySqlSession(boolean isWritable, @Nullable Boolean isInTransaction
     /** FOR UPDATE makes a proxy ask the primary. */
     private static final Sql QUESTION = Sql.of("SELECT @@read_only, -1 FOR UPDATE");
 
-    /** Only MariaDB has the second variable. An executable comment for it would pin the connection on RDS Proxy. */
+    /**
+     * The query for MariaDB, which alone has {@code @@in_transaction}. A shared query with an executable comment would
+     * pin the connection on RDS Proxy.
+     */
     private static final Sql QUESTION_TO_MARIADB = Sql.of("SELECT @@read_only, @@in_transaction FOR UPDATE");
 
     /** Asks by one request, which begins neither a transaction nor a snapshot. */
@@ -40,7 +43,7 @@ public record MySqlSession(boolean isWritable, @Nullable Boolean isInTransaction
         Sql.Reader<MySqlSession> reader = row -> new MySqlSession(
                 // Later versions of MariaDB give the setting as a word.
                 List.of("0", "OFF").contains(row.getString(1)),
-                // MySQL tells by a flag in each answer.
+                // MySQL reports an open transaction by a flag in each response, which the driver keeps.
                 row.getLong(2) >= 0
                         ? Boolean.valueOf(row.getLong(2) > 0)
                         : DriverInternals.hasBegunTransaction(connection));

@@ -38,7 +38,10 @@ final class NetworkDeadline {
         }
     }
 
-    /** MariaDB's own driver, which alone reports that name, has the server keep the timeout. */
+    /**
+     * Whether the driver enforces a query timeout by a cancel request. MariaDB's own driver, the only driver that
+     * reports the product name "MariaDB", lets the server enforce the timeout instead.
+     */
     private static boolean cancelsByRequest(Connection connection) throws SQLException {
         String product = connection.getMetaData().getDatabaseProductName();
         return "PostgreSQL".equals(product) || "MySQL".equals(product);
@@ -61,7 +64,7 @@ final class NetworkDeadline {
         }
     }
 
-    /** Keeps the state of a broken connection, by which a pool knows to discard it. */
+    /** Keeps the SQLState of the broken connection, by which a pool knows to discard it. */
     private static SQLException notCancelled(SQLException failure) {
         return new SQLTimeoutException(
                 "the statement was not cancelled in time, so its connection was closed",

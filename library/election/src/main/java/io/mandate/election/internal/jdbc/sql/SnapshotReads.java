@@ -10,7 +10,10 @@ import java.util.regex.Pattern;
  * proxy of the connection offers this object through {@code unwrap}. Confined to the connection's thread.
  */
 public final class SnapshotReads {
-    /** A procedure is taken to read. The queries within a write take locks. */
+    /**
+     * Matches the statements that read. A procedure call is assumed to read. A write does not match, because its
+     * subqueries take locks.
+     */
     private static final Pattern READ = Pattern.compile("(?is)(?:[\\s(]|/\\*.*?\\*/|(?:--|#)[^\\n]*+)*+"
             + "(?:(?:SELECT|WITH|SET)\\b.*?\\bFROM\\b|(?:TABLE|CALL|EXECUTE)\\b|\\{)");
 

@@ -22,7 +22,10 @@ public record Sql(String text, List<Object> parameters) {
     /** For a statement that cannot wait for a lock. A timeout costs a timer in most drivers. */
     public static final Duration UNTIMED = Duration.ZERO;
 
-    /** The empty text on MySQL and MariaDB. With MariaDB's {@code EMPTY_STRING_IS_NULL}, the literal is NULL. */
+    /**
+     * An expression for the empty string on MySQL and MariaDB. With MariaDB's {@code EMPTY_STRING_IS_NULL}, an empty
+     * literal would be NULL.
+     */
     public static final String EMPTY_ON_MYSQL = "SPACE(0)";
 
     private interface Execution<T> {

@@ -24,10 +24,15 @@ public final class SqlFailures {
     /** PostgreSQL's cancelled statement and its lock_timeout; the lock timeout of H2 and others; a timeout of ODBC. */
     private static final Set<String> TIMEOUTS = Set.of("57014", "55P03", "HYT00", "HY008");
 
-    /** A type, a table that exists: in PostgreSQL, and in H2 and MySQL. */
+    /**
+     * The SQLStates for an object that already exists: a type or a table in PostgreSQL, and a table in H2 and MySQL.
+     */
     private static final Set<String> DUPLICATES = Set.of("42710", "42P07", "42S01");
 
-    /** No such table: in PostgreSQL; in most others; in H2 if it finds similar names, or none; in Db2. */
+    /**
+     * The SQLStates for a missing table, in order: PostgreSQL; most other databases; H2 with and without similar names;
+     * Db2.
+     */
     private static final Set<String> MISSING_TABLES = Set.of("42P01", "42S02", "42S03", "42S04", "42704");
 
     /** PostgreSQL refuses every statement after one has failed, until a rollback. */
@@ -44,8 +49,9 @@ public final class SqlFailures {
             List.of("40", "23", "P0", ABORTED_TRANSACTION, "25P03", "90131");
 
     /**
-     * Further ones for a statement: not supported, cardinality, bad data, a read-only transaction, syntax or access, a
-     * check option, a trigger's signal, and the lock timeouts of PostgreSQL and H2.
+     * Further SQLState prefixes with which a database refuses a statement: not supported, cardinality, bad data, a
+     * read-only transaction, syntax or access, a check option, a trigger's signal, and the lock timeouts of PostgreSQL
+     * and H2.
      */
     private static final List<String> REFUSED_STATEMENTS =
             List.of("0A", "21", "22", "25006", "3F", "42", "44", "45", "55P03", "HYT00");
@@ -53,7 +59,10 @@ public final class SqlFailures {
     /** Errors of MySQL with a general state: a server that is read-only by an option, or by its mode. */
     private static final Set<Integer> READ_ONLY_MYSQL = Set.of(1290, 1836);
 
-    /** More than frameworks wrap around an SQLException; bounds the search if causes form a ring. */
+    /**
+     * The limit of causes to inspect. It is more than frameworks wrap around an SQLException, and ends the search if
+     * the causes form a cycle.
+     */
     private static final int CAUSES_MAX = 16;
 
     private SqlFailures() {}
@@ -119,7 +128,10 @@ public final class SqlFailures {
         return MISSING_TABLES.contains(SqlStates.of(failure));
     }
 
-    /** What to throw for a failure of a statement on one of the guard's tables: says what to do if there is none. */
+    /**
+     * Returns the exception to throw after a statement on one of the guard's tables has failed. If the table is
+     * missing, the message says how to create it.
+     */
     public static SQLException ofTable(String table, SQLException failure) {
         return isMissingTable(failure)
                 ? new SQLSyntaxErrorException(
@@ -140,8 +152,8 @@ public final class SqlFailures {
     }
 
     /**
-     * True if another transaction made the same table at the same time. IF NOT EXISTS does not wait for it; PostgreSQL
-     * then reports a duplicate in one of its catalogues, by their unique index or by name.
+     * True if another transaction made the same table at the same time. IF NOT EXISTS does not wait for that
+     * transaction; PostgreSQL then reports a duplicate in one of its catalogues, by their unique index or by name.
      */
     public static boolean isLostCreation(SQLException failure) {
         return isIntegrityViolation(failure) || isConflict(failure) || DUPLICATES.contains(SqlStates.of(failure));
@@ -164,7 +176,7 @@ public final class SqlFailures {
         return hasState(failure, REFUSED_COMMITS) && !COMPLETION_UNKNOWN.equals(SqlStates.of(failure));
     }
 
-    /** True if a statement that commits by itself, and failed so, has written nothing. */
+    /** True if this failure proves that a statement with auto-commit has written nothing. */
     public static boolean provesNoEffect(SQLException failure) {
         return provesRollback(failure) || hasState(failure, REFUSED_STATEMENTS);
     }

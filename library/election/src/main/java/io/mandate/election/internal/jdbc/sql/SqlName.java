@@ -9,13 +9,13 @@ import java.util.List;
  * quote within is written twice.
  *
  * @param text without those quotes
- * @param quoted whether it stood in them, and so names nothing that differs in case
+ * @param quoted whether the name was in double quotes, so that its case must match exactly
  */
 public record SqlName(String text, boolean quoted) {
     /** The limit of H2, which is larger than those of other databases. */
     public static final int CHARS_MAX = 256;
 
-    /** One name, which may contain dots. */
+    /** Parses a single name, which may contain dots. */
     public static SqlName parse(String what, String written) {
         if (written.startsWith("\"")) {
             int end = endOfQuoted(what, written, 0);
@@ -27,7 +27,7 @@ public record SqlName(String text, boolean quoted) {
         return new SqlName(checked(what, written, written), false);
     }
 
-    /** A name, or several with dots between them. */
+    /** Parses one name, or several names that are separated by dots. */
     static List<SqlName> parsePath(String what, String written) {
         List<SqlName> names = new ArrayList<>();
         int start = 0;

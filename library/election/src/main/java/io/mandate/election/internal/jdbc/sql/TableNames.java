@@ -43,7 +43,7 @@ public final class TableNames {
             return sql;
         }
 
-        /** Not quoted yet. */
+        /** Returns the column's actual name, without quotes. */
         public String column(SqlName column) throws SQLException {
             return identifiers.isCertain(column) || table == null ? column.text() : identifiers.column(table, column);
         }
@@ -68,7 +68,7 @@ public final class TableNames {
         return names.size() == 1 ? new TableNames(null, names.get(0)) : new TableNames(names.get(0), names.get(1));
     }
 
-    /** Returns the table's name, after that of its schema if it has one. */
+    /** Returns the table's name, after the name of its schema if it has one. */
     public static List<SqlName> path(String table) {
         List<SqlName> names = SqlName.parsePath("table", table);
         if (names.size() > 2) {
@@ -112,7 +112,7 @@ public final class TableNames {
                 schema == null ? connection.getSchema() : null);
     }
 
-    /** After a statement failed: the table may have been renamed. */
+    /** Clears the cache. Called after a statement has failed, because the table may have been renamed. */
     public void forget() {
         found.clear();
     }

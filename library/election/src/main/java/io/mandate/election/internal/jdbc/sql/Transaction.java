@@ -64,8 +64,8 @@ public final class Transaction implements AutoCloseable {
     }
 
     /**
-     * Sets the level of one transaction on PostgreSQL. The driver would set that of the session, which a pooler such as
-     * PgBouncer passes on to other clients. Returns false if the driver has to do it after all.
+     * Sets the level of one transaction on PostgreSQL. The driver would set the level of the session, which a pooler
+     * such as PgBouncer passes on to other clients. Returns false if the driver has to do it after all.
      */
     private static boolean beginsAt(Connection connection, int isolation) throws SQLException {
         if (Dialect.of(connection) != Dialect.POSTGRESQL) {
@@ -107,7 +107,7 @@ public final class Transaction implements AutoCloseable {
 
     /**
      * Rolls back unless the transaction was committed. Does not throw: otherwise a caller would take a committed write
-     * for a failed one.
+     * for a failed write.
      */
     @Override
     public void close() {
@@ -145,7 +145,7 @@ public final class Transaction implements AutoCloseable {
             abortIfPossible(connection);
             connection.close();
         } catch (SQLException | RuntimeException alsoBroken) {
-            // A driver may throw the same exception again, and none can suppress itself.
+            // A driver may throw the same exception again, and an exception cannot suppress itself.
             if (alsoBroken != why) {
                 why.addSuppressed(alsoBroken);
             }

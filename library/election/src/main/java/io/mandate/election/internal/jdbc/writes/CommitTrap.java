@@ -9,8 +9,8 @@ import java.sql.Statement;
 
 /**
  * Makes PostgreSQL refuse any commit within a script, however that is spelled. A commit runs the query of each cursor
- * {@code WITH HOLD}, and the query of this one fails. That needs no privilege, and leaves nothing in the session. On
- * other databases this class does nothing. Confined to the transaction's thread.
+ * {@code WITH HOLD}, and this class declares such a cursor with a query that fails. That needs no privilege, and leaves
+ * nothing in the session. On other databases this class does nothing. Confined to the transaction's thread.
  */
 public final class CommitTrap implements AutoCloseable {
     private static final String CURSOR = "mandate_commit_trap";
@@ -27,7 +27,10 @@ public final class CommitTrap implements AutoCloseable {
         this.isSet = isWanted && PostgresServer.showsLocksTo(connection) && set();
     }
 
-    /** An aborted transaction takes no cursor, but a script may still roll it back to a savepoint. */
+    /**
+     * Declares the cursor, and returns false if the transaction is aborted. That is not an error, because a script may
+     * still roll the transaction back to a savepoint.
+     */
     private boolean set() throws SQLException {
         try {
             execute("DECLARE " + CURSOR + " CURSOR WITH HOLD FOR SELECT current_setting('" + SETTING + "')");
@@ -45,7 +48,10 @@ public final class CommitTrap implements AutoCloseable {
         return String.valueOf(failure.getMessage()).contains(SETTING);
     }
 
-    /** The cursor is gone if the script has rolled back, or will go with the rollback if the script has failed. */
+    /**
+     * Closes the cursor if it still exists. It is already gone if the script has rolled back, and the coming rollback
+     * removes it if the script has failed.
+     */
     @Override
     public void close() throws SQLException {
         Sql count = Sql.of("/*NO LOAD BALANCE*/ SELECT count(*) FROM pg_catalog.pg_cursors WHERE name = ?", CURSOR);

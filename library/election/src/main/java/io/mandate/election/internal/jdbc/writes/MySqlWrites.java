@@ -17,7 +17,9 @@ final class MySqlWrites implements WriteProbe {
             + " 'Com_insert_select', 'Com_update', 'Com_update_multi', 'Com_delete', 'Com_delete_multi',"
             + " 'Com_replace', 'Com_replace_select', 'Com_load')");
 
-    /** By URL. Behind a proxy, two questions may go to different sessions. */
+    /**
+     * Whether connections reach the server directly, by URL. Behind a proxy, two queries may go to different sessions.
+     */
     private static final Recent<String, Boolean> IS_DIRECT = new Recent<>(256);
 
     private final Connection connection;
@@ -32,7 +34,7 @@ final class MySqlWrites implements WriteProbe {
         String url = MySqlSession.url(connection);
         Boolean isDirect = IS_DIRECT.get(url);
         if (isDirect == null) {
-            // ProxySQL answers the bare function itself.
+            // Add 0, because ProxySQL answers a bare CONNECTION_ID() itself.
             Long id = Sql.of("SELECT 0 + CONNECTION_ID()").number(connection);
             isDirect = id.equals(DriverInternals.idAtLogin(connection));
             IS_DIRECT.put(url, isDirect);
@@ -40,7 +42,10 @@ final class MySqlWrites implements WriteProbe {
         return isDirect ? new MySqlWrites(connection) : NONE;
     }
 
-    /** A procedure can commit, and a write could wait for a row that the job's own transaction has locked. */
+    /**
+     * Never allows a trial run, because a procedure can commit, and a write could wait for a row that the job's own
+     * transaction has locked.
+     */
     @Override
     public boolean prepareTrial() {
         return false;

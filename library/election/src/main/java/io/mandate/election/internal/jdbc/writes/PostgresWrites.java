@@ -19,10 +19,10 @@ final class PostgresWrites implements WriteProbe {
     private static final int VERSION_MIN = 10;
 
     /**
-     * Lists the relations that are locked for a write; one that was dropped has no row in the catalogue. Reading a
-     * large object takes such a lock too, so the counters decide there. The row 0 says that there is an id. Without
-     * one, the locks are read only after a trial, which may have written to a foreign table. The comment keeps
-     * Pgpool-II from asking a standby.
+     * Lists the relations that are locked for a write; a dropped relation has no row in the catalogue. Reading a large
+     * object takes such a lock too, so for large objects the tuple counters decide. A row with relation 0 says that the
+     * transaction has an id. Without an id, the locks are read only after a statement that {@link #prepareTrial} has
+     * announced, which may have written to a foreign table. The SQL comment keeps Pgpool-II from asking a standby.
      */
     private static final String LOCKED = """
             /*NO LOAD BALANCE*/ SELECT 0::bigint, false WHERE txid_current_if_assigned() IS NOT NULL UNION ALL
@@ -51,7 +51,7 @@ final class PostgresWrites implements WriteProbe {
     /** Whether the latest statement was no plain query. */
     private boolean isAfterTrial;
 
-    /** Whether that statement has found the transaction without an id. */
+    /** Whether the transaction had no id before that statement. */
     private boolean trialHadNoId;
 
     private PostgresWrites(Connection connection) {
@@ -89,7 +89,7 @@ final class PostgresWrites implements WriteProbe {
                 || locked.stream().anyMatch(row -> row.relation != 0 && !harmless.contains(row.relation));
     }
 
-    /** An aborted transaction cannot commit, so it has no rows. */
+    /** Runs the query. Returns no rows for an aborted transaction, which cannot commit any write. */
     private List<Row> rows(Sql query) throws SQLException {
         try {
             return query.rows(connection, Sql.UNTIMED, row -> new Row(row.getLong(1), row.getBoolean(2)));

@@ -19,8 +19,9 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Reads and writes the bookkeeping rows of {@link FenceExpiry} within one transaction. A "due" row says when an unused
- * fence may be deleted. The "horizon" row holds a time; a per-key lock's term that dates from before it may neither
- * create a fence nor take one over from another counter, because the fence that would refuse it may be gone.
+ * fence may be deleted. The "horizon" row holds a time. A per-key lock's term that is older than the horizon may
+ * neither create a fence nor take over a fence whose token came from another counter, because the fence that would
+ * refuse the term may have been deleted.
  *
  * <p>The rows are kept in the fence table, because an application may lack the right to add a table or an index. Their
  * names begin with a space, which no resource name does, so older releases never read them.
@@ -31,7 +32,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * " horizon"                 "-"            a time           counts writes
  * </pre>
  *
- * <p>Times are milliseconds by the database's clock. Those in a name have 14 digits, so that the primary key orders the
+ * <p>Times are milliseconds by the database's clock. Times in a name have 14 digits, so that the primary key orders the
  * entries in every collation.
  */
 final class ExpiryTable {
@@ -79,8 +80,9 @@ final class ExpiryTable {
     }
 
     /**
-     * Reads the clock. PostgreSQL's CURRENT_TIMESTAMP is the begin of the transaction, and MySQL's has no zone. The
-     * count makes one row without reading any: not every database has a SELECT without a table.
+     * Reads the database's clock. CURRENT_TIMESTAMP is the start of the transaction on PostgreSQL, and has no time zone
+     * on MySQL. {@code COUNT(*)} yields one row without reading any, which is needed because not every database has a
+     * SELECT without a table.
      */
     long nowMillis() throws SQLException {
         String now = switch (dialect) {
@@ -105,7 +107,8 @@ final class ExpiryTable {
             return readHorizon(mayHaveSnapshot ? " LOCK IN SHARE MODE" : "");
         }
         if (connection.getTransactionIsolation() > Connection.TRANSACTION_READ_COMMITTED) {
-            // Only a write fails on an old snapshot. On PostgreSQL, undoing it releases the row.
+            // Write the row, because only a write fails if the snapshot is outdated. On PostgreSQL, rolling the write
+            // back releases the row lock.
             Savepoint before = dialect == Dialect.POSTGRESQL ? connection.setSavepoint() : null;
             raiseHorizon(0);
             if (before != null) {
@@ -151,7 +154,10 @@ final class ExpiryTable {
         }
     }
 
-    /** Returns the entries that have been due for longest. A collation may sort names of resources among them. */
+    /**
+     * Returns the entries that have been due for longest. The query needs LIKE because a collation may sort resource
+     * names between the entries.
+     */
     List<Entry> due(long nowMillis, int countMax) throws SQLException {
         String name = dialect.resource();
         String sql = "SELECT " + name + ", election, token, version FROM " + table + " WHERE " + name + " > ? AND "
@@ -179,10 +185,12 @@ final class ExpiryTable {
         return delete(entry.name()).write(connection, timeout) > 0;
     }
 
-    /** Deletes the fence of an entry. Returns false if it has been written since; roll back then. */
+    /**
+     * Deletes the fence of an entry. Returns false if the fence has been written since; the caller must then roll back.
+     */
     boolean deleteFence(Entry entry) throws SQLException {
         if (dialect == Dialect.MYSQL) {
-            // First, because writers lock the two rows in this order.
+            // Delete the holder row first, because writers lock the two rows in this order.
             delete(HolderRow.name(entry.resource())).write(connection, timeout);
         }
         Sql unchanged = delete(entry.resource()).plus(" AND token = ? AND version = ?", entry.token(), entry.version());

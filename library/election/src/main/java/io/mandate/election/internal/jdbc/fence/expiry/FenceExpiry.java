@@ -85,7 +85,8 @@ public final class FenceExpiry {
         Duration remaining = term.remaining();
         Instant firstWrite = FIRST_WRITES.computeIfAbsent(term, same -> deadline.minus(remaining));
         FenceRow found = claim.found();
-        // A row of another counter may have replaced a deleted one that had refused the term.
+        // Skip the check only if the row's token came from the term's own counter. A row from another counter may have
+        // replaced a deleted fence that had refused the term.
         if (found != null && !isNew && TermOrigin.counterOf(found.fence().writer()) == Eviction.counterOf(term)) {
             return;
         }
@@ -97,7 +98,7 @@ public final class FenceExpiry {
             requireAfter(table.horizonMillis(claim.mayHaveSnapshot()), sinceMillis, term);
         }
         if (isNew) {
-            // Twice the rest of a term that is renewed in time is more than its TTL.
+            // If a term is renewed in time, twice its remaining time is more than its TTL.
             long lifeMillis = Math.max(
                     Math.max(LIFE_MIN.toMillis(), options.retentionAge().toMillis()), 2 * remaining.toMillis());
             table.add(ExpiryTable.Entry.of(
@@ -107,8 +108,8 @@ public final class FenceExpiry {
     }
 
     /**
-     * Whether a fence that is missing may have been written after a point, and deleted since. The horizon is not read
-     * at levels where that takes a write.
+     * Whether a missing fence may have been written after the read point, and deleted since. Above READ COMMITTED,
+     * reading the horizon would need a write, so the horizon is not read and is assumed to be later than the point.
      */
     public boolean mayHaveDeletedSince(ReadPoint point, Connection connection) throws SQLException {
         return !point.isYoungerThan(LIFE_MIN.dividedBy(2))

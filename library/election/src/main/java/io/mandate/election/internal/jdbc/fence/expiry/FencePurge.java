@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 /**
  * Deletes the fences that have {@linkplain FenceExpiry expired}, with their operations.
  *
- * <p>A write starts it, but it runs on a thread and a connection of its own. Within the writer's transaction it would
- * make the writers of different keys wait for each other, and fail each other's snapshots. Each fence has a short
+ * <p>A write starts the purge, but it runs on a thread and a connection of its own. Within the writer's transaction it
+ * would make the writers of different keys wait for each other, and fail each other's snapshots. Each fence has a short
  * transaction, and several processes may purge at once.
  */
 public final class FencePurge {
@@ -100,7 +100,7 @@ public final class FencePurge {
         try {
             run();
         } catch (SQLException | RuntimeException failure) {
-            // Another process purges too, and goes on.
+            // A conflict means that another process is purging too, and that process continues the work.
             if (!SqlFailures.isConflict(failure)) {
                 LOG.warn(
                         "fences-not-purged cause=\"{}\" remedy=\"{}\"",
@@ -112,7 +112,7 @@ public final class FencePurge {
         }
     }
 
-    /** Returns when no entry is due. */
+    /** Purges until no entry is due. */
     public void run() throws SQLException {
         if (!lendsConnections()) {
             return;
@@ -127,14 +127,20 @@ public final class FencePurge {
         }
     }
 
-    /** A data source with a single connection keeps it open, and a writer's transaction may be under way on it. */
+    /**
+     * Whether closing a connection really closes it. A data source with a single connection keeps that connection open,
+     * and a writer's transaction may be running on it.
+     */
     private boolean lendsConnections() throws SQLException {
         Connection connection = dataSource.getConnection();
         connection.close();
         return connection.isClosed();
     }
 
-    /** MySQL locks no gaps at READ COMMITTED, but refuses writes at that level if it logs statements. */
+    /**
+     * Returns READ COMMITTED for MySQL, which takes no gap locks at that level. Returns null for other databases, and
+     * for MySQL with statement-based logging, which refuses writes at that level.
+     */
     private @Nullable Integer isolationWithoutGapLocks() throws SQLException {
         try (Connection connection = dataSource.getConnection()) {
             boolean helps = Dialect.of(connection) == Dialect.MYSQL

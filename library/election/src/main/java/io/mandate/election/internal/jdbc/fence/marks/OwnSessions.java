@@ -19,10 +19,16 @@ import java.util.Optional;
  * write are on one server. A URL that has passed is remembered. Thread-safe.
  */
 final class OwnSessions {
-    /** Other clients of a pooler can hide its sharing in one round, by taking and returning the session meanwhile. */
+    /**
+     * How often the test for shared sessions runs. In a single round, other clients of a pooler can hide the sharing by
+     * borrowing and returning the session meanwhile.
+     */
     private static final int ROUNDS = 8;
 
-    /** There may be a URL for each tenant. One that was forgotten is checked again. */
+    /**
+     * The URLs that have passed the check. The map is bounded because each tenant may have a URL; an evicted URL is
+     * checked again.
+     */
     private static final Recent<String, Boolean> PASSED = new Recent<>(4_096);
 
     private OwnSessions() {}
@@ -72,7 +78,11 @@ final class OwnSessions {
         return true;
     }
 
-    /** While a second client is in a transaction, it has the first one's session, or the first one gets another. */
+    /**
+     * Whether a proxy shares sessions among clients. If it does, then while the second connection is in a transaction,
+     * either the second connection has the first connection's session, or the first connection gets a different
+     * session.
+     */
     private static boolean isShared(SessionMarks marks, Connection first, SessionFence.Connections more)
             throws SQLException {
         try (Connection second = more.open();
@@ -95,7 +105,7 @@ final class OwnSessions {
             return false;
         } catch (SQLException failure) {
             throw new SQLFeatureNotSupportedException(
-                    "it is behind a proxy, and two connections could not find out whether that shares sessions ("
+                    "it is behind a proxy, and two connections could not find out whether the proxy shares sessions ("
                             + SqlFailures.summary(failure) + "); allow a second connection and transactions, or"
                             + " connect directly",
                     failure);

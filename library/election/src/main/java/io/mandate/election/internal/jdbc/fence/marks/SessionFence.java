@@ -31,22 +31,23 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fences whole database sessions for one term, so that it need not know their transactions (invariant J7).
+ * Fences whole database sessions for one term, so that the guard need not know the sessions' transactions (invariant
+ * J7).
  *
  * <p>The fence is the row {@code sessions/ELECTION} of the fences' table that a session finds, so each tenant has its
  * own. The row is <em>raised</em> while its {@link FenceVersion} is marked, and <em>drained</em> otherwise.
  *
  * <ol>
- *   <li>A session is admitted if the row is its term's and drained, both before and after the session has got a
- *       {@link SessionMark} with the row's stamp.
- *   <li>A new term raises the row to its token, and keeps the stamp. No session is admitted from then on, so all that
- *       can still commit have a mark with that stamp. The term waits for them or ends them, and then records the row as
- *       drained, with the next stamp ({@link SessionTakeOver}).
+ *   <li>A session is admitted if the row belongs to the session's term and is drained, both before and after the
+ *       session has got a {@link SessionMark} with the row's stamp.
+ *   <li>A new term raises the row to its token, and keeps the stamp. No session is admitted from then on, so all
+ *       sessions that can still commit have a mark with that stamp. The term waits for them or ends them, and then
+ *       records the row as drained, with the next stamp ({@link SessionTakeOver}).
  *   <li>A session loses its mark when it goes back to its pool.
  * </ol>
  *
- * <p>So no session of a term is admitted while one of an earlier term can commit. A term that freezes in step 2 can
- * later end only sessions with the stamp that it saw, which are stale for good. Thread-safe.
+ * <p>So no session of a term is admitted while a session of an earlier term can commit. A term that freezes in step 2
+ * can later end only sessions with the stamp that it saw, which are stale for good. Thread-safe.
  */
 public final class SessionFence {
     /** Opens further connections to the database of the session in question. */
@@ -67,7 +68,7 @@ public final class SessionFence {
         }
     }
 
-    /** How a session has come back from its job. */
+    /** The state in which a job has returned a session. */
     public enum Release {
         CLEAN,
         /** The job has removed the mark, so a successor would have missed the session. */
@@ -170,7 +171,9 @@ public final class SessionFence {
         throw lack == null ? table.changedMeanwhile(null) : withRemedy(table, lack);
     }
 
-    /** A session that must not commit, or cannot read the fence, gets its mark while another session reads. */
+    /**
+     * Marks a session that must not commit, or cannot read the fence. A second session reads the fence in its place.
+     */
     private @Nullable SessionMark markBusy(SessionMarks marks, Connection busy, Connections more) throws SQLException {
         String found = settings.schema() == null ? marks.home(busy) : null;
         GuardSchema home = found == null ? schema : new GuardSchema(new SqlName(found, true));
@@ -178,7 +181,7 @@ public final class SessionFence {
             if (DriverInternals.physical(other) == DriverInternals.physical(busy)
                     || !MySqlSession.url(other).equals(MySqlSession.url(busy))) {
                 throw new SQLFeatureNotSupportedException("its connection came in an open transaction, and the data"
-                        + " source gives no second one to the same database; begin the transaction within the job");
+                        + " source has no second connection to that database; begin the transaction within the job");
             }
             try (AutoCommit idle = AutoCommit.on(other)) {
                 SessionMark model = markIdle(marks, table(idle.connection(), home), home, more);
@@ -205,7 +208,8 @@ public final class SessionFence {
         if (wasReadOnly) {
             connection.setReadOnly(false);
         }
-        // Racing threads would fail each other at a higher level, and Pgpool-II closes a connection for that.
+        // At a higher isolation level, concurrent threads would cause serialization failures for each other, and
+        // Pgpool-II closes a connection after such a failure.
         String isolation = marks.replaceIsolation(connection, "read committed");
         try {
             if (!hasTables && settings.createsTables()) {
@@ -238,7 +242,9 @@ public final class SessionFence {
                 failure);
     }
 
-    /** Removes the mark of a session that is in no transaction, or in one that goes on without the guard. */
+    /**
+     * Removes the mark of a session that is in no transaction, or in a transaction that continues without the guard.
+     */
     public Release unmark(Connection connection, SessionMark mark) throws SQLException {
         SessionMarks marks = OwnSessions.marksOf(connection);
         SessionMarks.Removal removal;
@@ -280,7 +286,7 @@ public final class SessionFence {
         }
     }
 
-    /** An SQL condition: the row is the term's, and drained. */
+    /** An SQL condition: the row belongs to the term, and is drained. */
     private Sql isAdmitting(FenceTable table) {
         return Sql.of("token = ? AND ", term.token())
                 .plus(new FenceVersion(Fence.of(term).writer(), false, 1, 0).hasSameWriter(table.dialect(), false));
@@ -294,7 +300,10 @@ public final class SessionFence {
         return new FenceTable(connection, Dialect.of(connection), name, resource, settings.timeout());
     }
 
-    /** MySQL does not tell a user without rights on a table whether it exists. */
+    /**
+     * Whether the table is missing or the user lacks a privilege. The two cases are treated alike, because MySQL does
+     * not tell a user without privileges on a table whether the table exists.
+     */
     private static boolean lacksTableOrRight(Connection connection, SQLException failure) throws SQLException {
         return SqlFailures.isNotAllowed(failure) || isOfMySql(connection, failure, NO_DATABASE);
     }
@@ -303,7 +312,10 @@ public final class SessionFence {
         return failure.getErrorCode() == error && Dialect.of(connection) == Dialect.MYSQL;
     }
 
-    /** Returns a data source that lends this connection, because another one could be another tenant's. */
+    /**
+     * Returns a data source that lends this connection, because a new connection could lead to another tenant's
+     * database.
+     */
     private static DataSource lending(Connection connection) {
         Connection lent = Proxies.of(
                 Connection.class,

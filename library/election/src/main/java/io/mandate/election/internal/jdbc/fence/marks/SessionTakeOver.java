@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Makes a {@link SessionFence} a term's own: raises it, drains the marked sessions, and records that. Each write is one
- * compare-and-set that commits by itself, so a successor that freezes here holds no lock. Several threads of the term
- * may do the same at once. Confined to its thread.
+ * Takes a {@link SessionFence} over for a term: raises the fence to the term's token, drains the marked sessions, and
+ * records the fence as drained. Each write is one compare-and-set that commits by itself, so a successor that freezes
+ * here holds no lock. Several threads of the term may do the same at once. Confined to its thread.
  */
 final class SessionTakeOver {
     private static final Logger LOG = GuardLog.of("SessionFence");
@@ -41,10 +41,12 @@ final class SessionTakeOver {
     /** A round fails only if another thread or term has changed the row. */
     private static final int ROUNDS_MAX = 32;
 
-    /** Each look reads all locks of the server, so a long wait looks less often. */
+    /**
+     * The longest polling interval. Each poll reads all locks of the server, so the interval grows during a long wait.
+     */
     private static final Duration POLL_MAX = Duration.ofMillis(100);
 
-    /** In auto-commit this keeps no lock. It makes a proxy ask the primary. */
+    /** Makes a proxy send the query to the primary. With auto-commit, the lock ends with the statement. */
     private static final String LATEST = " FOR UPDATE";
 
     private final SessionMarks marks;
@@ -92,7 +94,7 @@ final class SessionTakeOver {
                 .toList();
     }
 
-    /** Returns when the row is drained, and has this fence. The row of a former name may also have a later one. */
+    /** Returns when the row is drained, and has this fence. The row of a former name may have a later fence instead. */
     private void take(FenceTable table, Fence wanted) throws SQLException {
         boolean isOwn = wanted.election().equals(term.election());
         for (int round = 0; round < ROUNDS_MAX; round++) {
@@ -101,7 +103,7 @@ final class SessionTakeOver {
                 requireAdmitted(table, row);
             }
             if (row == null) {
-                // No session was ever admitted, so there is none to drain.
+                // No session was ever admitted, so there is nothing to drain.
                 insert(table, wanted);
                 continue;
             }
@@ -118,7 +120,10 @@ final class SessionTakeOver {
         throw table.changedMeanwhile(null);
     }
 
-    /** Only a successor refuses a term. One that has merely run out goes on, as it would without the guard. */
+    /**
+     * Throws if the row refuses the term. A term that has merely expired, and has no successor, continues as it would
+     * without the guard.
+     */
     private void requireAdmitted(FenceTable table, @Nullable FenceRow row) {
         try {
             (row == null ? Fence.NONE : row.fence()).admit(table.resource(), term);
@@ -140,7 +145,10 @@ final class SessionTakeOver {
                         .plus(" AND token = ? AND version = ?", found.token(), found.version()));
     }
 
-    /** If another writer has come first, the next round reads what it wrote. */
+    /**
+     * Runs the statement, and ignores a conflict with another writer, because the next round reads what that writer
+     * wrote.
+     */
     private static void write(FenceTable table, Sql statement) throws SQLException {
         try {
             table.write(statement);
@@ -174,7 +182,8 @@ final class SessionTakeOver {
                         logEnded(table, stale);
                     }
                 }
-                // A connection is lent to an interrupted thread too.
+                // Keep waiting after an interrupt, because an interrupted thread must get its connection too. The
+                // interrupt status is restored below.
                 interrupted |= Thread.interrupted();
                 LockSupport.parkNanos(pauseNanos);
                 pauseNanos = Math.min(Math.max(pauseNanos, waitedNanos / 10), POLL_MAX.toNanos());

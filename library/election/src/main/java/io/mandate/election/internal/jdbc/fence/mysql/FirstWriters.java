@@ -22,7 +22,10 @@ final class FirstWriters {
 
     private final ReentrantLock queue = new ReentrantLock(true);
 
-    /** The id of the thread that has created the row. It must not queue behind those that wait for it. */
+    /**
+     * The id of the thread that has created the row. That thread must not queue behind writers that wait for its
+     * transaction.
+     */
     private volatile long creator = -1;
 
     private volatile boolean isCommitted;
@@ -49,7 +52,10 @@ final class FirstWriters {
         }
     }
 
-    /** Returns after the lock timeout at the latest. The writer then waits in the database, which has the last word. */
+    /**
+     * Waits for the head of the queue, for at most the lock timeout. After a timeout the writer proceeds and waits in
+     * the database, whose row lock is what decides.
+     */
     static Place await(FenceTable table, Term term) throws SQLException {
         Key key = new Key(
                 MySqlSession.database(table.connection()),

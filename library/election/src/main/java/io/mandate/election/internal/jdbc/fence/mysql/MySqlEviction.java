@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Before the first transaction that the guard begins in a term, the writer's own connection is used. The pool may
- *       have no other.
+ *       have no other connection.
  *   <li>When a write has waited for {@link Eviction#GRACE}, a background thread borrows a connection.
  *   <li>A data source that routes by thread may give that thread another server. The writer then borrows a connection
  *       when it has timed out, which helps its next write.
@@ -114,7 +114,10 @@ public final class MySqlEviction {
         }
     }
 
-    /** With auto-commit, so that the lock ends with the statement. MySQL 5.7 has no NOWAIT, and always gets a check. */
+    /**
+     * Whether the holder row is unlocked. Call it with auto-commit on, so that the lock ends with the statement. MySQL
+     * 5.7 has no NOWAIT, so there the result is always false and the holder is always checked.
+     */
     private static boolean isFree(FenceTable table) {
         try {
             FenceRow unused = table.of(HolderRow.name(table.resource())).read(" FOR UPDATE NOWAIT");
@@ -150,7 +153,10 @@ public final class MySqlEviction {
         }
     }
 
-    /** One timer serves all writes, because waking its thread for each would cost more than the tag. */
+    /**
+     * One timer serves all writes, because waking the timer's thread for each write would cost more than tagging the
+     * transaction.
+     */
     private void scheduleCheck() {
         if (checkScheduled.compareAndSet(false, true)) {
             CHECKS.execute(this::checkWaiters);
@@ -189,7 +195,7 @@ public final class MySqlEviction {
         }
     }
 
-    /** Ends a predecessor, and returns whether there was one. */
+    /** Tries to end a predecessor's session, and returns whether a predecessor held the row. */
     private boolean checkOnOtherConnection(Waiter waiter) throws SQLException {
         Connection other = dataSource.getConnection();
         if (other == waiter.table().connection()) {
@@ -213,7 +219,7 @@ public final class MySqlEviction {
         }
     }
 
-    /** Names the writer's table in full, because the other connection may be that of another tenant. */
+    /** Names the writer's table in full, because the other connection may belong to another tenant. */
     private static FenceTable tableOn(Connection other, Waiter waiter) throws SQLException {
         FenceTable table = waiter.table();
         String database = waiter.place().database();

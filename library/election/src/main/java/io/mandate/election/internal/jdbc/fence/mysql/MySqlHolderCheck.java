@@ -35,7 +35,7 @@ final class MySqlHolderCheck implements AutoCloseable {
         this.fences = table;
         this.holders = table.of(HolderRow.name(table.resource()));
         this.term = term;
-        // From the server, because a driver that keeps it locally misses what a pool has set by SQL.
+        // Ask the server, because a driver that caches the level misses a change that a pool has made by SQL.
         this.isolationBefore = Sql.of(
                         "SHOW SESSION VARIABLES WHERE Variable_name IN ('transaction_isolation', 'tx_isolation')")
                 .rows(
@@ -47,9 +47,9 @@ final class MySqlHolderCheck implements AutoCloseable {
     }
 
     /**
-     * Returns the predecessor that holds the row, if the committed fence admits the term. A holder's row is uncommitted
-     * if it is seen before and after a committed one that differs; {@link #end} makes the second of those uncommitted
-     * reads.
+     * Returns the predecessor that holds the row, if the committed fence admits the term. The holder row is known to be
+     * uncommitted if two reads at READ UNCOMMITTED return it, and a read at READ COMMITTED between them returns a
+     * different row. {@link #end} makes the second read at READ UNCOMMITTED.
      */
     @Nullable
     HolderRow predecessor() throws SQLException {
@@ -75,7 +75,7 @@ final class MySqlHolderCheck implements AutoCloseable {
     /** Ends a predecessor's session, and returns whether it did. */
     boolean end(HolderRow predecessor) throws SQLException {
         for (long delay = MySqlKill.DELAY_MICROS_MIN; delay <= MySqlKill.DELAY_MICROS_MAX; delay *= 2) {
-            // A commit leaves the row as READ UNCOMMITTED has shown it, so each try reads both.
+            // READ UNCOMMITTED shows the same row before and after a commit, so each attempt reads at both levels.
             Sighting committed = read(holders, "COMMITTED");
             if (committed != null && committed.holder().equals(predecessor)) {
                 return false;
@@ -100,7 +100,10 @@ final class MySqlHolderCheck implements AutoCloseable {
         return false;
     }
 
-    /** A connection whose isolation cannot be put back must not return to its pool. */
+    /**
+     * Restores the isolation level. If that fails, the connection is aborted, because it must not return to its pool
+     * with the wrong level.
+     */
     @Override
     public void close() throws SQLException {
         try {

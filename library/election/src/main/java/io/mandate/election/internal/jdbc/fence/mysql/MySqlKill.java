@@ -7,8 +7,8 @@ import java.sql.Statement;
 
 /**
  * Ends a session of MySQL or MariaDB that was seen to be a former leader's. KILL can name only a session, which may
- * have moved on to other work. So the server refuses a KILL that comes much later than the sighting, and one that has
- * reached another server or a replica.
+ * have moved on to other work. So the KILL carries a condition by which the server refuses it if it arrives long after
+ * the session was seen, or reaches another server or a replica.
  */
 final class MySqlKill {
     /** The error of a user who may not end the session. */
@@ -21,7 +21,10 @@ final class MySqlKill {
     /** The server's clock, in seconds with six decimals. */
     static final String NOW = "UNIX_TIMESTAMP(NOW(6))";
 
-    /** How long after a sighting its KILL may arrive: the first try gets the least, and each further one twice that. */
+    /**
+     * How late a KILL may arrive after the session was seen. The first attempt allows the minimum, and each further
+     * attempt doubles the delay.
+     */
     static final long DELAY_MICROS_MIN = 250;
 
     static final long DELAY_MICROS_MAX = 1_024_000;
@@ -33,8 +36,8 @@ final class MySqlKill {
     /**
      * Returns false if the session is gone, or the KILL was refused as too late.
      *
-     * @param server the {@code server_id} at the sighting
-     * @param seenAt {@link #NOW} at the sighting
+     * @param server the {@code server_id} when the session was seen
+     * @param seenAt {@link #NOW} when the session was seen
      */
     static boolean within(Connection connection, long session, long server, BigDecimal seenAt, long delayMicros)
             throws SQLException {

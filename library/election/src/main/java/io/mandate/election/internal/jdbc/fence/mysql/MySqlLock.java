@@ -22,10 +22,13 @@ import org.jspecify.annotations.Nullable;
  * not. An UPDATE or a locking read of a missing row would lock the gap around it, against other resources too.
  */
 public final class MySqlLock implements FenceLock {
-    /** What ON DUPLICATE KEY UPDATE reports for a row that it has changed. It reports less for all others. */
+    /** What ON DUPLICATE KEY UPDATE reports for a row that it has changed. It reports less for all other rows. */
     private static final int CHANGED = 2;
 
-    /** Null if successors wait. There is no {@link HolderRow} then, so that no other guard ends this one's sessions. */
+    /**
+     * Null if eviction is off. The guard then writes no {@link HolderRow}, so that no other guard ends this guard's
+     * sessions.
+     */
     private final @Nullable MySqlEviction eviction;
 
     private final String holderRow;
@@ -39,7 +42,8 @@ public final class MySqlLock implements FenceLock {
 
     @Override
     public @Nullable Claim lock(FenceTable table, Claim given) throws SQLException {
-        // Below a leftover mark, versions repeat after 16 writes, and would hide those from a SnapshotCheck.
+        // Replace a leftover mark: while it stays, versions repeat after 16 writes, which would hide those writes from
+        // a SnapshotCheck.
         Claim claim = given.mayHaveSnapshot() ? given : given.asFirst();
         try (FirstWriters.Place place = FirstWriters.await(table, claim.term())) {
             if (lockAndRenew(table, claim)) {
@@ -67,7 +71,10 @@ public final class MySqlLock implements FenceLock {
         return eviction != null;
     }
 
-    /** Asking costs a request, but a check for an old snapshot would begin one. It also refuses a former primary. */
+    /**
+     * Asks the server whether a transaction is open, and also refuses a former primary. The query costs a round trip,
+     * but checking for an old snapshot instead would itself start a snapshot.
+     */
     @Override
     public boolean mayHaveSnapshot(Connection connection) throws SQLException {
         MySqlSession session = MySqlSession.of(connection);
@@ -82,7 +89,10 @@ public final class MySqlLock implements FenceLock {
         }
     }
 
-    /** Also refuses a former primary; if possible within the UPDATE, which saves a request. */
+    /**
+     * Removes the mark, and refuses a former primary. Where possible that check is part of the UPDATE, which saves a
+     * round trip.
+     */
     @Override
     public boolean unmark(Connection connection, Sql unmarking, Duration timeout) throws SQLException {
         if (!MySqlSession.logsStatements(connection)
@@ -94,8 +104,9 @@ public final class MySqlLock implements FenceLock {
     }
 
     /**
-     * Locks the rows, and returns true if the fence was the term's and is stamped. A missing fence gets the token 0. If
-     * there may be a snapshot, the fence stays as it is, because a change would hide the snapshot's copy.
+     * Locks the rows, and returns true if the fence already belonged to the term and has got its new version. A missing
+     * fence gets the token 0. If there may be a snapshot, the fence stays as it is, because a change would hide the
+     * snapshot's copy.
      */
     private boolean lockAndRenew(FenceTable table, Claim claim) throws SQLException {
         Term term = claim.term();

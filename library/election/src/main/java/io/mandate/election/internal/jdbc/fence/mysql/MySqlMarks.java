@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Marks a session of MySQL or MariaDB with a named lock. Such a lock is exclusive, and no user without privileges can
- * list them. So a fence has {@value #SLOTS} names for each stamp, of which a session takes any free one, and a
- * successor asks for all. The names belong to the whole server, and therefore contain a hash of the database too.
+ * list named locks. So a fence has {@value #SLOTS} names for each stamp, of which a session takes any free one, and a
+ * successor checks all of the names. The names belong to the whole server, and therefore contain a hash of the database
+ * too.
  */
 public final class MySqlMarks implements SessionMarks {
     /** The limit of sessions that one term can have marked in a database at a time. Pools are far smaller. */
@@ -52,7 +53,8 @@ public final class MySqlMarks implements SessionMarks {
                     .plus(name)
                     .plus(", version, DATABASE() FROM " + table.name() + " WHERE resource = ? AND ", table.resource())
                     .plus(condition)
-                    // A driver may move the connection from a replica to the primary, away from a mark.
+                    // Mark only on the primary: a driver may move the connection from a replica to the primary, which
+                    // would leave the mark behind.
                     .plus(" AND " + MySqlSession.IS_WRITABLE + " LOCK IN SHARE MODE")
                     .rows(table.connection(), Sql.UNTIMED, row -> taken(table, row));
             if (rows.isEmpty() || rows.get(0).isLocked()) {
@@ -127,7 +129,10 @@ public final class MySqlMarks implements SessionMarks {
         }
     }
 
-    /** The session may go back to its pool at any time, so each KILL follows a short look at this lock alone. */
+    /**
+     * Kills the session that holds a lock. The session may return to its pool at any time, so each KILL directly
+     * follows a short query of this one lock.
+     */
     private static void endHolder(Connection connection, String name) throws SQLException {
         for (long delay = MySqlKill.DELAY_MICROS_MIN; delay <= MySqlKill.DELAY_MICROS_MAX; delay *= 2) {
             Sighting seen = Sql.of("SELECT IS_USED_LOCK(?), @@server_id, " + MySqlKill.NOW + " FOR UPDATE", name)
@@ -159,7 +164,7 @@ public final class MySqlMarks implements SessionMarks {
                 .toList();
     }
 
-    /** A name has at most 64 characters. */
+    /** Returns an SQL expression for a lock's name, which may have at most 64 characters. */
     private static Sql name(FenceTable table, Sql stamp, Sql slot) {
         String prefix = table.name().substring(0, table.name().length() - FenceTable.NAME.length());
         Sql database = prefix.isEmpty()

@@ -44,7 +44,7 @@ import org.slf4j.Logger;
 public final class SnapshotCheck {
     private static final Logger LOG = GuardLog.of("SnapshotCheck");
 
-    /** What a snapshot without the row has, and what the row is before its first term. */
+    /** Stands for a row that is missing from the snapshot, or that no term has owned yet. */
     private static final FenceRow NONE = new FenceRow("", 0, 0);
 
     private static final String WAY_OUT = ". If the transaction relies on no plain SELECT of the resource's data,"
@@ -81,8 +81,8 @@ public final class SnapshotCheck {
         }
         if (mayHaveBegunSnapshot(table)) {
             throw new SQLTransactionRollbackException(
-                    "another transaction has written to " + table.resource() + " since an earlier fence of this one,"
-                            + " whose snapshot does not show that: run the transaction again; to avoid this, pass"
+                    "another transaction has written to " + table.resource() + " since this transaction passed an"
+                            + " earlier fence, and its snapshot lacks that write: run it again; to avoid this, pass"
                             + " the fences in one order, with the shared resource first, or use READ COMMITTED"
                             + WAY_OUT,
                     SqlFailures.SERIALIZATION_FAILURE);
@@ -96,7 +96,10 @@ public final class SnapshotCheck {
         }
     }
 
-    /** At REPEATABLE READ, H2 takes a snapshot of each table at its first use, so the fence's row shows nothing. */
+    /**
+     * Warns that the snapshot cannot be checked on H2 at REPEATABLE READ. H2 takes a separate snapshot of each table at
+     * its first use, so the fence row says nothing about the other tables.
+     */
     public static void warnIfPerTable(FenceTable table) throws SQLException {
         if (table.connection().getTransactionIsolation() != Connection.TRANSACTION_REPEATABLE_READ) {
             return;
@@ -111,7 +114,7 @@ public final class SnapshotCheck {
         }
     }
 
-    /** Called before a term replaces a row. */
+    /** Writes the hand-over row. Called before a term takes over the fence row. */
     static void noteHandOver(FenceTable table, Term term, FenceRow before) throws SQLException {
         if (FenceExpiry.concerns(term)) {
             return;

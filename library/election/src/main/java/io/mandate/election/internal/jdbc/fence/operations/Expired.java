@@ -12,7 +12,7 @@ import io.mandate.election.internal.jdbc.sql.Sql;
  * @param beforeMillis operations recorded before this time exceed the retained age
  */
 record Expired(long base, long numberMax, long beforeMillis) {
-    /** Returns those that are past a retention once the next operation is recorded. */
+    /** Returns the condition for the operations that exceed a retention once the next operation is recorded. */
     static Expired of(long base, Retention kept, Found before) {
         return new Expired(base, before.last() + 1 - kept.count(), before.nowMillis() - kept.ageMillis());
     }
@@ -22,7 +22,7 @@ record Expired(long base, long numberMax, long beforeMillis) {
         return recordedMillis >= base && recordedMillis - base < Retention.TIMES;
     }
 
-    /** Whether an operation would be past this retention if it had it. */
+    /** Whether an operation exceeds the limits of this retention, whichever retention it was recorded with. */
     boolean wouldInclude(long number, long recordedMillis) {
         return number <= numberMax || recordedMillis % Retention.TIMES < beforeMillis;
     }

@@ -22,7 +22,10 @@ record MySqlOperations(OperationTable table, boolean brackets) {
     /** The id of the upper bracket. No operation's id begins with a space. */
     private static final String UPPER = " bracket";
 
-    /** Grows, so that each pair of brackets lies within the deleted ones, and no read has to step over those. */
+    /**
+     * Numbers the pairs of brackets. Each new pair lies between the deleted earlier pairs, so that no read has to skip
+     * deleted brackets.
+     */
     private static final AtomicLong PAIRS = new AtomicLong();
 
     /** How many operations with other retentions a purge steps over. Each step costs two requests. */
@@ -30,7 +33,10 @@ record MySqlOperations(OperationTable table, boolean brackets) {
 
     private record Recorded(String id, long millis, long nowMillis) {}
 
-    /** A user who may not delete would leave the brackets behind, and so reads the snapshot. */
+    /**
+     * Uses brackets only if the user may delete rows. Any other user would leave the brackets behind, and therefore
+     * reads from the snapshot.
+     */
     static MySqlOperations of(OperationTable table, boolean needsBrackets) throws SQLException {
         return new MySqlOperations(table, needsBrackets && mayDelete(table));
     }
@@ -55,7 +61,7 @@ record MySqlOperations(OperationTable table, boolean brackets) {
             try {
                 deleteBrackets(operationId, isNew);
             } catch (SQLException sameCause) {
-                // A pool answers with "closed" after a lost connection, which must not hide the loss.
+                // After a lost connection a pool only reports "closed", which must not hide the original failure.
                 if (sameCause != failure) {
                     failure.addSuppressed(sameCause);
                 }
@@ -66,7 +72,7 @@ record MySqlOperations(OperationTable table, boolean brackets) {
         return found;
     }
 
-    /** Returns the smallest number from this one on, of which there must be one. */
+    /** Returns the smallest operation number that is at least {@code from}. Such an operation must exist. */
     long numberFrom(long from) throws SQLException {
         return edge("MIN", " > ?", from - 1);
     }
@@ -105,8 +111,8 @@ record MySqlOperations(OperationTable table, boolean brackets) {
     }
 
     /**
-     * The server answers such an aggregate by one step into the index. For a range or an order it compares costs, and
-     * sometimes scans, and so locks, the whole index.
+     * Returns the MIN or MAX of the operation numbers within a bound. The server answers such an aggregate with one
+     * index lookup. For a range or an ORDER BY it compares costs, and sometimes scans, and so locks, the whole index.
      */
     private long edge(String aggregate, String bound, long number) throws SQLException {
         return Sql.of("SELECT " + aggregate + "(operation_number)")
@@ -135,7 +141,7 @@ record MySqlOperations(OperationTable table, boolean brackets) {
                 .rows(table.connection(), Sql.UNTIMED, row -> new Found(table.result(row, 1, operationId), 0, 0, 0, 0));
         if (found.isEmpty()) {
             throw new SQLException("table " + table.name() + " has refused a row of " + table.resource()
-                    + " without having it: create the table as in META-INF/mandate/sql");
+                    + " although it has no row for this operation: create the table as in META-INF/mandate/sql");
         }
         return found.get(0);
     }

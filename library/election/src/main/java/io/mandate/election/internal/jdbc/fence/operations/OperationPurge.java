@@ -30,7 +30,7 @@ public final class OperationPurge {
 
     /**
      * A purge by count waits until the count is exceeded by a thousandth, or by one batch if that is less, so that few
-     * calls pay for one.
+     * calls pay for a purge.
      */
     private static final int SLACK = 1_000;
 
@@ -39,7 +39,7 @@ public final class OperationPurge {
 
     private static final Logger LOG = GuardLog.of("OperationTable");
 
-    /** Once for a process, which may have a guard for each key of a lock. */
+    /** The warning is logged once for each process, because a process may have a guard for each key of a lock. */
     private static final AtomicBoolean WARNED = new AtomicBoolean();
 
     private record Latest(long nowMillis, long count, long recordedMillis) {}
@@ -54,8 +54,8 @@ public final class OperationPurge {
     }
 
     /**
-     * Deletes a batch of expired operations after one was recorded: those with the oldest row's retention if that row
-     * has expired, otherwise those with this guard's.
+     * Deletes a batch of expired operations after a new operation was recorded. If the oldest row has expired, the
+     * batch has operations with that row's retention, and otherwise operations with this guard's retention.
      */
     void run(OperationTable table, @Nullable MySqlOperations mySql, Found before) throws SQLException {
         if (before.first() == 0) {
@@ -73,8 +73,9 @@ public final class OperationPurge {
     }
 
     /**
-     * Deletes the operations of a resource whose fence this transaction has deleted. Returns false if one is still to
-     * be kept; roll back then. The largest {@code recorded_millis} is that of the latest operation with its retention.
+     * Deletes the operations of a resource whose fence this transaction has deleted. Returns false if an operation must
+     * still be kept; the caller must then roll back. The retention is in the high bits of {@code recorded_millis}, so
+     * the largest value belongs to the latest operation among those with the same retention.
      */
     public static boolean deleteAllIfPast(
             Connection connection, GuardSchema schema, String resource, JdbcGuardOptions options) throws SQLException {
@@ -108,8 +109,9 @@ public final class OperationPurge {
     }
 
     /**
-     * Returns the number of some operation. No index finds those of this guard behind others that are kept for longer,
-     * so each purge tries another place. The gap that earlier purges have left leads to the oldest ones.
+     * Returns a pseudo-random operation number at which to start a purge. No index finds this guard's operations behind
+     * operations that are kept for longer, so each purge tries another position. A position in the gap that earlier
+     * purges have left leads to the oldest remaining operations.
      */
     private static long somewhere(OperationTable table, @Nullable MySqlOperations mySql, Found before)
             throws SQLException {
@@ -166,7 +168,7 @@ public final class OperationPurge {
         if (!PostgresServer.has(table.fence())) {
             return rows;
         }
-        // Rows of other partitions can have the same places.
+        // Rows in other partitions can have the same ctid, so compare the resource again.
         return Sql.of(" FROM " + table.name() + " WHERE ctid = ANY (ARRAY(SELECT ctid")
                 .plus(rows)
                 .plus(" ORDER BY operation_number LIMIT " + ROWS_MAX + ")) AND resource || '' = ?", table.resource());

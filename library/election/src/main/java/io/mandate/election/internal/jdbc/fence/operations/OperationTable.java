@@ -21,21 +21,24 @@ import org.jspecify.annotations.Nullable;
  * <p>If the guard's tables were vacuumed while empty, the plans that PostgreSQL makes then scan them until their next
  * ANALYZE.
  *
- * @param name of the table, as it stands in a statement
+ * @param name of the table, as written in SQL
  */
 public record OperationTable(FenceTable fence, String name) {
     public static final String NAME = TableDefinitions.OPERATIONS;
 
-    /** H2 in Oracle's mode makes NULL of an empty result, which the column refuses. No result has this character. */
+    /**
+     * Stands for an empty result on H2, whose Oracle mode turns an empty string into NULL, which the column refuses. No
+     * real result contains this character.
+     */
     private static final String EMPTY_ON_H2 = "\0";
 
     /**
      * What the table has before an operation runs.
      *
      * @param result of the operation, if it was done before
-     * @param nowMillis by the database's clock, because those of two leaders' machines may differ
+     * @param nowMillis by the database's clock, because the clocks of two leaders' machines may differ
      * @param first number of the oldest row; 0 if there is none
-     * @param firstMillis its {@code recorded_millis}, with its {@link Retention}
+     * @param firstMillis the oldest row's {@code recorded_millis}, which includes its {@link Retention}
      * @param last number of the latest row; 0 if there is none
      */
     public record Found(@Nullable String result, long nowMillis, long first, long firstMillis, long last) {}
@@ -83,7 +86,7 @@ public record OperationTable(FenceTable fence, String name) {
                 .plus(resultValue() + ")", result);
     }
 
-    /** Some modes of H2 and MariaDB make NULL of an empty parameter, which the column refuses. */
+    /** Some modes of H2 and MariaDB turn an empty parameter into NULL, which the column refuses. */
     String resultValue() {
         return switch (dialect()) {
             case H2 -> "COALESCE(?, CHR(0))";
@@ -119,9 +122,10 @@ public record OperationTable(FenceTable fence, String name) {
     }
 
     /**
-     * PostgreSQL reuses a plan for the average resource, which may have one operation. Such a plan takes either index,
-     * and reads all operations of a large resource. An order with a limit leaves it only the right index. OFFSET hides
-     * the name from the planner, which would plan each call anew, and take three times as long as the query.
+     * Returns the lookup for PostgreSQL, which reuses a plan made for the average resource. If the average resource has
+     * one operation, the plan may use either index, and then reads all operations of a large resource. ORDER BY with
+     * LIMIT forces the right index. OFFSET hides the resource's name from the planner, which would otherwise plan each
+     * call anew, and planning takes three times as long as the query.
      */
     private Sql findingByOrder(String operationId) {
         return Sql.of(
@@ -137,7 +141,11 @@ public record OperationTable(FenceTable fence, String name) {
                 operationId);
     }
 
-    /** A table's collation, or settings of a session or a driver, can make texts compare loosely. CHAR pads them. */
+    /**
+     * Throws unless the row that was found has exactly this id and resource. A table's collation, or a setting of the
+     * session or the driver, can make different strings compare as equal. Trailing spaces are ignored, because CHAR
+     * columns add them.
+     */
     private void requireSame(String id, String foundId, String foundResource) throws SQLException {
         if (foundId.stripTrailing().equals(id) && foundResource.stripTrailing().equals(resource())) {
             return;
@@ -150,6 +158,6 @@ public record OperationTable(FenceTable fence, String name) {
             default -> "give " + NAME + " a binary collation";
         };
         throw new SQLException("the database takes operation '" + id + "' of " + resource() + " for '" + foundId
-                + "' of " + foundResource + ", which was done before: " + remedy);
+                + "' of " + foundResource + ", a different operation that was done before: " + remedy);
     }
 }

@@ -108,11 +108,12 @@ public final class Operations {
         try {
             insert.write(table.connection(), Sql.UNTIMED);
         } catch (SQLException failure) {
-            // Without the right to delete, the search has read the snapshot, and the keys catch what that lacks.
+            // Without the DELETE privilege, the lookup has read from the snapshot. The unique keys then detect an
+            // operation that the snapshot lacks.
             throw passage.mayHaveSnapshot() && SqlFailures.isIntegrityViolation(failure)
                     ? new SQLTransactionRollbackException(
                             "another transaction has recorded an operation of " + options.resource() + " since this"
-                                    + " one's snapshot: run it again, and GRANT DELETE ON " + table.name()
+                                    + " transaction's snapshot: run it again, and GRANT DELETE ON " + table.name()
                                     + " to avoid this",
                             SqlFailures.SERIALIZATION_FAILURE,
                             failure)
@@ -121,8 +122,10 @@ public final class Operations {
     }
 
     /**
-     * In a caller's transaction, a plain read would also begin the snapshot, too early for a later fence. Asking for
-     * the level costs a request. The guard's own transactions all have the same, so each term asks once.
+     * Whether the lookup needs the brackets of {@link MySqlOperations}. A transaction that the caller manages always
+     * needs them, because a plain read would start its snapshot, too early for a later fence. The guard's own
+     * transactions need them if they may have a snapshot, or at SERIALIZABLE. Asking for the isolation level costs a
+     * round trip, and these transactions all have the same level, so a lower level is remembered for the term.
      */
     private boolean needsBrackets(Connection connection, Passage passage) throws SQLException {
         if (passage.mayHaveSnapshot() || !passage.isGuardsOwn()) {

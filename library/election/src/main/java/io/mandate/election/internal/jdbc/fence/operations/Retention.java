@@ -11,7 +11,7 @@ import java.util.stream.LongStream;
  * retention of the guard that wrote it, so that a guard with a shorter retention does not delete it.
  *
  * <p>The table has no column for it, so it is stored in the high bits of {@code recorded_millis}. Earlier releases take
- * such a time for the far future. Their own rows have 0 there.
+ * such a time for the far future. In rows that they write, the high bits are 0.
  *
  * <pre>
  * 51..62  the age, as an index of {@link #AGES_MILLIS}
@@ -25,29 +25,38 @@ public record Retention(long ageMillis, long count) {
 
     private static final int COUNT_BITS = 9;
 
-    /** Whole seconds up to 2 minutes, minutes up to 2 hours, hours up to 5 days, and days. Stored: only append. */
+    /**
+     * Whole seconds up to 2 minutes, minutes up to 2 hours, hours up to 5 days, and days. The indexes are stored in the
+     * database, so only append values.
+     */
     private static final long[] AGES_MILLIS = Arrays.stream(
                     new long[][] {{1_000, 0, 120}, {60_000, 3, 120}, {3_600_000, 3, 120}, {86_400_000, 6, 3_653}})
             .flatMapToLong(unit -> LongStream.rangeClosed(unit[1], unit[2]).map(units -> units * unit[0]))
             .toArray();
 
-    /** Every count below 200; then those whose first two digits are even, and the others 0. Stored: only append. */
+    /**
+     * Every count below 200, then the counts whose first two digits form an even number and whose other digits are 0.
+     * The indexes are stored in the database, so only append values.
+     */
     private static final long[] COUNTS = LongStream.concat(
                     LongStream.range(0, 200),
                     LongStream.iterate(200, count -> count <= 100_000_000, count -> count + 2 * secondDigit(count)))
             .toArray();
 
-    /** Resources whose longest retention is remembered; those beyond have only that of each guard. */
+    /**
+     * The limit of resources whose longest retention is remembered. For further resources, each guard knows only its
+     * own retention.
+     */
     private static final int RESOURCES_MAX = 10_000;
 
     private static final Map<String, Retention> LONGEST = new ConcurrentHashMap<>();
 
-    /** Rounds a retention up to one that can be stored. */
+    /** Rounds a retention up to a value that can be stored. */
     static Retention of(Duration age, int count) {
         return new Retention(AGES_MILLIS[ceiling(AGES_MILLIS, age.toMillis())], COUNTS[ceiling(COUNTS, count)]);
     }
 
-    /** As {@link #of}, for a new guard. */
+    /** As {@link #of}, and also remembers the resource's longest retention. Called for each new guard. */
     static Retention declare(String resource, Duration age, int count) {
         Retention own = of(age, count);
         if (LONGEST.size() < RESOURCES_MAX || LONGEST.containsKey(resource)) {
@@ -57,8 +66,8 @@ public record Retention(long ageMillis, long count) {
     }
 
     /**
-     * Returns how long this guard keeps an operation. One of an earlier release may be that of any guard, and gets the
-     * longest retention that this process knows for the resource.
+     * Returns how long this guard keeps an operation. An operation that an earlier release has recorded may come from
+     * any guard, so it gets the longest retention that this process knows for the resource.
      */
     Retention forRow(String resource, long recordedMillis) {
         long code = recordedMillis / TIMES;

@@ -104,7 +104,7 @@ public final class PostgresEviction {
         return sighting.hasOthers();
     }
 
-    /** Tags the transaction, and returns the predecessors that remain after the grace. */
+    /** Tags the transaction, and returns the predecessors that remain after {@link Eviction#GRACE}. */
     List<Tagged> awaitPredecessors(FenceTable table, Claim claim) throws SQLException {
         Term term = claim.term();
         if (!isOn) {
@@ -145,8 +145,9 @@ public final class PostgresEviction {
     }
 
     /**
-     * A row that is the term's already is nearly always held by another writer of the term, and a check reads all locks
-     * of the server. The rare exception is a writer that was refused after its wait, and has frozen since.
+     * Limits how often to search for predecessors when the row already belongs to the term. Such a row is nearly always
+     * held by another writer of the same term, and a search reads all locks of the server. The rare exception is a
+     * stale writer that was refused after waiting for the row, and has frozen since.
      */
     private boolean isCheckDue() {
         long nowNanos = System.nanoTime();

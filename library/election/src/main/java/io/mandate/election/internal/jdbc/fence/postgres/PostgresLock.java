@@ -54,7 +54,10 @@ public final class PostgresLock implements FenceLock {
         return eviction.isOn();
     }
 
-    /** Tags the transaction if the row meets a condition, and then writes the row unless another one holds it. */
+    /**
+     * Tags the transaction if the row meets a condition, and then writes the row unless another transaction has locked
+     * it.
+     */
     private boolean writeIfFree(FenceTable table, Claim claim, Sql update, Sql condition) throws SQLException {
         return eviction.writeTagged(
                 table,
@@ -67,14 +70,17 @@ public final class PostgresLock implements FenceLock {
                         .plus(" FOR NO KEY UPDATE SKIP LOCKED)"));
     }
 
-    /** Inserts the row. SKIP LOCKED does not cover a concurrent insert, so that is detected by its tag. */
+    /**
+     * Inserts the row. SKIP LOCKED does not cover a concurrent insert, so such an insert is detected by the tag of its
+     * transaction.
+     */
     private boolean create(FenceTable table, Claim claim) throws SQLException {
         if (!eviction.tagAndFindOthers(table, claim.term())) {
             return table.take(claim);
         }
         List<PostgresEviction.Tagged> stale = eviction.awaitPredecessors(table, claim);
         if (stale.stream().anyMatch(PostgresEviction.Tagged::isOfBatch)) {
-            // A batch does not tell its resources, and is ended only if it is in the way.
+            // A batch tag does not name its resources, so its transaction is ended only if the insert is blocked.
             Savepoint before = table.connection().setSavepoint();
             try {
                 boolean created = insert(table, claim, Eviction.GRACE);

@@ -27,12 +27,15 @@ public final class PostgresMarks implements SessionMarks {
 
     private static final String READS_COMMITTED = "current_setting('transaction_isolation') LIKE 'read %committed'";
 
-    /** The first of two answers has the mark, and the second one says whether its snapshot was a new one. */
+    /**
+     * A result row of one of the two statements in {@code markIf}. The first statement returns the mark. The second
+     * statement rereads the version, and says whether it has used a new snapshot.
+     */
     private record Answer(@Nullable SessionMark mark, long version, boolean isFresh) {}
 
     @Override
     public @Nullable SessionMark markIf(FenceTable table, Sql condition) throws SQLException {
-        // Both statements travel together. The second one's snapshot is taken after the lock, at READ COMMITTED.
+        // Both statements go in one request. At READ COMMITTED, the second statement takes its snapshot after the lock.
         List<Answer> answers = Sql.of(SELECT + "version, pg_try_advisory_lock_shared(key), key, current_schema(),")
                 .plus(" (pg_identify_object('pg_catalog.pg_class'::regclass, relation, 0)).identity")
                 .plus(" FROM (SELECT version, tableoid AS relation, ")
@@ -87,7 +90,7 @@ public final class PostgresMarks implements SessionMarks {
                 throw failure;
             }
         }
-        // This keeps the advisory lock, and releases the lock on the table.
+        // The rollback keeps the advisory lock, and releases the lock on the table.
         connection.rollback(before);
         connection.releaseSavepoint(before);
         return mark;
@@ -116,7 +119,10 @@ public final class PostgresMarks implements SessionMarks {
                 .get(0);
     }
 
-    /** The driver's own question could be answered by a standby behind Pgpool-II, whose level differs. */
+    /**
+     * Uses SQL instead of the driver's methods, because Pgpool-II could send the driver's query to a standby, whose
+     * isolation level differs.
+     */
     @Override
     public String replaceIsolation(Connection connection, String level) throws SQLException {
         return Sql.of(SELECT + "was, set_config('default_transaction_isolation', ?, false)", level)
@@ -136,7 +142,7 @@ public final class PostgresMarks implements SessionMarks {
     @Override
     public Optional<String> end(FenceTable table, long stamp) throws SQLException {
         Connection connection = table.connection();
-        // The question for Pgpool-II needs a savepoint.
+        // Detecting Pgpool-II needs a savepoint, and therefore a transaction.
         connection.setAutoCommit(false);
         PostgresServer.Route route =
                 PostgresServer.of(connection, table.timeout()).route();
@@ -146,7 +152,7 @@ public final class PostgresMarks implements SessionMarks {
         }
         if (route == PostgresServer.Route.FAILS_OVER
                 || table.of(PostgresServer.PGPOOL_ROW).read("") != null) {
-            return Optional.of("sessions come through Pgpool-II, which would take an ended one for a shutdown; set"
+            return Optional.of("sessions come through Pgpool-II, which mistakes an ended session for a shutdown; set"
                     + " idle_in_transaction_session_timeout and idle_session_timeout, or connect directly and delete"
                     + " the row '" + PostgresServer.PGPOOL_ROW + "' of " + table.name());
         }

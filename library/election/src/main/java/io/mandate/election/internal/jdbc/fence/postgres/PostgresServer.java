@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record PostgresServer(boolean isPostgres, boolean showsLocks, Route route, TagBudget budget) {
     /**
-     * The row of the fences' table that keeps every guard and function from ending sessions. A function cannot see that
-     * its caller came through Pgpool-II, and nobody can see that of another session.
+     * The name of a row in the fence table that stops all guards and SQL functions from ending sessions. The row is
+     * needed because a function cannot detect that its caller came through Pgpool-II, and no session can detect how
+     * another session has connected.
      */
     static final String PGPOOL_ROW = " pgpool";
 
@@ -35,7 +36,8 @@ public record PostgresServer(boolean isPostgres, boolean showsLocks, Route route
 
     /**
      * The expressions that end the backend {@code pid}, to be tried in turn. A session belongs to its login, so after
-     * {@code SET ROLE} only the login may have the right. The second one changes the role until the transaction ends.
+     * {@code SET ROLE} only the login may have the right. The second expression changes the role until the transaction
+     * ends.
      */
     static final List<String> TERMINATIONS = List.of(
             "pg_terminate_backend(pid)",
@@ -57,7 +59,8 @@ public record PostgresServer(boolean isPostgres, boolean showsLocks, Route route
     public static PostgresServer of(Connection connection, Duration timeout) throws SQLException {
         DatabaseMetaData metaData = connection.getMetaData();
         String login = metaData.getUserName() + " " + metaData.getURL();
-        // If one kind of connection cannot be asked for its route, another kind may.
+        // An unknown route is cached only for this class of connection, because another class may be able to detect the
+        // route.
         String ofKind = login + " " + connection.getClass().getName();
         PostgresServer ofLogin = ASKED.get(login);
         PostgresServer known = ofLogin != null ? ofLogin : ASKED.get(ofKind);
@@ -79,7 +82,10 @@ public record PostgresServer(boolean isPostgres, boolean showsLocks, Route route
                 && of(table.connection(), table.timeout()).isPostgres();
     }
 
-    /** Commits the {@link #PGPOOL_ROW} if it is due. A user who may not write does not end sessions either. */
+    /**
+     * Inserts and commits the {@link #PGPOOL_ROW} if Pgpool-II would fail over and the row is missing. A missing
+     * privilege is ignored, because a user who may not write does not end sessions either.
+     */
     public void noteRoute(FenceTable table, Transaction transaction) throws SQLException {
         if (route != Route.FAILS_OVER || table.of(PGPOOL_ROW).read("") != null) {
             return;
@@ -133,14 +139,17 @@ public record PostgresServer(boolean isPostgres, boolean showsLocks, Route route
         return isHarmless ? Route.UNAFFECTED : Route.FAILS_OVER;
     }
 
-    /** Returns the empty text if nobody knows the setting, and null if the driver cannot ask. */
+    /**
+     * Runs a SHOW statement. Returns the empty string if neither a proxy nor the server knows the setting, and null if
+     * the driver cannot send the statement.
+     */
     private static @Nullable String show(Connection connection, String sql) throws SQLException {
         Savepoint before = connection.setSavepoint();
         String value;
         try {
             value = DriverInternals.simpleQuery(connection, sql);
         } catch (SQLException unknown) {
-            // If the connection has failed instead, so does this.
+            // If the cause was a broken connection, this rollback throws too.
             connection.rollback(before);
             value = "";
         }

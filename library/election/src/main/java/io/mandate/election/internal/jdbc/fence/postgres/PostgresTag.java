@@ -36,9 +36,9 @@ record PostgresTag(long highKey, long lowKey, long originKey) {
     }
 
     /**
-     * An SQL condition that is always true. It only tries, so that an application's own lock with one of the keys
-     * cannot block a write. It uses every result, because a planner may skip the calls within {@code ARRAY[…] IS NOT
-     * NULL}.
+     * An SQL condition that takes the tag's locks, and is always true. It never waits, so that an application's own
+     * lock with one of the keys cannot block a write. It uses the result of every call, because a planner may skip the
+     * calls within {@code ARRAY[…] IS NOT NULL}.
      */
     Sql take(Term term) {
         String lock = "pg_try_advisory_xact_lock_shared(?)";
@@ -55,7 +55,10 @@ record PostgresTag(long highKey, long lowKey, long originKey) {
         return Sql.of("pg_try_advisory_xact_lock(?) AND pg_try_advisory_xact_lock(?)", ofAnyTerm(), high(term));
     }
 
-    /** Reads a tag. It has no room for the name of another election, which is taken for the term's former one. */
+    /**
+     * Decodes a tag into a fence. A tag has only a hash of its election's name, so any other election is assumed to be
+     * the term's former election.
+     */
     static Fence fenceOf(long token, long origin, Term term) {
         List<String> former = TermAccess.stateOf(term).origin().formerElections();
         String otherElection = former.isEmpty() ? "" : former.get(0);

@@ -26,7 +26,7 @@ final class TagBudget {
 
     /**
      * How many transactions with an exhausted budget a statement lists, which is more than PostgreSQL's default number
-     * of connections. One that drops off the list takes another tag, and is listed again.
+     * of connections. A transaction that drops off the list takes another tag, and is listed again.
      */
     private static final int NAMED_MAX = 128;
 

@@ -8,14 +8,14 @@ import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The schema in which a transaction has passed its fence. The work may move on to another one, as by {@code SET
+ * The schema in which a transaction has passed its fence. The work may switch to another schema, as by {@code SET
  * search_path} or {@code USE}, and the guard's later statements must still find the same tables. Confined to the
  * transaction's thread.
  */
 public final class FenceHome {
     private final Connection connection;
 
-    /** Null until the work may have left it. */
+    /** The fence's schema; null until {@link #remember} is called. */
     private @Nullable String home;
 
     private @Nullable String ofWork;

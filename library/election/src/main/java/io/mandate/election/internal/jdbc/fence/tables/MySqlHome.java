@@ -17,10 +17,10 @@ import java.util.Optional;
  * anonymous blocks. Confined to its connection.
  */
 public final class MySqlHome {
-    /** Another database's table may be locked for long, and is then passed over. */
+    /** Limits the wait for another database's table, which may be locked for a long time and is then skipped. */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /** The other databases with a fence, and whether each has the guard's procedures, as that of a tenant does. */
+    /** The other databases with a fence, and whether each has the guard's procedures, as a tenant's database does. */
     private static final String OTHERS = """
             SELECT t.table_schema, EXISTS (SELECT 1 FROM information_schema.routines r
                   WHERE r.routine_schema = t.table_schema AND r.routine_name = 'mandate_fence') AS is_tenant
@@ -32,7 +32,10 @@ public final class MySqlHome {
 
     private static final String OWN_NOTE = "CONCAT('" + SecondFence.NOTE + "', DATABASE())";
 
-    /** A message has at most 128 characters, so the name stands at its end. */
+    /**
+     * The check as a temporary procedure. A SIGNAL message has at most 128 characters, so the table's name comes last,
+     * where it may be cut off.
+     */
     private static final String PROCEDURE = """
             CREATE PROCEDURE mandate_internal_place()
             SQL SECURITY INVOKER
@@ -82,7 +85,7 @@ public final class MySqlHome {
                 .get(0);
     }
 
-    /** Returns the name of a database as it stands in a statement. */
+    /** Returns the name of a database quoted for SQL. */
     public static String quoted(String database) {
         return "`" + database.replace("`", "``") + "`";
     }
@@ -99,7 +102,7 @@ public final class MySqlHome {
                 + " SELECT " + OWN_NOTE + ", '-', 0, 0 FROM DUAL WHERE DATABASE() IS NOT NULL";
     }
 
-    /** Leaves the note in a named database, and returns a warning if the connection's own has a fence too. */
+    /** Leaves the note in a named database, and returns a warning if the connection's own database has a fence too. */
     Optional<String> surveyNamed(SqlName schema) throws SQLException {
         if (own.isEmpty() || own.equalsIgnoreCase(schema.text())) {
             return Optional.empty();
@@ -119,7 +122,7 @@ public final class MySqlHome {
      * Returns a warning if another database has a fence that may be meant instead of the connection's own.
      *
      * @param installs whether procedures are about to be installed; otherwise only a note counts
-     * @throws SQLException if they would get a new fence beside one that has the note
+     * @throws SQLException if the procedures would get a new fence table although another fence table has the note
      */
     Optional<String> surveyOwn(boolean installs) throws SQLException {
         List<Other> others =
@@ -152,7 +155,7 @@ public final class MySqlHome {
         } catch (SQLException notOurs) {
             return false;
         } finally {
-            // Releases the other table.
+            // Releases the locks on the other database's table.
             connection.rollback();
         }
     }

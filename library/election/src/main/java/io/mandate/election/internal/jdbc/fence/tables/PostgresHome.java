@@ -69,7 +69,10 @@ public final class PostgresHome {
               END IF;
             """;
 
-    /** Functions that a tenant finds in a shared schema keep to the tables there, except by way of "$user". */
+    /**
+     * Detects guard functions in a shared schema on the search path. They use the tables of that shared schema and not
+     * the tenant's tables, unless "$user" leads them to the tenant's schema.
+     */
     private static final String FIND_FUNCTIONS = """
               IF rival IS NULL AND home::text <> quote_ident(current_user) THEN
                 SELECT pronamespace INTO rival FROM pg_proc JOIN pg_class ON relnamespace = pronamespace

@@ -41,7 +41,7 @@ public final class SecondFence {
     /** The limit of other fence tables to search for a note. With a schema for each tenant, there can be very many. */
     static final int TABLES_MAX = 100;
 
-    /** A format for Java and PostgreSQL alike, of this schema and the other one. */
+    /** A format string for both Java and PostgreSQL. Its arguments are this schema and the other schema. */
     static final String WARNING = "the tables %1$s.mandate_fence and %2$s.mandate_fence do not fence each other: if"
             + " they guard the same data, stop the writers, drop one pair of tables, and name the schema of the other"
             + " in every guard, installation and enforcement";
@@ -52,7 +52,7 @@ public final class SecondFence {
 
     private static final Logger LOG = GuardLog.of("SecondFence");
 
-    /** Warnings that are remembered; if there are more, all are given again. */
+    /** The limit of remembered warnings. At the limit all are forgotten, and so may be logged again. */
     private static final int GIVEN_MAX = 1_024;
 
     private static final Set<String> GIVEN = ConcurrentHashMap.newKeySet();
@@ -84,7 +84,7 @@ public final class SecondFence {
     /**
      * Warns or refuses before procedures are installed in the connection's own database on MySQL.
      *
-     * @throws SQLException if they would get a second fence
+     * @throws SQLException if the procedures would get a second fence table
      */
     public static void refuseOnMySql(DataSource dataSource) throws SQLException {
         try (Transaction transaction = Transaction.begin(dataSource, null)) {
@@ -101,7 +101,7 @@ public final class SecondFence {
         warn(connection, problem);
     }
 
-    /** Once for each database, because an application may set up a guard for each request. */
+    /** Logs a problem only once for each database, because an application may set up a guard for each request. */
     private static void warn(Connection connection, Optional<String> problem) throws SQLException {
         if (GIVEN.size() >= GIVEN_MAX) {
             GIVEN.clear();

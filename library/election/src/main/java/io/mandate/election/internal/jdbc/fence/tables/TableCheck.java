@@ -33,7 +33,10 @@ public final class TableCheck {
 
     private static final long NO_TOKEN = -1;
 
-    /** Places that are remembered for locks; if there are more, all are asked again. */
+    /**
+     * The limit of URLs and schemas that are remembered as safe for locks. At the limit all are forgotten, and checked
+     * again.
+     */
     private static final int PASSED_MAX = 256;
 
     private static final Set<String> PASSED = ConcurrentHashMap.newKeySet();
@@ -45,7 +48,10 @@ public final class TableCheck {
         this.schema = schema;
     }
 
-    /** Called while the transaction has the fence's row: an earlier read could begin a snapshot that is too old. */
+    /**
+     * Throws if a table is unsafe. Call it after the fence row is locked, because an earlier read could start a
+     * snapshot that is too old.
+     */
     public void requireSafe(Connection connection, Term term) throws SQLException {
         Dialect dialect = Dialect.of(connection);
         if (passedToken == term.token() || (dialect != Dialect.POSTGRESQL && dialect != Dialect.MYSQL)) {
@@ -82,8 +88,9 @@ public final class TableCheck {
     }
 
     /**
-     * Returns the empty text for a table that is missing, or not this user's. MySQL's lists of tables would begin the
-     * transaction's snapshot, too early for a second fence.
+     * Returns a table's DDL, or the empty string if the table is missing or this user may not see it. It uses SHOW
+     * CREATE TABLE, because querying MySQL's lists of tables would start the transaction's snapshot, too early for a
+     * later fence in the same transaction.
      */
     private static String definition(Connection connection, String table) throws SQLException {
         try {

@@ -71,8 +71,8 @@ public final class TableCreation {
     }
 
     /**
-     * PostgreSQL creates a table in the first schema of the search path, where it would hide one in a later schema that
-     * this user could not read. So both tables go where the search path finds a fence.
+     * PostgreSQL creates a table in the first schema of the search path, where it would hide a table in a later schema
+     * that this user could not read. So both tables go where the search path finds a fence.
      */
     private String newTable(Connection connection, String table) throws SQLException {
         if (schema.name() != null || Dialect.exactlyOf(connection) != Dialect.POSTGRESQL) {
@@ -88,7 +88,7 @@ public final class TableCreation {
         return succeeds(on(table, name -> "SELECT token FROM " + name + " WHERE 1 = 0"));
     }
 
-    /** On Spanner, where a hint that names a missing index is an error. */
+    /** Whether the index exists on Spanner, where a query fails if its hint names a missing index. */
     private boolean hasIndex() {
         return succeeds(connection -> {
             String table = schema.table(connection, OperationTable.NAME);
@@ -117,7 +117,8 @@ public final class TableCreation {
         try (Transaction transaction = Transaction.begin(dataSource, null)) {
             Connection connection = transaction.connection();
             String sql = text.on(connection);
-            // A creator that froze before its commit would block all others.
+            // Use auto-commit on PostgreSQL, where a process that froze before committing its DDL would block all other
+            // processes.
             boolean commitsAtOnce = Dialect.of(connection) == Dialect.POSTGRESQL;
             connection.setAutoCommit(commitsAtOnce);
             try (Statement statement = connection.createStatement()) {

@@ -36,7 +36,10 @@ import org.jspecify.annotations.Nullable;
  * {@link FenceLock} for the connected database. Thread-safe.
  */
 final class Fencing {
-    /** The limit of attempts to lock the row. One fails only if another term took the row, or the snapshot is old. */
+    /**
+     * The limit of attempts to lock the row. An attempt fails only if another term took the row, or the snapshot is
+     * old.
+     */
     private static final int ROUNDS_MAX = 4;
 
     /** MariaDB's error under {@code innodb_snapshot_isolation}, which has the state of a general error. */
@@ -111,7 +114,7 @@ final class Fencing {
     }
 
     /**
-     * Takes a mark out. Returns false if the row does not have it.
+     * Removes a mark. Returns false if the row does not have the mark.
      *
      * @param postponed as in {@code Operations.Outcome}
      * @param mayWait false if no statement has failed or may have committed, so that the transaction has the lock
@@ -126,7 +129,7 @@ final class Fencing {
         return way(table).unmark(connection, unmarking, mayWait ? table.timeout() : Sql.UNTIMED);
     }
 
-    /** Whether the row has a passage's mark, without waiting for it. */
+    /** Whether the row has the passage's mark. The query is a plain read, which does not lock the row. */
     boolean isMarked(Connection connection, Passage passage) throws SQLException {
         FenceRow row = FenceTable.of(connection, schema, options).read("");
         return row != null
@@ -167,7 +170,10 @@ final class Fencing {
         }
     }
 
-    /** Only the first round insists on the exact row, because a busy predecessor must not starve its successor. */
+    /**
+     * Locks the row, and retries if it changes in between. Only the first round requires the row to be exactly as it
+     * was read, because a busy predecessor must not starve its successor.
+     */
     private Claim lock(FenceTable table, Term term, Marking marking, boolean mayHaveSnapshot, boolean readsRow)
             throws SQLException {
         for (int round = 0; round < ROUNDS_MAX; round++) {

@@ -127,13 +127,16 @@ public final class GuardedResource {
         }
     }
 
-    /** Asks on a new connection whether a successor has come, and adds the failure to what it throws then. */
+    /**
+     * Checks on a new connection whether a successor has taken over. If so, throws the refusal with the failure added
+     * as suppressed.
+     */
     void throwIfEvicted(Term term, Exception failure) {
         if (!fence.evicts()) {
             return;
         }
         try {
-            // The successor may still be on its way to the row, and may end the session of a probe too.
+            // Probe several times: the successor may not have written the row yet, and may end a probe's session too.
             for (int probes = 1; probe(term) && probes < PROBES_MAX; probes++) {
                 LockSupport.parkNanos(Eviction.GRACE.toNanos());
             }

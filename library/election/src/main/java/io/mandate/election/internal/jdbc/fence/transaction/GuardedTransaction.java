@@ -66,7 +66,9 @@ public final class GuardedTransaction {
         state = new Fenced(transaction.connection(), fence.advanceAndMark(transaction, term), null);
     }
 
-    /** Fences the caller's transaction. If that is fenced already, it passes the fence again and keeps its mark. */
+    /**
+     * Fences the caller's transaction. A transaction that is already fenced passes the fence again and keeps its mark.
+     */
     public void enter(Connection connection) throws SQLException {
         resource.prepare(term, connection);
         if (state instanceof Fenced) {
@@ -127,7 +129,10 @@ public final class GuardedTransaction {
         return outcome.result();
     }
 
-    /** Returns whether the records of operations that committed after a time may have been deleted as too many. */
+    /**
+     * Returns whether the retention's count limit may have deleted records of operations that committed after the given
+     * time.
+     */
     public boolean mayHaveForgottenSince(Instant time) throws SQLException {
         OperationTable.Found kept = find("none");
         return kept.first() > 1 && kept.firstMillis() % Retention.TIMES > time.toEpochMilli();
@@ -149,7 +154,10 @@ public final class GuardedTransaction {
         state = new Open();
     }
 
-    /** After a rollback: whether the mark has survived it, which proves that the work has committed by itself. */
+    /**
+     * Returns whether the mark has survived a rollback, which proves that the work has committed by itself. Call it
+     * after the rollback.
+     */
     public boolean hasCommittedEarly() {
         try {
             if (!(state instanceof Fenced fenced)) {
@@ -191,7 +199,7 @@ public final class GuardedTransaction {
             throw new OutcomeUnknownException(
                     resource.name(),
                     "the fence was lost before the commit: the database rolled back after an error that was caught,"
-                            + " such as a deadlock, or a statement committed; roll back, and let such errors pass;"
+                            + " such as a deadlock, or a statement committed; roll back, and do not catch such errors;"
                             + " nothing is written then, unless a statement committed",
                     null);
         }
@@ -230,8 +238,9 @@ public final class GuardedTransaction {
     }
 
     /**
-     * Gives the verdict on a transaction whose rollback has failed. It throws if a successor has ended the session, and
-     * returns if the failure stands. After a confirmation the commit may have been sent, so the failure stands.
+     * Handles a transaction whose rollback has failed. Throws if a successor has ended the session, and otherwise
+     * returns, so that the caller reports the original failure. After a confirmation it always returns, because the
+     * commit may have been sent.
      */
     public void sessionLost(Exception failure) {
         if (!(state instanceof Confirmed)) {

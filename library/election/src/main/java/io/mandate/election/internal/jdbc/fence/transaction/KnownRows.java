@@ -27,7 +27,7 @@ final class KnownRows {
         ROWS.put(place, new Known(committed, Ticks.next(), stampsBefore));
     }
 
-    /** Returns true only if the row that a term has locked was committed before one of the {@link Ticks}. */
+    /** Returns true only if the row that a term has locked was committed before the given value of {@link Ticks}. */
     static boolean precedes(String place, FenceRow locked, long tick, Term term) {
         Known known = ROWS.get(place);
         return known != null

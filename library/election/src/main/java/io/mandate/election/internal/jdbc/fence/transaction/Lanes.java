@@ -23,19 +23,21 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 
 /**
- * Fences transactions of one term that are open at the same time, such as a cursor's and those that write its rows. A
- * fence's row stays locked until its transaction ends, so each of them needs a row of its own: a <em>lane</em>. Lane 0
- * is the resource's usual row, and lane 1 of {@code job/bill} is {@code lane-1/job/bill}. Thread-safe.
+ * Fences transactions of one term that are open at the same time, such as a cursor's transaction and the transactions
+ * that write the cursor's rows. A fence's row stays locked until its transaction ends, so each of them needs a row of
+ * its own: a <em>lane</em>. Lane 0 is the resource's usual row, and lane 1 of {@code job/bill} is
+ * {@code lane-1/job/bill}. Thread-safe.
  *
- * <p>A term that takes a lane over, or creates it, first commits that. It then reads the other lanes, and passes the
- * fence of each that is not its own. So a successor shuts its predecessor out of all lanes, and ends the transactions
- * in them. If the predecessor creates a lane at the same time, at least one of the two reads the other's row, and the
- * predecessor is refused in both cases.
+ * <p>A term that takes a lane over, or creates it, first commits that change. It then reads the other lanes, and passes
+ * the fence of each lane that it does not own. So a successor shuts its predecessor out of all lanes, and ends the
+ * transactions in them. If the predecessor creates a lane at the same time, at least one of the two reads the other's
+ * row, and the predecessor is refused in both cases.
  *
- * <p>The rows decide all this, and not this process. So it holds in each database or schema that a connection leads to.
+ * <p>These rules depend only on the rows, and not on the state of this process. So they hold in every database or
+ * schema that a connection leads to.
  */
 public final class Lanes {
-    /** More transactions than this take turns in the last lane. */
+    /** The number of lanes. Further concurrent transactions take turns in the last lane. */
     public static final int COUNT = 16;
 
     private static final long NO_TOKEN = -1;
@@ -56,7 +58,10 @@ public final class Lanes {
     private final List<String> names;
     private final List<Fencing> fences;
 
-    /** A term that may have committed a lane without having passed the others afterwards. */
+    /**
+     * The token of a term that may have committed the take-over of a lane without then passing the fences of the other
+     * lanes.
+     */
     private volatile long unfinishedToken = NO_TOKEN;
 
     public Lanes(GuardedResource resource, boolean createsTables) {
@@ -144,7 +149,7 @@ public final class Lanes {
         return transaction;
     }
 
-    /** Makes a lane the term's, on a connection of its own. */
+    /** Takes a lane over for the term, on a separate connection. */
     public void takeOver(int lane, Term term) throws SQLException {
         try (Transaction transaction = Transaction.begin(resource.dataSource, null)) {
             Connection connection = transaction.connection();
@@ -178,7 +183,10 @@ public final class Lanes {
         }
     }
 
-    /** At SERIALIZABLE, only a read with auto-commit does not wait for the rows that others have locked on MySQL. */
+    /**
+     * Reads the lanes' rows. On MySQL it uses auto-commit, because at SERIALIZABLE any other read waits for rows that
+     * other transactions have locked.
+     */
     private List<Map.Entry<Integer, FenceRow>> rowsBeforeTransaction(Connection connection) throws SQLException {
         if (Dialect.of(connection) != Dialect.MYSQL) {
             return committedRows(connection);
@@ -204,7 +212,7 @@ public final class Lanes {
                 .toList();
     }
 
-    /** Uses the given connection, because no other one is sure to lead to the same tenant. */
+    /** Uses the given connection, because no other connection is sure to lead to the same tenant. */
     private void createTables(Connection connection, List<Settings> settings) throws SQLException {
         Connection kept = Proxies.of(Connection.class, (method, arguments) -> {
             String name = method.getName();

@@ -19,8 +19,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides for one passage of a fence whether the application's earlier reads can lack a guarded write of the resource
- * (invariant E14). The answer is no only if one of these facts proves it:
+ * Decides, when a transaction passes a fence, whether the application's earlier reads can lack a guarded write of the
+ * resource (invariant E14). The answer is no only if one of these facts proves it:
  *
  * <ul>
  *   <li>The fence had no row, and none can have expired since the reads.
@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The reads came from this transaction's snapshot, so that reading again would find nothing newer.
  * </ul>
  *
- * <p>Each rests on an order of events, and not on the time of a write. So a writer that was paused just before its
- * commit counts as later. Confined to the transaction's thread.
+ * <p>Each proof rests on an order of events, and not on the time of a write. So a writer that was paused just before
+ * its commit counts as later. Confined to the transaction's thread.
  */
 final class LaterWrites {
     private record Sighting(FenceRow row, long xmin, PostgresSnapshot snapshot) {}
@@ -51,12 +51,13 @@ final class LaterWrites {
         this.place = nameOf(table) + " " + table.resource();
     }
 
-    /** Takes a snapshot for the reads that follow. Returns false if the database has none that would help. */
+    /** Takes a snapshot for the reads that follow. Returns false if the database offers no usable snapshot. */
     static boolean observe(FenceTable table) throws SQLException {
         if (!PostgresServer.has(table) || mayReadFromStandby(table)) {
             return false;
         }
-        // The subquery fails here, and not in the application's transaction, if the table shows no xmin.
+        // If the table has no xmin column, the subquery makes this query fail, instead of a later query in the
+        // application's transaction.
         PostgresSnapshot snapshot = Sql.of("SELECT " + PostgresSnapshot.COLUMNS)
                 .plus(", (SELECT xmin::text FROM " + table.name() + " WHERE false)")
                 .rows(table.connection(), Sql.UNTIMED, row -> PostgresSnapshot.of(row.getString(1), row.getString(2)))
@@ -90,7 +91,9 @@ final class LaterWrites {
         }
     }
 
-    /** Returns false if the reads have every guarded write, now that a claim has locked the row. */
+    /**
+     * Returns false if the reads are known to include every guarded write. Called after the claim has locked the row.
+     */
     boolean mayExist(Claim claim, FenceExpiry expiry) throws SQLException {
         Term term = claim.term();
         FenceRow found = claim.readsRow() ? claim.found() : null;

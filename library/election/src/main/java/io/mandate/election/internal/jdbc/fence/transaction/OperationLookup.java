@@ -15,14 +15,17 @@ import java.util.List;
 /**
  * Finds out by reading alone that an operation has committed, so that skipping it needs no writing transaction.
  *
- * <p>Only a yes is certain: a record that has committed stays, whereas a missing one may be on its way. The answer is
- * also no until the term has the fence. So in each database, the first operation still shuts the predecessor out, and a
- * replaced term is still refused.
+ * <p>Only a yes is certain: a record that has committed stays, whereas a missing record may be about to commit. The
+ * answer is also no until the term has the fence. So in each database, the first operation still shuts the predecessor
+ * out, and a replaced term is still refused.
  *
  * @param fence on the connection of a transaction that has done nothing but its settings
  */
 record OperationLookup(FenceTable fence, GuardSchema schema, List<Lanes.Settings> settings) {
-    /** After a no, the transaction has begun again, so that the fence comes before its snapshot. */
+    /**
+     * Returns true if the operation is known to have committed. Otherwise it ends any transaction in which it has read,
+     * so that the fence is passed before the next snapshot starts.
+     */
     boolean isDone(Term term, String operationId) throws SQLException {
         if (!readsCommittedWithoutWaiting()) {
             return false;
@@ -46,8 +49,9 @@ record OperationLookup(FenceTable fence, GuardSchema schema, List<Lanes.Settings
     }
 
     /**
-     * A dirty read would see a record that may yet be rolled back. A read that locks would wait for a frozen
-     * predecessor, which only passing the fence ends. A setting may have changed the level behind the driver's back.
+     * Whether a plain read sees only committed rows, and never waits. A dirty read would see a record that may yet be
+     * rolled back. A locking read would wait for a frozen predecessor, whose session is ended only by passing the
+     * fence. One of the application's settings may have changed the isolation level without the driver's knowledge.
      */
     private boolean readsCommittedWithoutWaiting() throws SQLException {
         if (fence.dialect() != Dialect.MYSQL && fence.dialect() != Dialect.H2) {
