@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is thread-safe.
  */
 public final class DistributedLock implements AutoCloseable {
-    /** {@link Duration#toNanos} refuses longer ones, which mean for ever. */
+    /** The longest timeout that {@link Duration#toNanos} accepts. A longer timeout means waiting for ever. */
     private static final Duration WAIT_MAX = Duration.ofNanos(Long.MAX_VALUE);
 
     private final LockDriver<LockHandle> driver;
@@ -132,7 +132,7 @@ public final class DistributedLock implements AutoCloseable {
             if (waits || driver.isClosed()) {
                 throw new CandidateClosedException(
                         "lock " + driver.name()
-                                + " or its store was closed while a thread waited for it: make another one",
+                                + " or its store was closed while a thread waited for it: build a new lock object",
                         left);
             }
             return Optional.empty();

@@ -99,8 +99,8 @@ public final class Election extends ElectionForwards implements AutoCloseable {
     }
 
     /**
-     * Waits until this candidate leads, runs work that has no result, and releases the election. Repetitions and
-     * exceptions are those of {@link #whileLeading}.
+     * Waits until this candidate leads, runs work that has no result, and releases the election. The work is repeated,
+     * and exceptions are thrown, as in {@link #whileLeading}.
      */
     @Override
     public void runWhileLeading(TermAction work) throws InterruptedException {
@@ -123,7 +123,7 @@ public final class Election extends ElectionForwards implements AutoCloseable {
 
     /**
      * Starts to campaign without blocking, and runs work that has no result when this candidate leads. The returned
-     * future behaves like that of {@link #whileLeadingAsync}.
+     * future behaves like the future of {@link #whileLeadingAsync}.
      */
     @Override
     public CompletableFuture<@Nullable Void> runWhileLeadingAsync(TermAction work) {

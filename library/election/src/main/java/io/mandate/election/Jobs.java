@@ -90,15 +90,15 @@ public final class Jobs {
     }
 
     /**
-     * Reads the history of one job, the latest run first. It has the last 30 runs, the last 10 that did not succeed,
-     * and the last of those on each of the last 7 days (in UTC) that had one.
+     * Reads the history of one job, the latest run first. The history has the last 30 runs, the last 10 unsuccessful
+     * runs, and the last unsuccessful run of each of the last 7 days (in UTC) that had such a run.
      *
-     * <p>The runs before the latest one take at most 8 KiB in the store, and have their lateness and duration in whole
-     * milliseconds. If long failures exceed that size, the oldest runs are left out, and the failures of the days last.
-     * An instance of 0.0.4 or earlier keeps only the latest run when it writes the job.
+     * <p>The runs before the latest run take at most 8 KiB in the store, and have their lateness and duration in whole
+     * milliseconds. If long failure texts exceed that size, the oldest runs are left out; the unsuccessful runs that
+     * are kept for each day are left out last. An instance of 0.0.4 or earlier keeps only the latest run when it writes
+     * the job.
      *
-     * @throws IllegalArgumentException if no schedule can have this name
-     * @since 0.1
+     * @throws IllegalArgumentException if no schedule can have this name @since 0.1
      */
     public CompletableFuture<List<NumberedRun>> history(String job) {
         return admin.history(job);
@@ -151,7 +151,8 @@ public final class Jobs {
 
     /**
      * Resumes a paused job with its next slot. Has no effect if the job is not paused. A job with partitions goes on
-     * with the count of the running instances; the future fails if those have different counts, or if none runs.
+     * with the number of partitions that the running instances have; the future fails if the instances have different
+     * numbers, or if no instance is running.
      */
     public CompletableFuture<JobStatus> resume(String job) {
         return admin.resume(job);

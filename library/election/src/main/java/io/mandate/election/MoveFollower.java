@@ -54,8 +54,8 @@ public final class MoveFollower implements AutoCloseable {
     }
 
     /**
-     * Stops following. This method waits until the locks are released that this process holds in the store which they
-     * were not built on. It closes neither store.
+     * Stops following. This method waits until this process has released every lock that it holds in a store other than
+     * the store that the lock was built on. It closes neither store.
      */
     @Override
     public void close() {

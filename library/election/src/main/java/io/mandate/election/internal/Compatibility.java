@@ -14,7 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class Compatibility {
     private static final String PROPERTY = "mandate.behave-like";
 
-    /** Each release by its number and by its commit. */
+    /** Maps each release's number, and also its commit id, to the release's number. */
     private static final Map<String, String> RELEASES = Map.of(
             "0.0.2", "0.0.2",
             "1230f2af", "0.0.2",
@@ -23,7 +23,7 @@ public final class Compatibility {
             "0.0.4", "0.0.4",
             "076d16a0", "0.0.4");
 
-    /** A release is listed as often as it was added. */
+    /** The releases that frameworks have added. A release is listed as often as it was added. */
     private static final List<String> ADDED = new CopyOnWriteArrayList<>();
 
     private Compatibility() {}
@@ -36,7 +36,7 @@ public final class Compatibility {
     /**
      * Returns whether the switch names a release.
      *
-     * @throws IllegalArgumentException if the system property names one that is unknown
+     * @throws IllegalArgumentException if the system property names an unknown release
      */
     public static boolean names(String release) {
         String value = System.getProperty(PROPERTY, "");

@@ -15,7 +15,7 @@ public final class GuardRules {
      */
     public static void requireOpenDraft(boolean taken, String resource) {
         if (taken) {
-            throw new IllegalStateException("the write that this draft belongs to is on its way: change the " + resource
+            throw new IllegalStateException("this draft was already submitted: change the " + resource
                     + " only within the work that the draft is given to, and begin another write for more");
         }
     }

@@ -5,13 +5,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Remembers the last release of each distributed lock that this process has made or waited for. A fence shows only the
- * holders that have passed it, and this shows others. Thread-safe.
+ * Remembers the last release of each distributed lock that this process has made or waited for. A resource's fence
+ * shows only the holders that have passed that fence; this class also shows the other holders. Thread-safe.
  */
 public final class LockReleases {
     private static final int LOCKS_MAX = 4_096;
 
-    /** The tick of the last release by the hash of the name, with the oldest first. A collision only adds a release. */
+    /**
+     * The tick of each lock's last release, by the hash of the lock's name, oldest first. A hash collision is harmless,
+     * because it only reports an extra release.
+     */
     private static final Map<Integer, Long> TICKS = new LinkedHashMap<>();
 
     /** The tick of the newest release that is forgotten. */
@@ -30,7 +33,7 @@ public final class LockReleases {
         }
     }
 
-    /** Returns whether such a release may have come after one of the {@link Ticks}. */
+    /** Returns whether a release of this lock may have been noted after the given tick of {@link Ticks}. */
     public static synchronized boolean mayHaveReleasedAfter(long tick, String lock) {
         return TICKS.getOrDefault(lock.hashCode(), forgotten) > tick;
     }

@@ -22,7 +22,7 @@ public record Refusal(
     public static final String REMEDY = "move the election to the deployment that is to lead, by 'mandate move ELECTION"
             + " --name ANY --store NEW --from OLD' or mandate.move.*; if that was done, add --above-token";
 
-    /** More than frameworks wrap around an exception; bounds the search if causes form a ring. */
+    /** The most causes to search, in case they form a cycle. Frameworks wrap an exception fewer times. */
     private static final int CAUSES_MAX = 16;
 
     public Refusal(String resource, long token, long largestToken, String writer, boolean suspect, Class<?> thrown) {

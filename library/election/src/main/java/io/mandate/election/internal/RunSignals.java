@@ -6,18 +6,18 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What the work of a guarded job tells the schedule that runs it. The work finds this by its {@link Run}, which also
- * passes through frameworks and the application's own wrappers. The methods are called on the work's thread.
+ * What the work of a guarded job tells the schedule that runs it. The work finds this object by its {@link Run}, which
+ * also passes through frameworks and the application's own wrappers. The methods are called on the work's thread.
  */
 public abstract class RunSignals {
     private static final Map<Run, RunSignals> IN_PROGRESS = new ConcurrentHashMap<>();
 
-    /** Returns nothing for a run that no schedule has begun, such as one of a test. */
+    /** Returns the signals of a run; empty for a run that no schedule has begun, such as a run that a test has made. */
     public static Optional<RunSignals> of(Run run) {
         return Optional.ofNullable(IN_PROGRESS.get(run));
     }
 
-    /** Lets the work find this until {@link #close}. */
+    /** Registers this object for the run, so that the work can find it until {@link #close}. */
     public final void open(Run run) {
         IN_PROGRESS.put(run, this);
     }
@@ -29,7 +29,8 @@ public abstract class RunSignals {
     /**
      * The run waits for its turn at the connection pool. That time counts towards no time limit.
      *
-     * @param beforeWork whether none of the job's work has run. If the run ends while it waits, it is no attempt
+     * @param beforeWork whether none of the job's work has run. If the run ends while it waits, the run then does not
+     *     count as an attempt
      */
     public abstract void waits(boolean beforeWork);
 
@@ -40,14 +41,19 @@ public abstract class RunSignals {
      */
     public abstract void goesOn() throws InterruptedException;
 
-    /** The run has committed a piece that no earlier attempt has. */
+    /** The run has committed a piece that no earlier attempt had committed. */
     public abstract void advanced();
 
-    /** Asked before a piece. If the answer is yes, the run throws, and another instance goes on with the slot. */
+    /**
+     * Returns whether the run should stop before its next piece. The run then throws, and another instance continues
+     * the slot.
+     */
     public boolean yields() {
         return false;
     }
 
-    /** Whether this is a further attempt on an operator's behalf, so that other slots may have run since the first. */
+    /**
+     * Whether an operator has requested this further attempt, so that other slots may have run since the first attempt.
+     */
     public abstract boolean isResumed();
 }

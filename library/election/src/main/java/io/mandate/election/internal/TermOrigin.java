@@ -7,13 +7,13 @@ import java.util.List;
  * after a restore, can issue the same token.
  *
  * <p>A <em>counter</em> is one sequence of tokens, with an id. An election uses the counter of its store, and gets a
- * new one whenever it is moved to another store or name.
+ * new counter whenever it is moved to another store or name.
  *
  * @param creation the version at which the term's key was created; the token, unless the election was moved
  * @param writer identifies the term: the counter's id, followed by {@value #TERM_BITS} random bits; 0 for a term that
  *     is in no store
  * @param since a lower bound of the counter's tokens
- * @param formerElections the names that the election has had, its present one included; empty if it was never moved
+ * @param formerElections the names that the election has had, including its present name; empty if it was never moved
  */
 public record TermOrigin(long creation, long writer, long since, List<String> formerElections) {
     /** The number of random bits in a writer. With the counter's id, they must fit a fence row's version column. */
@@ -23,8 +23,8 @@ public record TermOrigin(long creation, long writer, long since, List<String> fo
     public static final int COUNTER_MAX = 16_000;
 
     /**
-     * The ids above {@link #COUNTER_MAX} up to this one are those of the test kit's in-memory stores. Their terms have
-     * no random bits, so that the store of a later test can issue the same terms again.
+     * The largest counter id of the test kit's in-memory stores, which use the ids above {@link #COUNTER_MAX}. Their
+     * terms have no random bits, so that the store of a later test can issue the same terms again.
      */
     public static final int TEST_COUNTER_MAX = 16_256;
 
@@ -37,7 +37,10 @@ public record TermOrigin(long creation, long writer, long since, List<String> fo
         return new TermOrigin(token, 0, token, List.of());
     }
 
-    /** Returns a writer of this counter. Its low bits are at least 2, so it is neither of the constants of a fence. */
+    /**
+     * Returns a writer, the id of one term, for this counter. Its low bits are at least 2, so that it differs from both
+     * constants that a fence reserves.
+     */
     public static long writer(int counter, long random) {
         return (long) counter << TERM_BITS
                 | 2 + Math.floorMod(counter > COUNTER_MAX ? 0 : random, (1L << TERM_BITS) - 2);
@@ -48,19 +51,25 @@ public record TermOrigin(long creation, long writer, long since, List<String> fo
         return (int) (writer >>> TERM_BITS);
     }
 
-    /** Whether a name is that of an election, or of a partition, a spread job or a lock below it. */
+    /**
+     * Whether {@code inner} is the election {@code outer}, or a partition, a spread job or a lock below that election.
+     */
     public static boolean isWithin(String inner, String outer) {
         return inner.equals(outer) || inner.startsWith(outer + "/");
     }
 
-    /** Whether this term may take a resource whose last write came from another election, with this token. */
+    /**
+     * Whether this term may take over a resource that the given election last wrote with the given token. That is so if
+     * the given election is within a former name of this term's election, and the token is below this term's counter.
+     */
     public boolean inherits(String election, long token) {
         return since > token && formerElections.stream().anyMatch(former -> isWithin(election, former));
     }
 
     /**
-     * Whether the last write of a resource came from another counter that this one has not replaced. Counting up never
-     * changes the answer, so two stores cannot take a resource from each other in turn.
+     * Whether the last write of a resource came from another counter that this term's counter has not replaced. The
+     * answer does not change as a store issues larger tokens, so two stores cannot take a resource from each other in
+     * turn.
      */
     public boolean isForeignTo(long lastWriter, long token) {
         return hasOtherCounterThan(lastWriter) && since <= token;

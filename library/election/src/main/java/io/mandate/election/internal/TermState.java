@@ -28,7 +28,7 @@ public interface TermState {
         return TermOrigin.none(token());
     }
 
-    /** Whether this is the term of a lock, and so is short as a rule. */
+    /** Whether this is the term of a lock. Such terms are usually short. */
     default boolean isOfLock() {
         return false;
     }

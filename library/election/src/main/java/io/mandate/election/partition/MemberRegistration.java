@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Registers a member under its name. The member leads an election of that name, and the value of its key is the
- * {@link MemberRecord}, which the other members read. While another process has the name, this one waits. After its
- * term has ended, it campaigns again. Confined to the loop.
+ * {@link MemberRecord}, which the other members read. While another process has the name, this process waits. After its
+ * term has ended, the member campaigns again. Confined to the loop.
  */
 final class MemberRegistration {
     /** Is called on the loop. */
     interface Listener {
-        /** The other members see this one. */
+        /** The other members see this member. */
         void registered();
 
         void unregistered();
@@ -105,7 +105,7 @@ final class MemberRegistration {
                 }));
     }
 
-    /** Tells the other members whether this one gives its partitions away. */
+    /** Tells the other members whether this member gives its partitions away. */
     void setDraining(boolean draining) {
         record = record.draining(draining);
         write();

@@ -29,10 +29,13 @@ record PartitionMembershipOptions(
     static final Duration REBALANCE_DELAY_DEFAULT = Duration.ofMillis(500);
     private static final Duration REBALANCE_DELAY_MAX = Duration.ofMinutes(10);
 
-    /** Work that always returns at once must not keep the store busy. */
+    /**
+     * The pause before a partition is taken again after its work returned early. Work that always returns at once must
+     * not keep the store busy.
+     */
     private static final Duration EARLY_RETURN_PAUSE = Duration.ofSeconds(1);
 
-    /** For the requests of a rebalance, on top of the delays before it. */
+    /** The time that a leaving member allows for the requests of a rebalance, on top of the rebalance delays. */
     private static final Duration HAND_OVER_MARGIN = Duration.ofSeconds(2);
 
     PartitionMembershipOptions {
@@ -44,7 +47,7 @@ record PartitionMembershipOptions(
         WorkloadKeys.requireMember(member);
         if (rebalanceDelay.isNegative() || rebalanceDelay.compareTo(REBALANCE_DELAY_MAX) > 0) {
             throw new IllegalArgumentException("a rebalance delay of " + rebalanceDelay + " is not between 0 and "
-                    + REBALANCE_DELAY_MAX + ": set the time in which members that join or leave together do so");
+                    + REBALANCE_DELAY_MAX + ": set how long a group of members takes to join or leave");
         }
         if (historyLength < 0 || historyLength > TermHistory.LENGTH_MAX) {
             throw new IllegalArgumentException("a history of " + historyLength + " owners is not between 0 and "

@@ -44,7 +44,10 @@ public final class PartitionRouter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRouter.class);
     private static final long POLL_NANOS = 15_000_000_000L;
 
-    /** In a store whose watches do not cover the directories of the partitions. */
+    /**
+     * The poll interval with emulated leases. It is shorter, because their watches do not cover the directories of the
+     * partitions.
+     */
     private static final long POLL_NANOS_OF_EMULATED_LEASES = 2_000_000_000L;
 
     private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(200), Duration.ofSeconds(2));
@@ -124,7 +127,7 @@ public final class PartitionRouter implements AutoCloseable {
         readNext();
     }
 
-    /** Sends one request at a time. Changes during a request are read by the next one, however many they are. */
+    /** Sends one request at a time. Changes during a request are read by the next request, however many they are. */
     private void readNext() {
         if (closed || reading) {
             return;
@@ -189,7 +192,10 @@ public final class PartitionRouter implements AutoCloseable {
                         .thenApply(done -> found));
     }
 
-    /** Members campaign by a plan, so there is one when an owner was read. */
+    /**
+     * Compares the router's number of partitions with the plan's, once an owner has been read. The plan exists by then,
+     * because members campaign only by a plan.
+     */
     private CompletionStage<Void> comparePartitions(boolean owned) {
         return compared || !owned
                 ? CompletableFuture.completedFuture(null)
@@ -197,7 +203,7 @@ public final class PartitionRouter implements AutoCloseable {
     }
 
     private void comparePartitions(Entry plan) {
-        // The members report a plan that cannot be read, and keep their partitions.
+        // An unreadable plan causes no refusal: the members report such a plan, and keep their partitions.
         int planned = Plan.partitionsOf(plan.value());
         String why = planned == 0 || planned == partitions
                 ? ""
@@ -217,7 +223,10 @@ public final class PartitionRouter implements AutoCloseable {
         }
     }
 
-    /** Other members may be those of a workload that was deleted and made anew. */
+    /**
+     * Stores the members. If they have changed, the number of partitions is compared again, because the workload may
+     * have been deleted and created anew.
+     */
     private void updateMembers(Map<String, MemberRecord> found) {
         if (!found.keySet().equals(members.keySet())) {
             compared = false;
@@ -225,7 +234,10 @@ public final class PartitionRouter implements AutoCloseable {
         members = found;
     }
 
-    /** A move changes the offset of the tokens, and then every owner. */
+    /**
+     * Reads the token offset again if a partition has a new owner. That is enough, because a move that changes the
+     * offset also changes every owner.
+     */
     private CompletionStage<List<Optional<Entry>>> withOffset(List<Integer> some, List<Optional<Entry>> found) {
         boolean newOwner = IntStream.range(0, some.size())
                 .anyMatch(i -> found.get(i).isPresent() && !found.get(i).get().equals(owners.get(some.get(i))));

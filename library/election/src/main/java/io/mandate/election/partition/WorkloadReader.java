@@ -58,8 +58,8 @@ final class WorkloadReader {
     }
 
     /**
-     * The members by name, in the order in which they joined. If two processes have the same name, the first one is the
-     * member, and the other one waits.
+     * The members by name, in the order in which they joined. If two processes have the same name, the first process is
+     * the member, and the second process waits.
      */
     CompletionStage<Map<String, MemberRecord>> members() {
         return store.list(keys.members(), LeaseStore.LIST_MAX).thenApply(this::members);

@@ -88,7 +88,8 @@ final class LockKey {
             if (endOf(present).isAfter(clock.instant())) {
                 return false;
             }
-            // A delete cannot depend on the version, so this write decides the race with an extension.
+            // A delete cannot be conditional on the version, so this write first decides the race with a holder that
+            // extends the lock.
             if (write(present.version(), Instant.EPOCH)) {
                 await(store.delete(key, creation));
             }
@@ -102,9 +103,9 @@ final class LockKey {
     }
 
     /**
-     * False if another has taken the lock.
+     * Changes the lock's expiry time. Returns false if another process has taken the lock.
      *
-     * @param presentEnd after which another try is of no use
+     * @param presentEnd the current expiry time, after which a retry is of no use
      */
     boolean moveEnd(Instant end, Instant presentEnd) {
         return retries.untilInterrupted(presentEnd, () -> write(version, end));
@@ -173,7 +174,10 @@ final class LockKey {
                         "the key " + key + " holds no lock: delete it, or rename lock " + name, null));
     }
 
-    /** Stores bound the wait. It goes on after an interruption, because interrupted work must still unlock. */
+    /**
+     * Waits for an answer; the store's request timeout bounds the wait. An interruption does not end the wait, because
+     * interrupted work must still unlock.
+     */
     <A> A await(CompletionStage<A> answer) {
         try {
             return answer.toCompletableFuture().join();

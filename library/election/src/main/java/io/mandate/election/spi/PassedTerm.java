@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A term that another process holds and has passed to this one as a {@link TermText}, for use with guards. Its real
+ * A term that another process holds and has passed to this process as a {@link TermText}, for use with guards. Its real
  * deadline is unknown here, so it counts as valid until a guard refuses its token. Thread-safe.
  */
 final class PassedTerm implements TermState {

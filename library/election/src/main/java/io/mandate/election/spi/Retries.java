@@ -24,14 +24,18 @@ final class Retries {
     private final InstantSource clock;
     private final Duration timeout;
 
-    /** @param timeout after which no try begins */
+    /** @param timeout the time after which no further try begins */
     Retries(LeaseStore store, InstantSource clock, Duration timeout) {
         this.store = store;
         this.clock = clock;
         this.timeout = timeout;
     }
 
-    /** @param end of the lock, after which no try begins */
+    /**
+     * Retries the operation until it succeeds, the timeout passes or the thread is interrupted.
+     *
+     * @param end the lock's expiry time, after which no further try begins
+     */
     boolean untilInterrupted(Instant end, BooleanSupplier operation) {
         return repeat(end, operation, () -> Thread.currentThread().isInterrupted());
     }

@@ -17,10 +17,13 @@ final class Sweeps {
     /** The limit of pending releases. Further locks are left to expire. */
     private static final int SWEEPS_MAX = 1_000;
 
-    /** Between two polls for a key whose creation may still be on its way. */
+    /** The pauses between polls for a key that a delayed request may still create. */
     private static final Backoff POLLS = Backoff.between(Retries.FIRST_PAUSE, Duration.ofMinutes(10));
 
-    /** Failures count up to here, where their pauses stop growing: after a long outage the first poll comes soon. */
+    /**
+     * The number of failures at which the pauses stop growing. Further failures are not counted, so that the first poll
+     * after a long outage comes soon.
+     */
     private static final int FAILURES_COUNTED = 6;
 
     private final LeaseStore store;

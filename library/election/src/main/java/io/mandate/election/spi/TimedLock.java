@@ -15,7 +15,7 @@ public final class TimedLock {
     private final LockTerm state;
     private final InstantSource clock;
 
-    /** Two changes at once could leave the term with a later end than the key. */
+    /** Serialises changes, because two concurrent changes could leave the term with a later end than the key. */
     private final ReentrantLock changing = new ReentrantLock();
 
     TimedLock(LockKey key, LockTerm state, InstantSource clock) {

@@ -41,7 +41,10 @@ public final class TimedLocks {
     /** Enough for the name of any host. */
     private static final int HOLDER_BYTES_MAX = 256;
 
-    /** More than the reader needs to learn that this user may not read or write the origins. */
+    /**
+     * The limit of tries to read the origins. It exceeds the tries that the {@link OriginReader} needs to learn that
+     * the store's user may not read or write them.
+     */
     private static final int ORIGIN_TRIES_MAX = 12;
 
     private static final Duration RETRY_TIMEOUT_MAX = Duration.ofDays(1);
@@ -116,7 +119,8 @@ public final class TimedLocks {
         CompletableFuture<Boolean> returned = new CompletableFuture<>();
         pair.ifPresent(found -> found.useUntil(returned));
         try {
-            // All instances try at the same instant. In different stores, each would take the other for a holder.
+            // Find the lock's store first. All instances try at the same instant, and if they tried in different
+            // stores, each instance would mistake another instance's key for a holder.
             LeaseStore home = pair.map(found -> found.findHome(store, kind + "/" + name)
                             .toCompletableFuture()
                             .join())

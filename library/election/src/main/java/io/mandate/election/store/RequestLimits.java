@@ -20,7 +20,7 @@ public final class RequestLimits {
      */
     public static final long TTL_MILLIS_MAX = 315_360_000_000L;
 
-    /** Of a key in a message. */
+    /** The most characters of a key that a message shows. */
     private static final int SHOWN_CHARS_MAX = 100;
 
     private RequestLimits() {}
@@ -81,7 +81,7 @@ public final class RequestLimits {
         int bytes = value.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > LeaseStore.VALUE_BYTES_MAX) {
             throw new IllegalArgumentException("a value of " + bytes + " bytes is longer than "
-                    + LeaseStore.VALUE_BYTES_MAX + " bytes: keep it elsewhere, and its place here");
+                    + LeaseStore.VALUE_BYTES_MAX + " bytes: store the value elsewhere, and only a reference here");
         }
         if (expectedVersion < 0) {
             throw new IllegalArgumentException(
@@ -105,7 +105,7 @@ public final class RequestLimits {
     public static void requireBatch(int items) {
         if (items > LeaseStore.BATCH_MAX) {
             throw new IllegalArgumentException("a batch of " + items + " items has more than " + LeaseStore.BATCH_MAX
-                    + ": ask for the rest in another one");
+                    + ": send the rest in another batch");
         }
     }
 
@@ -118,7 +118,7 @@ public final class RequestLimits {
         for (String key : keys) {
             if (!directories.add(directory(key))) {
                 throw new IllegalArgumentException("2 keys of a batch begin with '" + directory(key)
-                        + "': they might be created at 1 version; write the second in another batch");
+                        + "': they might get the same version; write the second in another batch");
             }
         }
     }

@@ -17,10 +17,13 @@ import org.jspecify.annotations.Nullable;
  * answers come too late. A request for a lease is sent as long as any of its timeout is left.
  */
 public final class RequestSlots {
-    /** Requests for leases are never refused: only their timeout bounds how many wait. */
+    /**
+     * The limit of queued requests that are not for leases. Requests for leases are never refused; only their timeout
+     * bounds how many wait.
+     */
     static final int WAITING_MAX = 10_000;
 
-    /** A request is sent if one in so many parts of its timeout is left. */
+    /** The timeout is divided into this many parts. An ordinary request is sent only if at least one part is left. */
     private static final int TIMEOUT_PARTS = 4;
 
     private final String store;

@@ -37,7 +37,7 @@ public record StoreGuarantees(
         }
         if (!creationsGrow) {
             throw new IllegalArgumentException(
-                    store + " may number a later leader like an earlier one: a guard could not tell"
+                    store + " may give two leaders the same fencing token: a guard could not tell"
                             + " them apart. Use a store whose versions outlive deletes");
         }
         if (ttlMillis < ttlMillisMin) {

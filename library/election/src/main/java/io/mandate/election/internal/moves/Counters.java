@@ -33,7 +33,7 @@ final class Counters {
 
     private static final Instant CLOCK_BEGIN = Instant.parse("2025-01-01T00:00:00Z");
 
-    /** Only the creations of Kubernetes are so large. A floor cannot be added to them. */
+    /** Only Kubernetes has creation versions this large. Adding a token floor to such a version is not possible. */
     private static final long LARGE_CREATION = 1L << 60;
 
     private Counters() {}
@@ -41,10 +41,11 @@ final class Counters {
     /**
      * Returns the record for the target of a move.
      *
-     * @param source the origins of the target again if the move has no source
-     * @param largestToken of all that the two stores have shown
-     * @param creation that of a key which the move has created in the target's queue
-     * @param now covers the tokens that no store shows any more, as after a restore
+     * @param source the origins of the source; the target's origins if the move has no source
+     * @param largestToken the largest token that either store has shown
+     * @param creation the creation version of a key that the move has created in the target's queue
+     * @param now the time from which a minimum token is derived, to exceed tokens that no store shows any more, as
+     *     after a restore
      */
     static MoveRecord arrival(
             TransitRecord move,
@@ -91,7 +92,8 @@ final class Counters {
 
     /** Returns the record for the source of a move. */
     static MoveRecord departure(TransitRecord move, Origins source, long floor) {
-        // A departure of another move stays in force, without its own past, so that the record does not grow.
+        // The departure keeps the record that it replaces, so an earlier move's departure stays in force. That record
+        // is kept without its own predecessor, so that the stored text does not grow with each move.
         String before = source.moveOf(move.formerName())
                 .map(last -> last.hasLeftFor(move.id())
                         ? last.departure().orElseThrow().before()

@@ -20,13 +20,14 @@ import java.util.stream.Collectors;
 
 /**
  * The last phase of a move between stores. Locks that were held in the source must not be granted in the target until
- * they are released. This class polls their holders, and removes each finished one from the target's
+ * they are released. This class polls their holders, and removes each finished holder from the target's
  * {@link TransitRecord}s. No new term begins in the source, so these lists only shrink, and several processes may drain
  * at once. Thread-safe, with one round at a time.
  */
 final class Drain {
     /**
-     * More holders are not listed, because every term in the target reads the list. All names count as held instead.
+     * The most holders that a record lists, because every term in the target reads the list. With more holders, all
+     * names count as held.
      */
     private static final int LISTED_MAX = 32;
 
@@ -58,7 +59,7 @@ final class Drain {
                                 .thenApply(updated -> allKnown && remaining().isEmpty()));
     }
 
-    /** Returns the unfinished transits of this move that really come from the configured source store. */
+    /** Returns the unfinished {@link TransitRecord}s of this move that really come from the configured source store. */
     private CompletionStage<List<TransitRecord>> draining() {
         return Origins.read(target).thenCompose(here -> {
             List<TransitRecord> transits = move.unfinishedIn(here).stream()
@@ -101,8 +102,8 @@ final class Drain {
     }
 
     /**
-     * Stops the workloads below the moved names, which only the search finds. It spares those that have moved back
-     * during the search.
+     * Stops the workloads below the moved names, which only the search of the source finds. Workloads that have moved
+     * back during the search keep running.
      */
     private CompletionStage<Void> stopWorkloadsBelow(List<String> names) {
         Workloads workloads = new Workloads(source);
@@ -144,7 +145,11 @@ final class Drain {
         return until;
     }
 
-    /** A lock that only keeps its minimum time is copied. One whose holder still works may be extended or released. */
+    /**
+     * Checks one timed lock in the source. A lock whose holder has finished, and that only waits out its minimum time,
+     * is copied to the target. A lock whose holder still works is not copied, because it may yet be extended or
+     * released.
+     */
     private CompletionStage<Void> checkTimedLock(String lock, TransitRecord transit) {
         return source.read(TimedKeys.key(lock)).thenCompose(found -> {
             Entry held = found.filter(this::isHeld).orElse(null);
@@ -159,7 +164,10 @@ final class Drain {
         });
     }
 
-    /** The copy is a new key, because a caller that has tried the lock deletes its own key whatever that holds. */
+    /**
+     * Copies a timed lock to the target as a newly created key. An expired key there is deleted and not overwritten,
+     * because a caller that has tried the lock deletes its own key, whatever value the key has by then.
+     */
     private CompletionStage<Void> copy(String lock, String key, String value) {
         return target.read(key).thenCompose(present -> {
             if (present.isEmpty() || present.get().value().equals(value)) {

@@ -65,7 +65,10 @@ final class ElectionHold extends Campaign {
         ended();
     }
 
-    /** Others may have led since, so a later term would be of no use. */
+    /**
+     * Stops campaigning when the term ends. A later term would be of no use, because other candidates may have led in
+     * between.
+     */
     @Override
     protected void ended() {
         if (term != null) {

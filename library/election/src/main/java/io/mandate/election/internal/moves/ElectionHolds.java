@@ -48,8 +48,9 @@ final class ElectionHolds {
     }
 
     /**
-     * Waits for a term, unless another term of this try ends first. Another move may then hold that election, and each
-     * of the two would keep some elections and wait for those of the other.
+     * Waits for a term in this election, and fails if another term of this attempt ends first. Another move may then
+     * lead the lost election, and the two moves would deadlock, each waiting for the elections that the other move
+     * leads.
      */
     CompletableFuture<HeldTerm> hold(LeaseStore store, String election) {
         return hold(new Key(store, election));
@@ -60,8 +61,9 @@ final class ElectionHolds {
     }
 
     /**
-     * Waits for terms of all these elections. If some take long, the others are given back meanwhile, so that their
-     * jobs go on. An election that has taken long once is kept, or two busy ones would never be held together.
+     * Waits for terms in all these elections. If some elections take long, the acquired elections are released
+     * meanwhile, so that their jobs go on. An election that has taken long once is kept, because otherwise two busy
+     * elections would never be held together.
      */
     CompletionStage<Void> holdAll(List<Key> elections) {
         return Steps.forAll(elections, this::hold)

@@ -29,14 +29,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The implementation behind a public {@code MoveFollower}. It registers a move's two stores as a {@link StorePair}, so
- * that this process's locks can use either. It also polls both every second, notifies listeners of changes, and
+ * that this process's locks can use either. It also polls both stores every second, notifies listeners of changes, and
  * completes a move in either direction that has stalled after closing its source. Runs on its own event loop.
  */
 public final class FollowerDriver {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerDriver.class);
     private static final long POLL_NANOS = 1_000_000_000;
 
-    /** After so many polls without a change, the mover may be dead. A second mover beside a living one does no harm. */
+    /**
+     * After this many polls without a change, the follower starts its own mover, because the first mover may be dead. A
+     * second mover does no harm if the first is alive.
+     */
     private static final int POLLS_UNTIL_HELP = 3;
 
     /** Draining scans the source, which is expensive and not urgent, so a follower waits longer before it helps. */
@@ -178,17 +181,17 @@ public final class FollowerDriver {
         return mover;
     }
 
-    /** From any thread. */
+    /** Returns the store in which the name was last seen to live. Any thread may call this. */
     public LeaseStore storeOf(String name) {
         return pair.home(source, name);
     }
 
-    /** From any thread. */
+    /** Whether the target store last showed the move as complete. Any thread may call this. */
     public boolean isComplete() {
         return complete;
     }
 
-    /** From any thread. */
+    /** Registers a listener, which is called once now and again after each change. Any thread may call this. */
     public void onChange(Runnable listener) {
         listeners.add(listener);
         callbacks.execute(listener);

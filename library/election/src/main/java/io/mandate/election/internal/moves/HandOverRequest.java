@@ -15,8 +15,9 @@ import java.util.concurrent.CompletionStage;
  * priority. Waiting in the queue also observes the holder's lease, without which an emulated lease would never expire.
  *
  * <p>A holder watches only its own key, so it sees the request at its next poll. That suits a lock, whose work ends by
- * itself. The leader of an election may lead for ever, so the request wakes it by writing its key again, unchanged.
- * This has no effect in a store without notifications, where a leader does not poll its own key. Thread-safe.
+ * itself. The leader of an election may lead for ever, so the request wakes the leader by writing the leader's key
+ * again, unchanged. This has no effect in a store without notifications, where a leader does not poll its own key.
+ * Thread-safe.
  */
 final class HandOverRequest {
     private final LeaseStore store;
@@ -32,8 +33,9 @@ final class HandOverRequest {
     }
 
     /**
-     * Wakes the holder once, if the name has a history of terms, which a lock has not. Call it at each poll, because
-     * the request must be in the queue first. It never fails, because only speed depends on it.
+     * Wakes the holder once if the name is an election, which unlike a lock has a history of terms. Call this at each
+     * poll, because the wake-up must wait until the request's key is in the queue. The stage never fails, because only
+     * speed depends on the wake-up.
      */
     CompletionStage<?> wakeLeader() {
         if (!mayNeedWakeUp) {
@@ -47,7 +49,10 @@ final class HandOverRequest {
                 .thenAccept(done -> mayNeedWakeUp = !done);
     }
 
-    /** The key keeps its creation, which is the token, and the compare-and-set cannot bring back a deleted key. */
+    /**
+     * Rewrites the leader's key unchanged, if a hand-over request waits behind it. This is safe: the key keeps its
+     * creation version, which is the token, and the compare-and-set cannot bring back a deleted key.
+     */
     private CompletionStage<Boolean> wakeFirstOf(List<Entry> candidates) {
         if (candidates.stream().skip(1).noneMatch(next -> Rank.of(next.key()).requestsHandOver())) {
             return CompletableFuture.completedFuture(false);

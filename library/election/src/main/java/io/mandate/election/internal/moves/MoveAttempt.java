@@ -31,19 +31,22 @@ import java.util.stream.Stream;
  *   <li>Copy the jobs to the target. Up to here, a failure changes nothing for the running instances.
  *   <li>Close the source, by recording the departure there. From here on, every process that knows both stores
  *       completes the move.
- *   <li>Wait until the {@link Origins} that locks have cached from before that have expired.
+ *   <li>Wait until the {@link Origins} that locks cached before the departure have expired.
  *   <li>Open the target, by recording the arrival there.
  * </ol>
  *
  * <p>The move does not keep the application's locks, so their callers do not wait: where {@link SourceHolders} queues
- * for one, it releases the lock as soon as it gets it. {@link Clearance} keeps their holders in the two stores apart,
- * until a {@link Drain} has seen the last one in the source finish.
+ * for a lock, it releases the lock as soon as it is acquired. {@link Clearance} keeps their holders in the two stores
+ * apart, until a {@link Drain} has seen the last holder in the source finish.
  */
 final class MoveAttempt {
-    /** Half of a value. The other half is for the locks that are still held. */
+    /**
+     * The space in a {@link TransitRecord} for the names of handed-over elections: half of a stored value. The other
+     * half is for the locks that are still held.
+     */
     private static final int HANDED_OVER_BYTES_MAX = LeaseStore.VALUE_BYTES_MAX / 2;
 
-    /** What a line of a transit has besides the name. */
+    /** The bytes that one line of a {@link TransitRecord} needs besides the name. */
     private static final int LINE_BYTES = 16;
 
     /** A name in both stores; the sides are equal for a move in place. */
@@ -60,7 +63,8 @@ final class MoveAttempt {
 
     /**
      * @param holders shared by all attempts of a mover, so that the source is searched only once
-     * @param reached told the phase that the stores show, and each phase before the write that may begin it
+     * @param reached is called with the phase that the stores show, and with a new phase just before the write that may
+     *     begin that phase
      */
     MoveAttempt(MoveSettings move, Scheduler loop, long random, SourceHolders holders, Consumer<MovePhase> reached) {
         this.move = move;
@@ -71,9 +75,11 @@ final class MoveAttempt {
         this.holders = holders;
     }
 
-    /** Returns the names that have arrived by this try; none if all were there. Call {@link #release} afterwards. */
+    /**
+     * Returns the names that this attempt has moved; none if all had arrived before. Call {@link #release} afterwards.
+     */
     CompletionStage<List<NameMove>> run() {
-        // The first check spares the store all writes at each start of an application whose move is long done.
+        // The first check only reads, so an application whose move is long done writes nothing at each start.
         return unlessDone(
                 due -> Steps.forEach(due.keySet(), name -> inTarget(name).excludeOtherMovers())
                         .thenCompose(alone -> unlessDone(this::move)));
@@ -111,8 +117,9 @@ final class MoveAttempt {
     }
 
     /**
-     * Excludes the other movers of the source, unless that is the target under another address. A try that meets one
-     * gives up, because an opposite move may be waiting for this one.
+     * Locks out other movers in the target, and then in the source unless the source is the target under another
+     * address. An attempt that finds another mover in the source gives up, because a move in the opposite direction may
+     * be waiting for this move.
      */
     private CompletionStage<Sides> sides(Side target, String formerName) {
         Side source = new Side(move.sourceStore(), formerName, holds);
@@ -149,9 +156,10 @@ final class MoveAttempt {
     }
 
     /**
-     * A mover that does not follow the move has to wait until the source has drained. So it waits for the present
-     * holders first, while a timeout is still harmless and the jobs run. Elections are held later, and a workload
-     * drains as a whole.
+     * Waits until the present holders of locks in the source have finished, unless this process follows the move. A
+     * process that does not follow the move has to wait for the source to drain anyway, and at this point a timeout is
+     * still harmless and the jobs still run. Elections are skipped because the attempt leads them later, and workloads
+     * because a workload drains as a whole.
      */
     private CompletionStage<Void> awaitLongHolders(List<Sides> all) {
         List<Side> sources = all.stream()
@@ -192,7 +200,10 @@ final class MoveAttempt {
                         : sides.source.hold().thenApply(from -> new Held(sides, from, to)));
     }
 
-    /** Plans the writes. It reuses the id of an earlier attempt that has closed a source, because locks rely on it. */
+    /**
+     * Plans the writes. If an earlier attempt has closed a source, its {@link TransitRecord#id} is reused, because
+     * locks rely on that id.
+     */
     private List<NameMove> plan(List<Held> all) {
         long id = all.stream()
                 .flatMap(held -> held
@@ -237,7 +248,7 @@ final class MoveAttempt {
         return new NameMove(source, held.from, target, held.to, transit, arrival);
     }
 
-    /** Returns as many elections as fit into a transit. The others wait for the drain. */
+    /** Returns as many elections as fit into a {@link TransitRecord}. The remaining elections wait for the drain. */
     private static List<String> listable(List<String> elections) {
         int longest = elections.stream()
                 .mapToInt(name -> name.getBytes(StandardCharsets.UTF_8).length)
@@ -261,7 +272,8 @@ final class MoveAttempt {
     }
 
     /**
-     * No lock relies on recent origins of a store without a counter, so a move in a fresh environment does not wait.
+     * Waits until the origins that locks have cached have expired. No lock uses cached origins of a store without a
+     * counter, so a move in a fresh environment does not wait.
      */
     private CompletionStage<Void> outwaitRecentOrigins() {
         long nanos = (long)

@@ -33,7 +33,7 @@ public record MoveSettings(
         boolean spread,
         long aboveToken,
         Duration timeout) {
-    /** Leaves room for a thousand failovers of a database. */
+    /** The largest token that a move can start above. It leaves room for a thousand failovers of a database. */
     static final long TOKEN_MAX = Long.MAX_VALUE - (1L << 50);
 
     private static final int NAME_BYTES_MAX = 128;
@@ -51,7 +51,7 @@ public record MoveSettings(
         });
         if (aboveToken < 0 || aboveToken > TOKEN_MAX) {
             throw new IllegalArgumentException("the token " + aboveToken + " is not between 0 and " + TOKEN_MAX
-                    + ": name the token that a refusal gives for the resource");
+                    + ": pass the resource's token, which the guard's refusal message shows");
         }
         if (timeout.compareTo(Duration.ofSeconds(1)) < 0 || timeout.compareTo(TIMEOUT_MAX) > 0) {
             throw new IllegalArgumentException("a timeout of " + timeout + " for a move is not between a second and "
@@ -80,7 +80,7 @@ public record MoveSettings(
                         .isPresent();
     }
 
-    /** Returns the unfinished transits of this move that belong with a name which has arrived. */
+    /** Returns this move's unfinished {@link TransitRecord}s that share their id with a name that has arrived. */
     List<TransitRecord> unfinishedIn(Origins there) {
         Set<Long> ids = formerNames.keySet().stream()
                 .filter(election -> there.wasMade(election, name))

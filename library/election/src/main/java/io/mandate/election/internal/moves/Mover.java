@@ -33,12 +33,15 @@ public final class Mover {
     private static final Backoff ROUNDS = Backoff.between(Duration.ofMillis(50), Duration.ofSeconds(1));
 
     /**
-     * A move that has closed its source gets this much beyond its timeout, because giving up no longer restores
-     * anything.
+     * The extra time beyond its timeout for a move that has closed its source, because giving up would no longer
+     * restore anything.
      */
     private static final long GRACE_NANOS = 10_000_000_000L;
 
-    /** How long a caller that follows the move waits for the drain. Its jobs have no leader until it joins. */
+    /**
+     * How long a caller that follows the move waits for the drain. The wait is short, because the caller's jobs have no
+     * leader until the caller joins their election.
+     */
     private static final long DRAIN_NANOS_IF_FOLLOWED = 3_000_000_000L;
 
     private static final long PROGRESS_NANOS = 10_000_000_000L;
@@ -87,7 +90,10 @@ public final class Mover {
         return mover;
     }
 
-    /** Says whether the move was made now, and not before. Cancelling it stops the move. */
+    /**
+     * Completes with true if this mover made the move, and with false if the move had been made before. Cancelling the
+     * future stops the move.
+     */
     public CompletableFuture<Boolean> result() {
         return result;
     }
@@ -127,7 +133,8 @@ public final class Mover {
         if (move.isFollowed()) {
             loop.schedule(DRAIN_NANOS_IF_FOLLOWED, () -> returnWhileDraining(LOG::info));
         }
-        // No refusal, because the same settings also start the application in a fresh environment.
+        // An unused source only gets a warning, because the same settings also start the application in a fresh
+        // environment.
         if (madeNow && names.stream().allMatch(NameMove::comesFromUnusedStore)) {
             LOG.warn(
                     "move-from-unused-store move={} store=\"{}\" remedy=\"{}\"",
@@ -154,7 +161,11 @@ public final class Mover {
         failed.release().whenComplete((released, unused) -> loop.execute(() -> loop.schedule(pauseNanos, this::begin)));
     }
 
-    /** @param ordinary how many failures pass without a warning */
+    /**
+     * Records a failure, and returns the pause in nanoseconds before the next try.
+     *
+     * @param ordinary how many failures pass without a warning
+     */
     private long pauseAfter(Throwable failure, int ordinary) {
         if (failures == ordinary) {
             LOG.warn(
@@ -184,7 +195,7 @@ public final class Mover {
                         return;
                     }
                     rounds++;
-                    // Another process that drains too makes a write fail now and then.
+                    // A few failures are normal: a write fails now and then if another process drains too.
                     loop.schedule(
                             failure == null
                                     ? ROUNDS.pause(rounds, random).toNanos()
@@ -253,7 +264,7 @@ public final class Mover {
                 + move.timeout() + ": " + awaited.orElseGet(this::describeFailure) + "; " + effect + remedy));
     }
 
-    /** The caller learns the result when the elections are released. */
+    /** Ends the mover. The caller gets the result only after the elections are released. */
     private void end(@Nullable Throwable failure) {
         if (over) {
             return;

@@ -19,8 +19,8 @@ import java.util.function.UnaryOperator;
  * {@link MoveAttempt} calls them while it holds the elections in both stores. Each write is idempotent.
  *
  * <p>A deployment may also turn {@code spread} on or off, which gives each job an election of its own. The shared
- * election and those of the jobs then have leaders at the same time. The kind that the move selects gets the larger
- * fencing tokens, so it wins the guarded resources whichever writes first.
+ * election and the jobs' own elections then have leaders at the same time. The kind that the move selects gets the
+ * larger fencing tokens, so it wins the guarded resources whichever writes first.
  *
  * @param source equal to the target if the election keeps its store and name
  */
@@ -30,13 +30,14 @@ record NameMove(Side source, Side.State from, Side target, Side.State to, Transi
     }
 
     /**
-     * Tells the target of the move, and copies the jobs. No candidate acts on that, so the move can still be given up.
+     * Copies the jobs and writes the {@link TransitRecord} to the target. No candidate acts on these writes, so the
+     * move can still be given up.
      */
     CompletionStage<Void> prepare() {
         return copy().thenCompose(copied -> target.put(TransitRecord.key(target.name()), transit.text()));
     }
 
-    /** Whether the source is another place that shows no trace of any term, as after a mistake in its address. */
+    /** Whether the source differs from the target and shows no trace of any term, as when its address is mistyped. */
     boolean comesFromUnusedStore() {
         return !isInPlace() && from.origins().counter() == 0 && from.jobs().isEmpty();
     }
@@ -51,7 +52,7 @@ record NameMove(Side source, Side.State from, Side target, Side.State to, Transi
                                 .text());
     }
 
-    /** Stops what does not read the departure: leaders of 0.0.3, and the members of a workload. */
+    /** Stops the processes that do not read the departure: leaders of release 0.0.3, and the members of a workload. */
     CompletionStage<Void> clearSource() {
         return isInPlace()
                 ? Steps.none()
@@ -63,16 +64,22 @@ record NameMove(Side source, Side.State from, Side target, Side.State to, Transi
         return job.heldBy(holder.isEmpty() ? source.name() : holder, Side.TOKEN_OF_DEPARTED);
     }
 
-    /** Fails if a job has appeared in the source, whose election the try may not hold. The next try takes it along. */
+    /**
+     * Fails if a new job has appeared in the source, because this attempt may not lead that job's election. The next
+     * attempt moves the new job too.
+     */
     CompletionStage<Void> requireNoNewJob() {
         return source.jobs().thenAccept(jobs -> {
             if (!from.jobs().keySet().containsAll(jobs.keySet())) {
-                throw new StoreException("election " + source.name() + " has got another job during the move");
+                throw new StoreException("election " + source.name() + " got a new job during the move");
             }
         });
     }
 
-    /** A job stays as it is if it has succeeded in the target after it last did in the source. */
+    /**
+     * Copies the jobs and a workload's settings to the target. A job is skipped if its last success in the target is
+     * later than its last success in the source.
+     */
     CompletionStage<Void> copy() {
         if (isInPlace()) {
             return Steps.none();
@@ -94,7 +101,8 @@ record NameMove(Side source, Side.State from, Side target, Side.State to, Transi
     private CompletionStage<Void> copyJob(String job) {
         JobKeys there = new JobKeys(source.name(), job);
         JobKeys here = new JobKeys(target.name(), job);
-        // The target never gets the mark of a departed job: the last write of an earlier try may open it at any time.
+        // The copy drops the token that marks a departed job, because a delayed last write of an earlier attempt may
+        // open the target at any time.
         return copyKey(there.slot(), here.slot(), UnaryOperator.identity())
                 .thenCompose(copied -> target.put(here.listing(), ""))
                 .thenCompose(listed -> copyKey(
@@ -110,7 +118,7 @@ record NameMove(Side source, Side.State from, Side target, Side.State to, Transi
                         .orElseGet(Steps::none));
     }
 
-    /** Writes the arrival, which begins a new counter. */
+    /** Writes the arrival, which starts a new sequence of fencing tokens in the target. */
     CompletionStage<Void> openTarget() {
         return target.changeJobs(NameMove::opened)
                 .thenCompose(changed -> target.put(Origins.keyOfMove(target.name()), arrival.text()))
@@ -118,8 +126,9 @@ record NameMove(Side source, Side.State from, Side target, Side.State to, Transi
     }
 
     /**
-     * A job that has not left keeps its token, which is below all of the new counter. Without it, an earlier term of
-     * the other spreading would take the job, and the guards would refuse its runs.
+     * Returns a job's record for the opened target. A job that is not marked as departed keeps its holder's token,
+     * which is below all new tokens. Without that token, an earlier term with the other {@code spread} setting would
+     * take the job, and the guards would refuse its runs.
      */
     private static JobRecord opened(JobRecord job) {
         JobRecord.Holder holder = job.holder();

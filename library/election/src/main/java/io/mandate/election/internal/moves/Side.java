@@ -30,18 +30,24 @@ import java.util.stream.Stream;
  * that it has taken. Thread-safe.
  */
 record Side(LeaseStore store, String name, ElectionHolds holds) {
-    /** Marks the jobs that have left. A leader of 0.0.3 knows no moves, and runs no job of a larger token. */
+    /**
+     * The token that marks a job as moved away. A leader of release 0.0.3 knows nothing of moves, but runs no job whose
+     * token is larger than the leader's own.
+     */
     static final long TOKEN_OF_DEPARTED = Long.MAX_VALUE;
 
     /**
-     * What was read of a side while it was held.
+     * What the attempt read of a side while it led the side's elections.
      *
-     * @param creation that of a key which the move has just created in the name's queue
+     * @param creation the creation version of a key that the move has just created in the name's queue
      * @param led the {@link #elections} that the move leads
      */
     record State(Origins origins, Map<String, JobRecord> jobs, long creation, long largestToken, List<String> led) {}
 
-    /** Returns the election among the movers of this name. Holding the name itself would stop the callers of a lock. */
+    /**
+     * Returns the name of the election by which the movers of this name exclude each other. It is a separate election,
+     * because leading the moved name itself would block the callers of a lock.
+     */
     String movers() {
         return Origins.PREFIX + "movers/" + UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
     }
@@ -54,7 +60,10 @@ record Side(LeaseStore store, String name, ElectionHolds holds) {
         return new JobAdmin(store, name, Instant::now).records();
     }
 
-    /** Returns the election and those of its spread jobs; none for a lock, which has neither jobs nor a history. */
+    /**
+     * Returns this election and the elections of its spread jobs. The list is empty for a lock, which has neither jobs
+     * nor a history.
+     */
     CompletionStage<List<String>> elections() {
         return jobs().thenCombine(
                         store.read(TermHistory.key(name)),
@@ -93,7 +102,10 @@ record Side(LeaseStore store, String name, ElectionHolds holds) {
         });
     }
 
-    /** Learns how far the tokens of a lock have counted, by a key beside its queue that is on the mover's lease. */
+    /**
+     * Finds out how far a lock's tokens have counted. It creates a temporary key beside the lock's queue, on the
+     * mover's lease, and returns the key's creation version.
+     */
     private CompletionStage<Long> probe() {
         return ElectionQueue.first(store, movers()).thenCompose(mover -> {
             holds.requireValid();
@@ -109,7 +121,7 @@ record Side(LeaseStore store, String name, ElectionHolds holds) {
         });
     }
 
-    /** Does nothing unless the name is that of a workload. */
+    /** Makes the members of a workload give up their partitions. Does nothing if the name is not a workload. */
     CompletionStage<Void> dismissMembers() {
         Workloads workloads = new Workloads(store);
         return workloads.among(List.of(name)).thenCompose(workloads::dismissMembers);
@@ -127,7 +139,10 @@ record Side(LeaseStore store, String name, ElectionHolds holds) {
                         present -> present.map(JobRecordText::read).map(change).map(JobRecordText::write))));
     }
 
-    /** The terms are checked between the read and the write, so a paused move cannot overwrite what came after it. */
+    /**
+     * Changes a value by compare-and-set. The attempt's terms are checked between the read and the write, so a move
+     * that was paused cannot overwrite later changes.
+     */
     private CompletionStage<Void> change(String key, UnaryOperator<Optional<String>> change) {
         return store.read(key).thenCompose(present -> {
             holds.requireValid();

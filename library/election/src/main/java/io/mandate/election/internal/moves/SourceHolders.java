@@ -48,7 +48,7 @@ final class SourceHolders {
     private final LeaseStore store;
     private final Scheduler loop;
 
-    /** The creation of the key that was first in each queue at the first poll. Later keys do not count. */
+    /** For each queue, the creation version of the key that was first at the first poll. Later keys do not count. */
     private final NavigableMap<String, Long> holders = new TreeMap<>();
 
     private final Map<String, HandOverRequest> asked = new TreeMap<>();
@@ -121,7 +121,9 @@ final class SourceHolders {
                 .filter(name -> CandidateKeys.isCandidate(name, entry) && !name.startsWith(Origins.PREFIX));
     }
 
-    /** A store of the application's own may have been written before there were scans. */
+    /**
+     * Falls back to listing keys if the store cannot scan. An application's own store adapter may not implement scans.
+     */
     private CompletionStage<List<Entry>> withoutScan(List<String> prefixes, Throwable failure) {
         if (!(Causes.unwrap(failure) instanceof UnsupportedOperationException unsupported)) {
             return CompletableFuture.failedStage(failure);
@@ -136,7 +138,7 @@ final class SourceHolders {
                 "move-cannot-find-holders move={} cause=\"{}\" consequence=\"{}\"",
                 LogText.word(move.name()),
                 LogText.escaped(cause),
-                "a lock below a moved name that is held now can get a second holder, whom only a guard keeps apart");
+                "a held lock below a moved name can get a second holder, and only a guard keeps their writes apart");
     }
 
     synchronized void add(String queue) {
@@ -173,7 +175,7 @@ final class SourceHolders {
         return List.copyOf(asked.values());
     }
 
-    /** Returns whether the holder is to be asked now. */
+    /** Records the first key of a queue, and returns whether its holder should now be asked to hand over. */
     private synchronized boolean saw(String queue, Optional<Entry> first) {
         long seen = holders.getOrDefault(queue, NOT_SEEN);
         requireOpen();

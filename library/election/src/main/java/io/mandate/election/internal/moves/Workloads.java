@@ -25,7 +25,7 @@ record Workloads(LeaseStore store) {
                 .toList());
     }
 
-    /** Returns those of the names that are workloads. */
+    /** Returns the given names that are workloads. */
     CompletionStage<List<String>> among(List<String> names) {
         List<String> found = new ArrayList<>();
         return Steps.forEach(

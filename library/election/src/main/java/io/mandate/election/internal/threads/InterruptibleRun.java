@@ -16,7 +16,7 @@ public final class InterruptibleRun implements Runnable {
         void run() throws Exception;
     }
 
-    /** Enough to reach the caller of a JDBC driver. */
+    /** The number of stack frames to log, which is enough to reach the caller of a JDBC driver. */
     private static final int FRAMES_MAX = 25;
 
     private static final ThreadLocal<@Nullable InterruptibleRun> CURRENT = new ThreadLocal<>();
@@ -30,7 +30,7 @@ public final class InterruptibleRun implements Runnable {
     private boolean noticed;
     private boolean wentOn;
 
-    /** Where the work goes on while this run's thread only waits. */
+    /** The run on another thread that continues the work while this run's thread only waits. */
     private @Nullable InterruptibleRun continuation;
 
     /** @param returned gets what the work threw, on the thread that ran it */
@@ -40,7 +40,10 @@ public final class InterruptibleRun implements Runnable {
         this.returned = returned;
     }
 
-    /** Returns a run for the rest of this thread's work, which another thread does. It is interrupted in its place. */
+    /**
+     * Returns a run with which another thread does the rest of this thread's work. Interruptions of this thread's run
+     * go to the new run instead.
+     */
     static InterruptibleRun continuing(Work rest, Consumer<@Nullable Throwable> returned) {
         InterruptibleRun first = CURRENT.get();
         InterruptibleRun next = new InterruptibleRun(new WorkThreads("a job"), rest, returned);
@@ -107,8 +110,9 @@ public final class InterruptibleRun implements Runnable {
     }
 
     /**
-     * Whether the work has heeded an interruption: it has taken that off its thread, or was waiting when it came, and
-     * has not gone on since. Waiting covers work that catches the exception and interrupts itself again.
+     * Whether the work has heeded an interruption: the work has cleared its thread's interrupt flag, or was waiting
+     * when the interruption came, and has not checked its term since. The waiting case covers work that catches the
+     * exception and sets the flag again.
      */
     public synchronized boolean hasHeededInterruption() {
         return continuation == null ? noticed && !wentOn : continuation.hasHeededInterruption();

@@ -13,7 +13,7 @@ public final class KeepAlive {
         this.threads = threads;
     }
 
-    /** Keeps the JVM alive until this has completed, however it does. */
+    /** Keeps the JVM alive until the future has completed, normally or exceptionally. */
     public void until(CompletableFuture<?> end) {
         hold();
         end.whenComplete((value, failure) -> release());

@@ -20,14 +20,17 @@ public final class RunPool extends ForkJoinPool {
 
     private volatile @Nullable Object owner;
 
-    /** The thread of the work, until that has returned. It may then take over what the work's streams have left. */
+    /**
+     * The pool thread that runs the work; null once the work has returned. That thread may then run tasks that the
+     * work's streams have left.
+     */
     private volatile @Nullable Thread first;
 
     /** The thread that waits for the run. */
     final Thread caller;
 
     private RunPool(Thread caller) {
-        // With the common pool, the caller's thread works too.
+        // One thread more than the common pool has, because with the common pool the caller's thread works too.
         super(ForkJoinPool.getCommonPoolParallelism() + 1, pool -> newThread(pool, caller), null, false);
         this.caller = caller;
     }
@@ -39,7 +42,10 @@ public final class RunPool extends ForkJoinPool {
         return thread;
     }
 
-    /** Says what the other threads of this thread's pool work for from now on. Does nothing outside such a pool. */
+    /**
+     * Sets the object that the other threads of this thread's pool work for from now on. Does nothing outside a
+     * {@code RunPool}.
+     */
     public static void setOwner(Object owner) {
         if (ForkJoinTask.getPool() instanceof RunPool pool) {
             pool.owner = owner;

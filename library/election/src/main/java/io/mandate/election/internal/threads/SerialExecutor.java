@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 public final class SerialExecutor implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(SerialExecutor.class);
 
-    /** A listener that is further behind has stopped listening. */
+    /** The default limit of queued callbacks. A listener that is further behind is assumed to be stuck. */
     private static final int WAITING_MAX = 10_000;
 
     private final Executor threads;

@@ -30,7 +30,7 @@ public final class UserCodeExecutor implements Executor {
             chosen.execute(submitted);
         } catch (RuntimeException rejected) {
             LOG.warn(
-                    "executor-refused cause=\"{}\" remedy=\"give it a thread for each term at work\"",
+                    "executor-refused cause=\"{}\" remedy=\"give the executor a thread for each running term\"",
                     LogText.escaped(rejected.getMessage()));
             fallback.execute(task);
         } finally {
@@ -43,7 +43,10 @@ public final class UserCodeExecutor implements Executor {
         fallback.execute(task);
     }
 
-    /** Knows the submitting thread while that submits it. */
+    /**
+     * A task that remembers the submitting thread during the submission, to detect an executor that runs it on that
+     * thread.
+     */
     private final class Submitted implements Runnable {
         private final Runnable task;
         private volatile @Nullable Thread by = Thread.currentThread();

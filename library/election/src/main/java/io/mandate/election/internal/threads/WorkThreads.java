@@ -29,10 +29,10 @@ public final class WorkThreads {
     }
 
     /**
-     * Returns unless work runs on this thread.
+     * Checks that the work does not run on this thread.
      *
      * @param call the call that would wait for that work, for the message
-     * @throws IllegalStateException if it does
+     * @throws IllegalStateException if the work runs on this thread
      */
     public void requireOtherThread(String call) {
         RunPool pool = RunPool.ofThisThread();

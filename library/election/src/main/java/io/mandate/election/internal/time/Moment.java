@@ -16,7 +16,7 @@ public record Moment(long monotonicNanos, long wallNanos) {
         return new Moment(monotonicNanos + nanos, wallNanos + nanos);
     }
 
-    /** The time by the wall clock. It may differ from that of other machines. */
+    /** The time by the wall clock. It may differ from the wall clocks of other machines. */
     public Instant wallTime() {
         return Instant.ofEpochSecond(0, wallNanos);
     }

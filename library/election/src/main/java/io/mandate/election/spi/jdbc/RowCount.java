@@ -30,7 +30,7 @@ public enum RowCount {
      */
     RETURNING(" RETURNING 1");
 
-    /** More results than triggers produce. */
+    /** The limit of results to read for one statement. Triggers produce fewer. */
     private static final int RESULTS_MAX = 10_000;
 
     private final String suffix;

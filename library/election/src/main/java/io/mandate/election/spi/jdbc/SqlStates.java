@@ -29,10 +29,10 @@ public final class SqlStates {
     /** A broken or refused connection; a server that is stopping, starting or full; the same on H2. */
     private static final Pattern OUTAGES = Pattern.compile("08.*|57P.*|53300|90067|90098|90121");
 
-    /** MariaDB's code for an ended session. Its state, 70100, is also that of a statement that was cancelled. */
+    /** MariaDB's code for an ended session. Its state, 70100, is also the state of a cancelled statement. */
     private static final int CONNECTION_KILLED = 1927;
 
-    /** More than frameworks wrap around an SQLException; bounds the search if causes form a ring. */
+    /** The most causes to search, in case they form a cycle. Frameworks wrap an SQLException fewer times. */
     private static final int CAUSES_MAX = 16;
 
     private SqlStates() {}
@@ -134,7 +134,10 @@ public final class SqlStates {
         };
     }
 
-    /** The codes are gRPC's. They are so few that only the text tells of a table. */
+    /**
+     * Maps Spanner's error codes, which are gRPC's status codes. These codes are so few that only the message shows
+     * whether an error is about a table.
+     */
     private static String ofSpanner(int code, String message) {
         return switch (code) {
             case 3 -> message.contains("Table not found") ? MISSING_TABLE : "42000";

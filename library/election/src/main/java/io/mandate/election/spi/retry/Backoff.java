@@ -29,7 +29,7 @@ public final class Backoff {
     public static Backoff between(Duration first, Duration longest) {
         if (first.compareTo(Duration.ZERO) <= 0 || longest.compareTo(first) < 0 || longest.compareTo(PAUSE_MAX) > 0) {
             throw new IllegalArgumentException("pauses cannot grow from " + first + " to " + longest
-                    + ": choose a first one above zero, and a longest one between that and " + PAUSE_MAX);
+                    + ": choose a first pause above zero, and a longest pause between the first and " + PAUSE_MAX);
         }
         return new Backoff(first.toNanos(), longest.toNanos());
     }

@@ -30,7 +30,8 @@ final class AbandonedLeases {
     /** By lease: all callers share one observation. */
     private final Map<Long, CompletableFuture<Boolean>> observed = new HashMap<>();
     /**
-     * When leases whose dates tell nothing were seen to be renewed. Each entry stays for as long as its lease lasts.
+     * Until when a lease counts as alive that was seen to be renewed, although its renewal dates do not look recent.
+     * Each entry stays for as long as that renewal lasts.
      */
     private final Map<Long, Moment> seenAliveUntil = new HashMap<>();
 

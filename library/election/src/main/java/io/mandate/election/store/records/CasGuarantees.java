@@ -43,7 +43,7 @@ public record CasGuarantees(
 
     private static void requireAtLeast(String what, long value, long min) {
         if (value < min) {
-            throw new IllegalArgumentException("a " + what + " of " + value + " is below " + min + ": choose more");
+            throw new IllegalArgumentException("a " + what + " of " + value + " is below " + min + ": raise it");
         }
     }
 

@@ -18,9 +18,10 @@ import org.slf4j.LoggerFactory;
  * The waiting candidate's side of early take-over: ends another client's emulated lease before its TTL if the
  * connection that it is {@linkplain BoundLease bound} to has closed. Confined to the loop.
  *
- * <p>When the store reports the connection closed, the lease is read. If it is still closed after the grace period, the
- * lease is ended by compare-and-set on the version read, so any renewal in between saves it. After a failed request, a
- * connection must first be seen open again, because the same outage may have disconnected a living holder.
+ * <p>When the store reports the connection closed, the lease is read. If the connection is still closed after the grace
+ * period, the lease is ended by compare-and-set on the version read, so any renewal in between saves the lease. After a
+ * failed request, a connection must first be seen open again, because the same outage may have disconnected a living
+ * holder.
  */
 final class ClosedConnections {
     private static final Logger LOG = LoggerFactory.getLogger(ClosedConnections.class);
@@ -29,10 +30,13 @@ final class ClosedConnections {
 
     private static final long POLL_NANOS_MIN = 10_000_000;
 
-    /** Also the pause after a failure. */
+    /** The longest pause between polls, which is also the pause after a failure. */
     private static final long POLL_NANOS_MAX = 1_000_000_000;
 
-    /** Longer than any pause between two polls of an observed lease. */
+    /**
+     * How long a connection is polled after its lease was last read. It exceeds any pause between two polls of an
+     * observed lease.
+     */
     private static final long INTEREST_NANOS = 15_000_000_000L;
 
     private static final long NANOS_PER_MILLI = 1_000_000;

@@ -26,7 +26,7 @@ final class Deletions {
 
     private static final class OfLease {
         final Set<Deletion> kept = new LinkedHashSet<>();
-        /** The {@link LeaseRecord#renewals} on which the forgotten deletions rely. */
+        /** The {@link LeaseRecord#renewals} count that must survive for the forgotten deletions to be durable. */
         long reliedOn;
     }
 
@@ -41,7 +41,10 @@ final class Deletions {
         return lease == null ? List.of() : List.copyOf(lease.kept);
     }
 
-    /** A renewal was written, which was sent after these deletions. Those of earlier epochs stay. */
+    /**
+     * Forgets the deletions that were made before this renewal was sent, now that the renewal is written. Deletions of
+     * earlier epochs are kept.
+     */
     void renewed(LeaseRecord renewal, long epoch, List<Deletion> before) {
         OfLease lease = leases.get(renewal.leaseId());
         for (Deletion deletion : before) {
@@ -57,7 +60,10 @@ final class Deletions {
         return lease == null ? 0 : lease.reliedOn;
     }
 
-    /** The lease's record was rolled back. A restore does that within an epoch, so each deletion is repeated once. */
+    /**
+     * Marks a lease's deletions to be repeated once, because the lease's record was rolled back. A restore can roll a
+     * record back without changing the epoch.
+     */
     void mayBeUndone(long leaseId) {
         for (Deletion deletion : of(leaseId)) {
             add(new Deletion(deletion.key, deletion.creation, leaseId, Long.MIN_VALUE));

@@ -170,7 +170,10 @@ public final class EmulatedLeases implements LeaseStore, RequestTimeout.Owner {
         return pending.trackWithoutLimit(() -> onLoop(request));
     }
 
-    /** Sends a request from the loop, once the store has passed the probe. A caller never enters a running step. */
+    /**
+     * Sends a request from the loop, once the store has passed the probe. The request is always a new task, so a caller
+     * never re-enters a step that is running.
+     */
     private <A> CompletionStage<A> onLoop(Supplier<CompletionStage<A>> request) {
         CompletableFuture<A> answer = new CompletableFuture<>();
         loop.execute(() -> probe.pass().thenCompose(passed -> request.get()).whenComplete((value, failure) -> {
@@ -253,7 +256,10 @@ public final class EmulatedLeases implements LeaseStore, RequestTimeout.Owner {
         return askForLease(() -> renew(leaseId, watches.observesLeader() ? Holder.NEXT : Holder.WAITING));
     }
 
-    /** The first renewal after a failover finds the new epoch. It does not wait for the deletions that it repeats. */
+    /**
+     * Renews a lease, and repeats its deletions from earlier epochs, because the first renewal after a failover finds
+     * the new epoch. The renewal does not wait for these deletions.
+     */
     private CompletionStage<Optional<Long>> renew(long leaseId, Holder holder) {
         return leases.renew(leaseId, holder).thenApply(ttl -> {
             ttl.ifPresent(timeout::renewed);

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Implements the recursive prefix scan of {@link EmulatedLeases}. Keys are assigned to records by a hash of their
  * directory, so the scan has to read every {@link KeysRecord}: those that the store lists, or all possible ones if it
  * cannot list them. It reads one batch at a time, to leave room for other requests. After a failure it goes on where it
- * stopped, with a smaller batch, because a store that throttles may never serve a whole one. Confined to the loop,
+ * stopped, with a smaller batch, because a store that throttles may never serve a full batch. Confined to the loop,
  * except for {@link #stop}.
  */
 final class KeyScan {

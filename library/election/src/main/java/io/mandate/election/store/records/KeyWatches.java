@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * to the loop.
  *
  * <p>A key may change, or its lease may end. Nobody reports the end of a lease whose holder has died, so each client
- * polls one lease for a watch: that of the watched key; or, in a directory where it has keys of its own, that of the
- * key created before them. So every lease is observed by one other client, and not by all. The client that finds a
- * lease ended removes its key, which the others see.
+ * polls one lease for a watch: the watched key's lease or, in a directory where the client has keys of its own, the
+ * lease of the key created before its keys. So every lease is observed by one other client, and not by all. The client
+ * that finds a lease ended removes its key, which the others see.
  *
  * <p>A record is polled often after it has changed, and then less and less, down to once for each renewal of the
  * observed lease. If the store itself watches, only leases are polled.
@@ -41,9 +41,12 @@ final class KeyWatches implements Keys.Listener {
     /** The pause before a poll is the time since the last change, divided by this. */
     private static final int POLLS_SINCE_CHANGE = 4;
 
-    /** A renewal is expected to be visible after the TTL divided by this. */
+    /** A waiting candidate's renewal is expected to be visible after the TTL divided by this number. */
     private static final int LAGS_PER_TTL = 20;
-    /** The same for a leader. With the drift bound, this leaves 0.09 of 1.2 TTLs for the requests of a take-over. */
+    /**
+     * A leader's renewal is expected to be visible after the TTL divided by this number. With the drift bound, that
+     * leaves 0.09 TTLs for the requests of a take-over that must finish within 1.2 TTLs.
+     */
     private static final int LEADER_LAGS_PER_TTL = 10;
 
     private static final int RIDING_RECORDS_MAX = 8;
@@ -90,7 +93,8 @@ final class KeyWatches implements Keys.Listener {
         }
 
         /**
-         * Whether a key with a lease is watched that is not the first of its queue: two must leave before this client.
+         * Whether the watched key has a lease and is not first in its queue, so that at least two candidates must leave
+         * before this client leads.
          */
         private boolean isOfKeyThatWaits(KeysRecord found) {
             Entry entry = last.get(0);
@@ -158,7 +162,7 @@ final class KeyWatches implements Keys.Listener {
         return keys;
     }
 
-    /** Calls back once, because there may have been changes before. */
+    /** Begins a watch. The callback runs once at the start, because there may have been changes before. */
     Watch watch(String prefix, Runnable changed) {
         KeyWatch watch = new KeyWatch(prefix, changed);
         WatchedRecord record = watched.computeIfAbsent(KeysRecord.nameFor(prefix), WatchedRecord::new);
@@ -207,7 +211,7 @@ final class KeyWatches implements Keys.Listener {
         record.noteUrgency();
     }
 
-    /** More changes are likely to follow. */
+    /** Polls a record that has just changed sooner, because more changes are likely to follow. */
     private void pollSoon(WatchedRecord record) {
         Moment now = loop.now();
         record.changed = now;
@@ -228,7 +232,7 @@ final class KeyWatches implements Keys.Listener {
         plan();
     }
 
-    /** Whether this client waits directly behind one that leads. */
+    /** Whether this client waits directly behind a leader. */
     boolean observesLeader() {
         return watched.values().stream()
                 .flatMap(record -> record.observed().stream())
@@ -242,14 +246,17 @@ final class KeyWatches implements Keys.Listener {
         pollThoseDueSoon();
     }
 
-    /** Adds the polls that are due soon to a read, unless many lists in a row would each have to go through them. */
+    /**
+     * Sends the polls that are due soon together with a read. This is skipped if many records are watched, because each
+     * of many lists in a row would have to go through all these records.
+     */
     void pollWithRead() {
         if (watched.size() <= RIDING_RECORDS_MAX) {
             pollThoseDueSoon();
         }
     }
 
-    /** They are read in one request. */
+    /** Polls the records that are due soon, so that they are read in one request. */
     private void pollThoseDueSoon() {
         Moment now = loop.now();
         for (WatchedRecord record : List.copyOf(watched.values())) {
@@ -285,8 +292,9 @@ final class KeyWatches implements Keys.Listener {
     }
 
     /**
-     * If the next candidate has missed a write, nobody may be left who observes its leader. The leader's TTL counts
-     * from when this client has seen its lease, so that should be now.
+     * Reads the leader's lease too if the observed candidate is next in the queue and has missed a renewal, because
+     * then nobody may be observing the leader. The leader's TTL counts from when this client first sees the lease, so
+     * the client should see it now.
      */
     private void polled(WatchedRecord record, Entry observed) {
         connections.observe(observed.leaseId());
@@ -328,8 +336,8 @@ final class KeyWatches implements Keys.Listener {
     }
 
     /**
-     * The TTL counts from when a renewal is seen. So the lease of a leader, and that of the next candidate, is polled
-     * just after each renewal is due. A wall clock that disagrees with the holder's only shifts the polls.
+     * The TTL counts from when a renewal is seen. So the leases of a leader and of the next candidate are polled just
+     * after each renewal is due. A wall clock that disagrees with the holder's only shifts the polls.
      */
     private long pauseNanos(LeaseRecord lease) {
         long ttlNanos = lease.ttlMillis() * NANOS_PER_MILLI;
@@ -339,7 +347,10 @@ final class KeyWatches implements Keys.Listener {
         return lease.isOf(Holder.NEXT) ? untilAfterWriteNanos(lease, ttlNanos, ttlNanos / LAGS_PER_TTL) : ttlNanos;
     }
 
-    /** A poll in the second half of the lag counts as the one for that write. */
+    /**
+     * Returns the time until one lag after the holder's next expected write. A poll in the second half of the lag
+     * counts as the poll for that write.
+     */
     private long untilAfterWriteNanos(LeaseRecord lease, long intervalNanos, long lagNanos) {
         long sinceWriteNanos = loop.now().wallNanos() - lease.writtenAtMillis() * NANOS_PER_MILLI;
         return lagNanos / 2 + Math.floorMod(lagNanos / 2 - sinceWriteNanos, intervalNanos);

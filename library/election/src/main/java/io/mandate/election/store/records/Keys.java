@@ -44,7 +44,7 @@ final class Keys {
     /** Most records of which the last content is remembered, so that their leases are read with them. */
     private static final int REMEMBERED_MAX = 4_096;
 
-    /** Longest remembered content, by its entries. */
+    /** The most entries that a record may have for its content to be remembered. */
     private static final int REMEMBERED_ENTRIES_MAX = 100;
 
     /** A change that keeps losing races fails after this many store latencies, but not before the minimum below. */
@@ -166,11 +166,11 @@ final class Keys {
     /**
      * The keys of a record without those whose lease has ended, as they were at one moment: when the record was last
      * read. A lease that is found to have ended after the record was read may have lived at that moment. So the record
-     * is read again until no other lease is found to have ended: then the ended ones had ended before the last reading,
-     * and the others lived after it.
+     * is read again until no further lease is found to have ended: then the ended leases had ended before the last
+     * read, and the other leases lived after it.
      *
-     * <p>The leases are read together with the record if its version is the one that named them: then the keys were the
-     * same at the moment when the leases were read.
+     * <p>The leases are read together with the record if the record still has the remembered version that named these
+     * leases: then the keys were the same at the moment when the leases were read.
      *
      * @param wanted the keys whose leases matter
      * @param endedBefore leases that had ended before
@@ -372,7 +372,12 @@ final class Keys {
             return leasesOf(keys, entry -> changed.contains(entry.key()), except);
         }
 
-        /** @param isFresh whether the record has just been read; otherwise only a write proves the answers */
+        /**
+         * Applies the changes to the record, and writes it.
+         *
+         * @param isFresh whether the record has just been read. A cached record may be outdated, so the changes are
+         *     then answered only after a successful write
+         */
         private CompletableFuture<Boolean> write(
                 List<Change<?>> changes, Found found, boolean isFresh, CasStore.@Nullable Witness precondition) {
             KeysRecord next =
@@ -432,8 +437,9 @@ final class Keys {
         }
 
         /**
-         * The keys of a dead process stay until somebody checks its lease. So each write checks one lease, and rarely
-         * used names are cleaned up by their neighbours.
+         * Checks one random lease of another client in the record. The keys of a dead process stay until somebody
+         * checks its lease, so each write does this, and writes to other names in the record clean up rarely used
+         * names.
          */
         private void checkOneLease(KeysRecord keys) {
             List<Long> others = leasesOf(keys, entry -> !leases.isHeldHere(entry.leaseId()), Set.of()).stream()

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param entries in the order of their creation
  */
 record KeysRecord(long writes, List<Entry> entries) {
-    /** Part of the format: another number would find no key again. */
+    /**
+     * The number of records. It is part of the stored format: with another number, existing keys would not be found.
+     */
     static final int RECORDS = 16_384;
 
     /** What the names of these records begin with. */
@@ -72,7 +74,7 @@ record KeysRecord(long writes, List<Entry> entries) {
     /**
      * Writes an existing key or a new one; {@link #find} returns its entry.
      *
-     * @param epoch versions are larger than all of earlier epochs
+     * @param epoch the store's epoch; the new version is larger than all versions of earlier epochs
      */
     KeysRecord with(String key, String value, long leaseId, long epoch) {
         long version = Math.addExact(Math.max(writes, epoch << COUNTER_BITS), 1);

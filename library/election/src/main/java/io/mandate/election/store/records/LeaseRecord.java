@@ -2,16 +2,16 @@ package io.mandate.election.store.records;
 
 /**
  * The content of the {@link CasStore} record that represents an emulated lease. After the lease has ended, the record
- * is reused for another one.
+ * is reused for another lease.
  *
- * @param leaseId distinguishes the leases of one record: grows from one to the next
+ * @param leaseId distinguishes the leases of one record: it grows from each lease to the next
  * @param ttlMillis the TTL that was asked for
  * @param lastsMillis how long the lease lasts after this write: the TTL, or longer for a holder that waits
  * @param renewals counts the renewals, so that each one changes the record
  * @param lives false for what is left of a lease that has ended
  * @param writtenAtMillis since 1970 by the holder's wall clock, when it sent this write; 0 if it has not said so. Only
  *     a hint for {@link AbandonedLeases}. It is optional: clients that do not know it leave it out and read past it, so
- *     that they share elections with those that do
+ *     that they share elections with clients that know it
  * @param connection the connection that the lease is bound to for early take-over; optional in the same way
  */
 record LeaseRecord(

@@ -25,7 +25,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>Why no lease ends too early: an observer receives a version after it was written. From then on it counts the TTL
  * and the drift bound by its own monotonic clock. It ends the lease by compare-and-set on that version, so a concurrent
- * renewal and this end exclude each other. No clock is compared with that of another machine.
+ * renewal and this end exclude each other. No clock is compared with another machine's clock.
  *
  * <p>Why an ended lease never lives again: records are reused and not deleted, and a lease id consists of the record's
  * number and the count of its earlier leases. A late renewal writes at a version that has been replaced. It reads the
@@ -48,13 +48,22 @@ final class Leases {
     /** The count of leases in a new record begins at random below this. */
     private static final long FIRST_GENERATIONS = 1L << 40;
 
-    /** Leaves room for 500 million leases in each record. */
+    /**
+     * The largest random step between two lease ids of one record. It leaves room for 500 million leases in each
+     * record.
+     */
     private static final long STEP_MAX = 1 << 20;
 
-    /** More leases than a failover can lose in one record. */
+    /**
+     * The extra step between lease ids for each epoch. It exceeds the number of leases that a failover can lose in one
+     * record.
+     */
     private static final long GENERATIONS_PER_EPOCH = 1 << 10;
 
-    /** Ten among all records: with half of them in use, one search in 10^12 fails. */
+    /**
+     * The limit of rounds in the search for a free record. Ten of the rounds search among all records, so with half of
+     * the records in use, one search in 10^12 fails.
+     */
     private static final int ROUNDS_MAX = 20;
 
     /** Only the holder and the clients that end it write a lease, so collisions are rare. */
@@ -77,7 +86,10 @@ final class Leases {
                     : this;
         }
 
-        /** Whether no write is under way that may still take effect, and shorten the lease of a holder that waits. */
+        /**
+         * Whether no write is in flight that may still take effect. Such a write could shorten a waiting holder's
+         * lease.
+         */
         boolean isSettled() {
             return replaced < lease.renewals();
         }
@@ -95,17 +107,17 @@ final class Leases {
 
     private final Deletions deletions;
 
-    /** The latest in which a lease was read. */
+    /** The latest epoch in which a lease was read. */
     private long epoch;
 
     /** By record number. */
     private final Map<Long, Held> held = new HashMap<>();
-    /** Of the leases that are held here and bound, by their ids. */
+    /** The connections that this client's leases are bound to, by lease id. */
     private final Map<Long, LeaseRecord.Connection> connections = new HashMap<>();
 
     /**
-     * Leases that were found to have ended. The ids of one record do not tell which lease is the later one, because
-     * somebody may have deleted the record between two.
+     * Leases that were found to have ended. The ids of one record do not tell which lease is later, because somebody
+     * may have deleted the record between two leases.
      */
     private final Set<Long> ended = Collections.newSetFromMap(new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
@@ -162,7 +174,8 @@ final class Leases {
 
     private LeaseRecord parse(long number, VersionedRecord found) {
         if (found.isAbsent()) {
-            // Somebody may have deleted the record of a lease whose holder is alive: the next lease is another one.
+            // Start at a random id. Somebody may have deleted the record of a lease whose holder is alive, and the next
+            // lease must not get the same id.
             return new LeaseRecord(number + LEASES_MAX * random.nextLong(FIRST_GENERATIONS), 0, 0, 0, false, 0);
         }
         try {
@@ -224,7 +237,8 @@ final class Leases {
             if (found.lease.leaseId() != leaseId || !found.lease.lives()) {
                 return CompletableFuture.completedFuture(true);
             }
-            // Each attempt failed because the holder had renewed the lease.
+            // If no attempts are left, the lease is alive: each attempt failed because the holder had renewed the
+            // lease.
             if (attempts == 0 || !isOver(found)) {
                 return CompletableFuture.completedFuture(false);
             }
@@ -235,7 +249,7 @@ final class Leases {
         });
     }
 
-    /** Ends a lease before its time, unless it has been renewed since it was this. */
+    /** Ends a lease early, unless the lease has been renewed since its record had this content. */
     CompletableFuture<Void> endIfStill(LeaseRecord lease) {
         Seen last = seen.get(numberOf(lease.leaseId()));
         return last == null || !last.lease.equals(lease)
@@ -244,7 +258,7 @@ final class Leases {
                         .thenAccept(written -> written.ifPresent(version -> ended.add(lease.leaseId())));
     }
 
-    /** Those of some leases that have ended; see {@link #hasEnded}. */
+    /** Returns the given leases that have ended; see {@link #hasEnded}. */
     CompletableFuture<Set<Long>> endedAmong(Collection<Long> leaseIds) {
         Set<Long> found = new HashSet<>();
         CompletableFuture<?>[] polls = leaseIds.stream()
@@ -273,7 +287,10 @@ final class Leases {
         return Optional.ofNullable(held.get(numberOf(leaseId))).filter(last -> last.lease.leaseId() == leaseId);
     }
 
-    /** The record of a lease as this client wrote it last. While the record is so, the lease lives. */
+    /**
+     * Returns a precondition that the lease's record is as this client last wrote it. While that holds, the lease
+     * lives.
+     */
     Optional<CasStore.Witness> precondition(long leaseId) {
         return heldHere(leaseId)
                 .filter(last -> hasTimeLeftHere(leaseId) && !isKnownToHaveEnded(leaseId))
@@ -288,7 +305,9 @@ final class Leases {
     }
 
     /**
-     * Answers may come in another order than that of the writes. Of other clients' leases, other writes are unknown.
+     * Records a successful renewal unless a later renewal is recorded already, because answers may come in a different
+     * order than the writes. A lease that was not held here counts as unsettled, because other clients' writes to it
+     * are unknown.
      */
     private void renewed(String version, LeaseRecord lease, Moment sent) {
         Optional<Held> last = heldHere(lease.leaseId());
@@ -299,8 +318,9 @@ final class Leases {
     }
 
     /**
-     * By both clocks, and for one that is slower than the observers': one of the two goes on while a machine is
-     * suspended.
+     * Returns how long the lease still lasts, allowing for a clock that is slower than the observers' clocks. The
+     * elapsed time is the larger of both clocks' readings, because only the wall clock is sure to run while a machine
+     * is suspended.
      */
     private double remainingMillis(Held last) {
         Moment now = loop.now();
@@ -333,7 +353,7 @@ final class Leases {
 
     private CompletableFuture<LeaseGrant> grantAfter(Seen free, long ttlMillis, int round) {
         Moment sent = loop.now();
-        // The step is random, so that no lease gets the id of one that a failover or a restore has lost.
+        // The step is random, so that no lease gets the id of a lease that a failover or a restore has lost.
         long step = 1 + random.nextLong(STEP_MAX);
         LeaseRecord lease = new LeaseRecord(
                 free.lease.leaseId() + LEASES_MAX * (step + epoch * GENERATIONS_PER_EPOCH),
@@ -361,7 +381,10 @@ final class Leases {
         return connections.getOrDefault(leaseId, LeaseRecord.Connection.NONE);
     }
 
-    /** Renews a lease. A holder that waits writes nothing as long as its last write holds, and lasts for the TTL. */
+    /**
+     * Renews a lease. For a holder that only waits, nothing is written as long as the last write is still suitable and
+     * lasts for at least another TTL.
+     */
     CompletableFuture<Optional<Long>> renew(long leaseId, Holder holder) {
         Renewal renewal = new Renewal(holder, loop.now());
         Optional<Held> last = heldHere(leaseId);
@@ -411,7 +434,10 @@ final class Leases {
                 : renewAt(last.version, last.lease, renewal, attempts);
     }
 
-    /** A lease on which deleted keys may be back is left to run out: its holder still has terms to end. */
+    /**
+     * Reads a lease's record, and then renews the lease. If a rollback may have brought deleted keys back, the lease is
+     * reported as gone, but is left to expire instead of being ended, because its holder still has terms to end.
+     */
     private CompletableFuture<Optional<Long>> readAndRenew(long leaseId, Renewal renewal, int attempts) {
         long reliedOn = deletions.reliedOn(leaseId);
         long written = heldHere(leaseId).map(last -> last.lease.renewals()).orElse(0L);
@@ -429,7 +455,10 @@ final class Leases {
         });
     }
 
-    /** From now on this client observes the lease like another's, because its next candidates wait behind the keys. */
+    /**
+     * Stops holding a lease. From now on this client observes it like another client's lease, because this client's
+     * next candidates wait behind the lease's keys.
+     */
     private void letGo(long leaseId) {
         heldHere(leaseId).ifPresent(last -> held.remove(numberOf(leaseId)));
     }

@@ -41,7 +41,9 @@ final class RecordText {
         }
     }
 
-    /** Fails with an {@link IllegalArgumentException} if the text is none that a {@link Writer} wrote. */
+    /**
+     * Reads the fields of a text. Fails with an {@link IllegalArgumentException} if no {@link Writer} wrote the text.
+     */
     static final class Reader {
         private final String text;
         private int at;

@@ -28,26 +28,29 @@ import java.util.function.Supplier;
  * that renewals do not get stuck in the queues of the adapter or the store. Confined to the loop.
  */
 final class Records {
-    /** Requests for reads under way at a time. Later reads wait, and are then read together. */
+    /** The limit of read requests in flight. Later reads wait, and are then sent together. */
     private static final int READS_UNDER_WAY_MAX = 8;
 
-    /** Before the first answer, which may need a new connection. */
+    /** The latency that is assumed before the first answer, which may need a new connection. */
     private static final long LATENCY_NANOS_AT_FIRST = 100_000_000;
 
     /** The smoothing of the average latency: each answer has a weight of one divided by this. */
     private static final int LATENCY_PARTS = 8;
 
-    /** Above what a request may take in an adapter: its longest timeout of a minute, and as long in its queue. */
+    /**
+     * The shortest time after which a request counts as unanswered. It exceeds what a request may take in an adapter:
+     * the longest timeout of a minute, plus a minute in the adapter's queue.
+     */
     private static final long ANSWER_NANOS_MIN = 130_000_000_000L;
 
     private static final int ANSWER_LATENCIES = 20;
 
-    /** As many as the JDBC store has connections. */
+    /** The initial number of requests in flight, which equals the number of connections of the JDBC store. */
     private static final int WINDOW_INITIAL = 4;
 
     private static final int WINDOW_MAX = 256;
 
-    /** The window keeps the queue short enough for the store's shortest TTL, but for none below this. */
+    /** The window keeps the store's queue short enough for the store's shortest TTL, but assumes at least this TTL. */
     private static final long TTL_MILLIS_ASSUMED = 1_000;
 
     /** A write that has not been sent. */
@@ -59,7 +62,7 @@ final class Records {
     private final SendWindow window;
     private final Reads first = new Reads(true);
     private final Reads ordinary = new Reads(false);
-    /** At most one for each record. */
+    /** The queued writes, of which there is at most one for each record. */
     private final Queue<Write> writes = new ArrayDeque<>();
 
     private long latencyNanos = LATENCY_NANOS_AT_FIRST;
@@ -108,7 +111,7 @@ final class Records {
         return store.checksWitness();
     }
 
-    /** For a record of keys. */
+    /** Writes a record of keys, with a precondition on a second record. */
     CompletableFuture<Optional<String>> compareAndSet(
             String name, String expectedVersion, String content, String summary, CasStore.Witness precondition) {
         return enqueue(() -> store.compareAndSet(name, expectedVersion, content, summary, precondition));
@@ -148,7 +151,10 @@ final class Records {
         });
     }
 
-    /** In a task of its own: those who wait for them may write again. */
+    /**
+     * Fails all queued writes if the store is unavailable. They fail in a separate task, because their callers may
+     * write again at once.
+     */
     private void failWritesIfStoreIsAway(Throwable failure) {
         if (window.isStoreAway()) {
             List<Write> futile = List.copyOf(writes);
@@ -214,7 +220,7 @@ final class Records {
         }
     }
 
-    /** As {@link CasStore#existing}. Its time, which may be that of many requests, does not count as a latency. */
+    /** As {@link CasStore#existing}. Its duration does not count as a latency, because it may take many requests. */
     CompletionStage<Set<String>> existing(String prefix) {
         CompletableFuture<Set<String>> answer = new CompletableFuture<>();
         store.existing(prefix)
@@ -238,7 +244,10 @@ final class Records {
         return store.watch(name, () -> loop.execute(changed), urgent);
     }
 
-    /** An adapter bounds its requests itself. The limit here is for one that does not. */
+    /**
+     * Sends a request, and delivers the answer on the loop. Adapters should time out by themselves; the timeout here is
+     * for an adapter that does not.
+     */
     private <A> CompletableFuture<A> ask(Supplier<CompletionStage<A>> request) {
         CompletableFuture<A> answer = new CompletableFuture<>();
         long limitNanos = Math.max(ANSWER_NANOS_MIN, ANSWER_LATENCIES * latencyNanos);

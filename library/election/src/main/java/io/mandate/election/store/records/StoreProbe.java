@@ -57,7 +57,8 @@ final class StoreProbe {
     }
 
     /**
-     * Among many clients, one may lose every race. A write that was rightly refused also shows that conditions hold.
+     * Checks that the probe record has changed, after all writes were refused. One of many clients may lose every race,
+     * and a write that was rightly refused also shows that the store enforces conditions.
      */
     private CompletableFuture<Boolean> requireChanged(String name, VersionedRecord expected) {
         return records.read(name).thenApply(found -> {
@@ -83,7 +84,10 @@ final class StoreProbe {
         });
     }
 
-    /** After {@link #pass}. Versions are opaque, so the write expects that of another record. */
+    /**
+     * Tests whether the store accepts a write that expects a version of a missing record. Call this after
+     * {@link #pass}. Versions are opaque, so the write expects the version of another record.
+     */
     CompletableFuture<Boolean> replacesMissingRecord() {
         return records.read(probed).thenCompose(present -> replaceMissing(present.version(), ATTEMPTS_MAX));
     }

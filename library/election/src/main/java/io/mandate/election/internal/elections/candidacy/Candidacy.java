@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * events in, effects out, no clock, thread or store of its own. Confined to one thread at a time.
  *
  * <p>Each candidate has a key in the store, on its process' lease. The candidate whose key was created first leads, and
- * the version at which the key was created is the fencing token. Each of the others waits for the one before it, so
- * that the end of a leader wakes one candidate and not all. (The queue of ZooKeeper's recipes, and of etcd's
+ * the version at which the key was created is the fencing token. Every other candidate watches its predecessor, so that
+ * the end of a leader wakes one candidate and not all. (The queue of ZooKeeper's recipes, and of etcd's
  * {@code concurrency} package, whose candidates may take part: they use the same keys.)
  *
  * <table>
@@ -79,7 +79,7 @@ public final class Candidacy {
     private sealed interface State {
         record Out() implements State {}
 
-        /** It wants to lead, but there is no lease. */
+        /** The candidate wants to lead, but its process has no lease. */
         record Absent() implements State {}
 
         /** The key is requested. */
@@ -99,7 +99,7 @@ public final class Candidacy {
          */
         record Draining(Optional<QueueEntry> entry) implements State {}
 
-        /** As draining, and the key is being removed. */
+        /** Like {@code Draining}, but the key is being removed because the drain timeout has passed. */
         record Yielding(QueueEntry entry) implements State {}
 
         /** The key is being removed, and no work runs. */
@@ -142,7 +142,7 @@ public final class Candidacy {
     private State state = new State.Out();
     /** Whether the candidate campaigns. */
     private boolean wanted;
-    /** Whether it waits behind other candidates. */
+    /** Whether the candidate waits behind other candidates, instead of leaving the queue. */
     private boolean waits;
     /** Whether the leader was told that it is outranked. */
     private boolean outranked;
@@ -321,10 +321,12 @@ public final class Candidacy {
             int index = entry.indexIn(candidates);
             precedence.waitsAmong(candidates);
             if (entry.isWithoutLeaseIn(listed)) {
-                // Not at once: if the store itself removes keys from their leases, the next key is removed too.
+                // Leave only after a poll interval: if the store itself detaches keys from their leases, it will detach
+                // the next key too.
                 ask(new State.Leaving(entry), requests.nextPoll(now));
             } else if (index < 0 && listed.size() < LeaseStore.LIST_MAX) {
-                // Another client has deleted it, for the lease lives. In a longer queue the last keys are not listed.
+                // Another client has deleted the key, since the lease is still alive. A full list proves nothing,
+                // because it omits the last keys of a longer queue.
                 again();
             } else if (index == 0 && !precedence.givesWay(entry, candidates)) {
                 lead(entry, candidates);
@@ -366,7 +368,7 @@ public final class Candidacy {
             }
         }
 
-        /** Keys of this candidate that it does not know: abandoned requests that took effect later. */
+        /** Removes this candidate's stray keys, which abandoned requests have created by taking effect late. */
         private void removeStrayKeys(List<Entry> entries) {
             if (lease == null) {
                 return;
@@ -410,7 +412,10 @@ public final class Candidacy {
             effects.add(new CandidacyEffect.AskToFinish(led.creation()));
         }
 
-        /** The next candidate no longer waits. The work still runs, but in no term. */
+        /**
+         * Removes the key, so that the next candidate need not wait any longer. The work still runs, but without a
+         * term.
+         */
         @Override
         public void drainOverdue(CandidacyEvent.DrainOverdue event) {
             if (state instanceof State.Finishing finishing) {
@@ -470,7 +475,7 @@ public final class Candidacy {
             if (event.attempt() != CandidacyEffect.STRAY_ATTEMPT) {
                 requests.failed(event.attempt(), now);
             } else if (state instanceof State.Out || state instanceof State.Draining) {
-                // Without polls in these states, one more poll is needed.
+                // These states have no regular polls, so schedule one more poll to find the stray key again.
                 requests.at(requests.nextPoll(now));
             }
         }

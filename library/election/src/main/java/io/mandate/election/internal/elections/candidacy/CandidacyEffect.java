@@ -9,13 +9,13 @@ import io.mandate.election.internal.time.Moment;
  * or beginning a term. Effects must be executed in order.
  */
 public sealed interface CandidacyEffect {
-    /** The attempt of removals of stray keys, whose answers are not awaited. */
+    /** The attempt number for removals of stray keys, whose answers are not awaited. */
     long STRAY_ATTEMPT = 0;
 
     /** Calls the handler's method of this effect. */
     void accept(Handler handler);
 
-    /** One method for each effect, so that a new one does not compile until it is handled. */
+    /** One method for each effect, so that a new effect does not compile until it is handled. */
     interface Handler {
         void enter(Enter effect);
 
@@ -42,7 +42,9 @@ public sealed interface CandidacyEffect {
         void wakeAt(WakeAt effect);
     }
 
-    /** Create this key on this lease. If it exists, an earlier try has created it: the answer is the same. */
+    /**
+     * Create this key on this lease. If the key exists, an earlier try has created it, which also counts as success.
+     */
     record Enter(long attempt, String key, long leaseId) implements CandidacyEffect {
         @Override
         public void accept(Handler handler) {
@@ -54,11 +56,14 @@ public sealed interface CandidacyEffect {
     record Poll(long attempt, Purpose purpose) implements CandidacyEffect {
         /** What depends on the answer. */
         public enum Purpose {
-            /** Whether a candidate that waits leads now. */
+            /** The answer decides whether a waiting candidate leads now. */
             WAIT,
-            /** Whether a candidate that does not wait leads: there is no second poll, so no dead leader may count. */
+            /**
+             * The answer decides whether a candidate that does not wait leads. There is no second poll, so a dead
+             * leader's key must not count.
+             */
             TRY,
-            /** Whether all is as it was: the request may yield to others. */
+            /** The answer only confirms that nothing has changed, so other requests may be sent first. */
             CHECK
         }
 
@@ -84,7 +89,7 @@ public sealed interface CandidacyEffect {
         }
     }
 
-    /** Watch this key or prefix, instead of the one before; notifications are hints. */
+    /** Watch this key or prefix, and end the previous watch. Notifications are only hints. */
     record Watch(String key) implements CandidacyEffect {
         @Override
         public void accept(Handler handler) {
@@ -140,7 +145,7 @@ public sealed interface CandidacyEffect {
         }
     }
 
-    /** Send {@link CandidacyEvent.Tick} at this moment, instead of the one requested before. */
+    /** Send {@link CandidacyEvent.Tick} at this moment. This replaces the wake-up that was requested before. */
     record WakeAt(Moment when) implements CandidacyEffect {
         @Override
         public void accept(Handler handler) {

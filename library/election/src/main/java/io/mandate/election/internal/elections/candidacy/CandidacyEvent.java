@@ -13,7 +13,7 @@ public sealed interface CandidacyEvent {
     /** Calls the handler's method of this event. */
     void accept(Handler handler);
 
-    /** One method for each event, so that a new one does not compile until it is handled. */
+    /** One method for each event, so that a new event does not compile until it is handled. */
     interface Handler {
         void campaign(Campaign event);
 
@@ -52,8 +52,8 @@ public sealed interface CandidacyEvent {
      * The candidate begins to campaign.
      *
      * @param waits false to leave instead of waiting behind other candidates
-     * @param endless whether it goes on after each term: see {@link Precedence}
-     * @param weight 0 unless it is endless
+     * @param endless whether the candidate campaigns again after each term; see {@link Precedence}
+     * @param weight 0 unless the campaign is endless
      */
     record Campaign(boolean waits, boolean endless, int weight) implements CandidacyEvent {
         @Override
@@ -98,7 +98,7 @@ public sealed interface CandidacyEvent {
      * The key is in the store.
      *
      * @param attempt of the {@link CandidacyEffect.Enter} that this answers
-     * @param creation version at which the key came to be
+     * @param creation the version at which the key was created
      */
     record Entered(long attempt, long creation) implements CandidacyEvent {
         @Override
@@ -187,7 +187,7 @@ public sealed interface CandidacyEvent {
         }
     }
 
-    /** The drain timeout of the work has passed: the next candidate no longer waits for it. */
+    /** The drain timeout has passed, so the next candidate no longer waits for the work to return. */
     record DrainOverdue() implements CandidacyEvent {
         @Override
         public void accept(Handler handler) {

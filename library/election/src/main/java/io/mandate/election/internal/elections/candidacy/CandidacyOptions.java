@@ -8,10 +8,10 @@ import java.util.OptionalInt;
  *
  * @param election the election's name; its keys begin with it and a slash
  * @param candidacyId distinguishes the candidates of one process and lease; never used again in this process
- * @param priority 0 to {@value #PRIORITY_MAX}: a leader hands over to a waiting candidate with a higher one
+ * @param priority 0 to {@value #PRIORITY_MAX}: a leader hands over to a waiting candidate with a higher priority
  * @param essentialWeight the part of the weight that takes precedence over the priority (see {@link Ranking}); empty
- *     for all of it
- * @param pollNanos how often to poll without a notification: the longest delay after a lost one
+ *     for the whole weight
+ * @param pollNanos how often to poll without a notification: the longest delay after a lost notification
  * @param processMark identifies this process in its keys, so that after a crash the next process on this host can
  *     revoke their lease; empty for none
  */
@@ -28,7 +28,10 @@ public record CandidacyOptions(
     /** The largest weight. */
     public static final int WEIGHT_MAX = 1_000_000;
 
-    /** The key of one entry: lease, candidate, entry, process, and the rank. */
+    /**
+     * Returns the key of one queue entry. It consists of the lease id, the candidacy id, the entry's number, the
+     * process mark and the rank.
+     */
     String key(long leaseId, long entry, Rank rank) {
         return own(leaseId) + Long.toHexString(entry) + CandidateKeys.marked(processMark) + rank.suffix();
     }

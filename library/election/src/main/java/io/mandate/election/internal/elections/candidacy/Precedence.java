@@ -33,12 +33,15 @@ final class Precedence {
     private static final Duration BETWEEN_HAND_OVERS_MIN = Duration.ofMinutes(3);
 
     private final CandidacyOptions options;
-    /** The leases of the candidates that did not run the job for which this one has requested the hand-over. */
+    /** The leases of the candidates that did not run the job for which this candidate has requested the hand-over. */
     private final Set<Long> passed = new HashSet<>();
 
     private boolean endless;
     private int weight;
-    /** Is kept from one campaign to the next, because the requesting jobs do not learn that a campaign has ended. */
+    /**
+     * Whether a job wants a hand-over. The flag is kept from one campaign to the next, because the requesting jobs do
+     * not learn that a campaign has ended.
+     */
     private boolean handOverWanted;
 
     private @Nullable Moment lastHandOver;
@@ -66,7 +69,7 @@ final class Precedence {
         return handOverWanted && endless;
     }
 
-    /** The rank in the next key. */
+    /** Returns the rank to encode in the candidate's next key. */
     Rank rank() {
         if (!requestsHandOver()) {
             passed.clear();
@@ -79,14 +82,14 @@ final class Precedence {
         return Rank.of(own.key()).requestsHandOver() != requestsHandOver();
     }
 
-    /** The candidate waits among these. */
+    /** Remembers the candidates that are in the queue while this candidate requests a hand-over. */
     void waitsAmong(List<Entry> candidates) {
         if (requestsHandOver() && passed.size() < LeaseStore.LIST_MAX) {
             candidates.forEach(candidate -> passed.add(candidate.leaseId()));
         }
     }
 
-    /** A term of this entry begins. */
+    /** Notes that a term begins with this queue entry. */
     void leads(QueueEntry own, Moment now) {
         if (Rank.of(own.key()).requestsHandOver()) {
             handsBack = lastHandOver == null || now.nanosSince(lastHandOver) >= BETWEEN_HAND_OVERS_MIN.toNanos();

@@ -22,7 +22,7 @@ record QueueEntry(String key, long creation, HeldLease lease) {
     }
 
     /**
-     * Whether it was rewritten without a lease by another client, so that it does not count as a candidate any more.
+     * Whether another client has rewritten this key without a lease, so that the key no longer counts as a candidate.
      */
     boolean isWithoutLeaseIn(List<Entry> entries) {
         return entries.stream().anyMatch(entry -> is(entry) && entry.leaseId() == 0);

@@ -23,7 +23,7 @@ public record Rank(int priority, int weight, OptionalInt essential, boolean requ
     private static final Pattern SUFFIX =
             Pattern.compile("(?:-n(\\d{1,7}))?(?:-w(\\d{1,7}))?(?:-t(\\d{1,3}))?(?:-p(\\d{1,3}))?$");
 
-    /** The rank in a key; the lowest for the keys of other programs, which may name the lease alone. */
+    /** Parses the rank in a key. Keys of other programs, which may contain only a lease id, get the lowest rank. */
     public static Rank of(String key) {
         int from = key.lastIndexOf('/') + 1;
         if (key.indexOf("-p", from) < 0 && key.indexOf("-w", from) < 0) {

@@ -8,9 +8,9 @@ import java.util.List;
  * during a rollout. A candidate's weight measures how much work it has, and its essential weight is the part that
  * matters more than priority.
  *
- * <p>A candidate <em>has the work</em> if its essential weight is at least that of the heaviest candidate. Those
- * candidates come first, by priority and then by weight. The others follow, by weight and then by priority. So with
- * equal priorities the heaviest candidate leads.
+ * <p>A candidate <em>has the work</em> if its essential weight is at least the heaviest candidate's essential weight.
+ * Those candidates come first, by priority and then by weight. The others follow, by weight and then by priority. So
+ * with equal priorities the heaviest candidate leads.
  *
  * <p>If any key has a weight but no essential weight, all candidates are ordered by weight first. That key may belong
  * to release 0.0.3, which uses this order, and two candidates with different orders could give way to each other for

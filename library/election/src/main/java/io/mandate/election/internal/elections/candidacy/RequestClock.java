@@ -37,14 +37,14 @@ final class RequestClock {
         this.random = random;
     }
 
-    /** A state begins that sends a request, at this moment. */
+    /** Starts over for a new state, whose first request is due at the given moment. */
     void restart(Moment first) {
         stop();
         failuresInARow = 0;
         due = Optional.of(first);
     }
 
-    /** A state begins that sends no request. */
+    /** Starts over for a new state that sends no request. Answers to earlier requests no longer count. */
     void stop() {
         staleAttempts = attempts;
         pending = 0;
@@ -90,7 +90,7 @@ final class RequestClock {
         }
     }
 
-    /** The queue may have changed: the next request is due now, or after the answer to the present one. */
+    /** The queue may have changed: the next request is due now, or after the answer to the request in flight. */
     void changed(Moment now) {
         if (pending == 0) {
             due = Optional.of(now);
@@ -115,7 +115,7 @@ final class RequestClock {
         return due;
     }
 
-    /** A poll interval from now, spread. */
+    /** Returns the moment one poll interval from now, with jitter. */
     Moment nextPoll(Moment now) {
         return now.plusNanos(spread(options.pollNanos()));
     }

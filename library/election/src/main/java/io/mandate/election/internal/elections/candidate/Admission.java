@@ -66,7 +66,7 @@ final class Admission {
         }
     }
 
-    /** Empty if a store has not answered. */
+    /** Returns whether the term may begin; the result is empty if a store has not answered. */
     private CompletionStage<Optional<Clearance.Verdict>> verdict(Campaign asking, Entry own) {
         if (asking.movesElection()) {
             return loop.origins()
@@ -104,8 +104,9 @@ final class Admission {
     }
 
     /**
-     * Ends a term that a guard has refused if its election was moved after it began. A move does not hold all elections
-     * below its name, and a resource that belongs to another election ends no term by itself.
+     * Ends a term that a guard has refused, if the term's election was moved after the term began. Nothing else would
+     * end such a term: a move does not lead all elections below its name, and a refusal by a resource that belongs to
+     * another election ends no term.
      */
     void endIfMoved(HeldTerm refused) {
         Origin ofTerm = origin;
@@ -127,7 +128,7 @@ final class Admission {
         return origin.ofTerm(creation, random());
     }
 
-    /** Differs between candidates even if a test has given their runtimes the same seed. */
+    /** Returns a random number that differs between candidates, even if a test gives their runtimes the same seed. */
     private long random() {
         long ofCandidate =
                 31L * options.candidate().hashCode() + loop.scheduler().now().wallNanos();

@@ -21,22 +21,22 @@ public abstract class Campaign {
     protected abstract void began(HeldTerm term);
 
     /**
-     * Whether it campaigns again after every term, not just until some work is done, and so honours weights and
-     * hand-over requests. From any thread.
+     * Whether the candidate campaigns again after every term, and not just until some work is done. Only such a
+     * campaign honours weights and hand-over requests. Any thread may call this.
      */
     protected boolean isEndless() {
         return false;
     }
 
-    /** Whether it moves the election, and so may lead where the election has moved away. */
+    /** Whether this campaign belongs to a move, and so may lead even in a store that the election has left. */
     protected boolean movesElection() {
         return false;
     }
 
-    /** The candidate has found another one ahead of it. */
+    /** Called when the candidate has found another candidate ahead of it in the queue. */
     protected void waits() {}
 
-    /** The candidate is about to leave, because its lock does not live in its store. */
+    /** Called when the candidate is about to leave, because a move has put its lock in another store. */
     protected void lockIs(Clearance.Elsewhere elsewhere) {}
 
     /** Whether the campaign goes on with another candidate, now that its candidate has left. On a worker's thread. */
@@ -44,7 +44,7 @@ public abstract class Campaign {
         return false;
     }
 
-    /** How much work it has, if it is endless. */
+    /** Returns how much work the candidate has, if the campaign is endless. */
     protected int weight() {
         return 0;
     }

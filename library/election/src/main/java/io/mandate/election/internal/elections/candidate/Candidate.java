@@ -84,7 +84,7 @@ public final class Candidate implements LeaseListener {
         return threads;
     }
 
-    /** From any thread. */
+    /** Returns the candidate's state. Any thread may call this. */
     public ElectionHealth.State state() {
         return state;
     }
@@ -185,7 +185,8 @@ public final class Candidate implements LeaseListener {
     }
 
     /**
-     * There will be no further lease, so the campaign ends. A partition's campaign is ended by its workload instead.
+     * Ends the campaign, because there will be no further lease. A partition's campaign is ended by its workload
+     * instead.
      */
     @Override
     public void storeClosed() {
@@ -281,7 +282,8 @@ public final class Candidate implements LeaseListener {
                 reports.began(begun.term());
                 begins.began(begun);
             } catch (RuntimeException | Error defect) {
-                // No work has the term, so none would return, and the candidate would never campaign again.
+                // No work has received the term, so no work would report its return, and the candidate would never
+                // campaign again.
                 workReturned(begun, false);
                 throw defect;
             }
@@ -339,7 +341,7 @@ public final class Candidate implements LeaseListener {
         @Override
         public void left(CandidacyEffect.Left effect) {
             state = ElectionHealth.State.NOT_CAMPAIGNING;
-            // The timer of the last poll would keep this candidate in memory. A later poll plans its own.
+            // Cancel the last poll's timer, which would keep this candidate in memory. A later poll sets a new timer.
             driver.stop();
             if (closing != null) {
                 closing.cancel();

@@ -60,7 +60,10 @@ final class CandidateRequests {
         this.candidacy = candidacy;
     }
 
-    /** The key names the lease, the candidate and the entry, so an existing key was created by an earlier try. */
+    /**
+     * Creates the candidate's key. An existing key counts as success: the key names the lease, the candidate and the
+     * entry, so only an earlier try can have created it.
+     */
     void enter(CandidacyEffect.Enter effect) {
         long attempt = effect.attempt();
         ownKey = effect.key();
@@ -165,7 +168,10 @@ final class CandidateRequests {
         }
     }
 
-    /** Ignores the keys of other elections whose names begin with this one's. */
+    /**
+     * Watches all candidates' keys, but ignores the keys of other elections whose names begin with this election's
+     * name.
+     */
     private Watch watchAll(String prefix, Runnable changed) {
         return store.watchKeys(prefix, key -> {
             if (key.isEmpty() || CandidateKeys.canBeCandidate(options.name(), key.get())) {

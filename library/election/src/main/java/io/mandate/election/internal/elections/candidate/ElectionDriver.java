@@ -361,7 +361,10 @@ public final class ElectionDriver {
         return last.left();
     }
 
-    /** On the loop. If the store does not answer, the loop waits longer than the caller of close. */
+    /**
+     * Writes the rest of the term history. Runs on the loop. If the store does not answer, the caller of close stops
+     * waiting after a timeout, while the loop keeps trying.
+     */
     private CompletableFuture<Void> writeHistory(CompletableFuture<Void> closing) {
         candidate.discharge();
         CompletableFuture<Void> written = history.close();

@@ -30,7 +30,7 @@ public record ElectionOptions(
         Names.requireText("name of a candidate", candidate, CANDIDATE_BYTES_MAX);
         if (priority < 0 || priority > CandidacyOptions.PRIORITY_MAX) {
             throw new IllegalArgumentException("a priority of " + priority + " is not between 0 and "
-                    + CandidacyOptions.PRIORITY_MAX + ": 0 is the usual, a higher one is preferred");
+                    + CandidacyOptions.PRIORITY_MAX + ": the default is 0, and a higher priority leads first");
         }
         if (weight < 0 || weight > CandidacyOptions.WEIGHT_MAX) {
             throw new IllegalArgumentException("a weight of " + weight + " is not between 0 and "
@@ -58,7 +58,7 @@ public record ElectionOptions(
     public static void requireDuration(String what, Duration value, Duration least) {
         if (value.compareTo(least) < 0 || value.compareTo(Schedule.PERIOD_MAX) > 0) {
             throw new IllegalArgumentException(what + " of " + value + " is not between " + least + " and "
-                    + Schedule.PERIOD_MAX + ": choose another one, or none");
+                    + Schedule.PERIOD_MAX + ": choose a duration in that range, or leave it unset");
         }
     }
 

@@ -34,12 +34,12 @@ public record ElectionSettings(
                 in, sessionIn(in), options.ofMove(election), workers, new TermListener() {}, runtime, kind);
     }
 
-    /** The same lock in the other store of a move. */
+    /** Returns the settings of the same lock in the other store of a move. */
     public ElectionSettings in(LeaseStore other) {
         return new ElectionSettings(other, sessionIn(other), options, workers, listener, runtime, kind);
     }
 
-    /** Rounds the TTL up to one that the store supports. */
+    /** Returns the lease settings for another store, with the TTL rounded up to a value that this store supports. */
     private SessionOptions sessionIn(LeaseStore other) {
         StoreGuarantees bounds = other.guarantees();
         long ttlMillis = Math.max(session.ttlMillis(), bounds.ttlMillisMin());
@@ -47,7 +47,10 @@ public record ElectionSettings(
         return SessionOptions.of(Duration.ofMillis(ttlMillis), session.driftBound());
     }
 
-    /** The same candidate in the election of a job that is spread. Its listener is for its own election only. */
+    /**
+     * Returns the settings of the same candidate in a spread job's election. They have no listener, because the
+     * candidate's listener is only for the candidate's own election.
+     */
     ElectionSettings ofJob(String election, int weight) {
         ElectionMonitor.Kind itsKind = PartitionName.of(election).count() > 1 ? ElectionMonitor.Kind.PARTITION : kind;
         return new ElectionSettings(

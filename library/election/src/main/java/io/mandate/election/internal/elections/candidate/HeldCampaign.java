@@ -80,7 +80,10 @@ public final class HeldCampaign<H> extends Campaign {
         });
     }
 
-    /** The handle of the term. Completing it in another way, as by cancelling, ends the campaign. */
+    /**
+     * Returns the future of the term's handle. Completing the future from outside, as by cancelling it, ends the
+     * campaign.
+     */
     public CompletableFuture<H> result() {
         return result;
     }
@@ -135,7 +138,7 @@ public final class HeldCampaign<H> extends Campaign {
     }
 
     private static CancellationException withdrawn() {
-        return new CancellationException("the candidate left the election before its lead was taken");
+        return new CancellationException("the candidate left the election before the caller took its term");
     }
 
     @Override
@@ -196,7 +199,7 @@ public final class HeldCampaign<H> extends Campaign {
         result.completeExceptionally(new CancellationException("the candidate left the election before it led"));
     }
 
-    /** Records whether the handle was taken out of it. */
+    /** A future that records whether the caller has retrieved the handle. */
     private final class Result extends CompletableFuture<H> {
         private volatile boolean followed;
         private volatile @Nullable Thread following;
@@ -226,7 +229,10 @@ public final class HeldCampaign<H> extends Campaign {
             }
         }
 
-        /** Returns a value with which the caller completed the future as it is. */
+        /**
+         * Gives the term to the caller if the value is the term's handle. A value with which the caller itself
+         * completed the future is returned unchanged.
+         */
         private H taken(H delivered) {
             if (delivered != null && delivered == handle && !take()) {
                 throw withdrawn();

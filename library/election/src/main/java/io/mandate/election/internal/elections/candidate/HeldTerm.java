@@ -112,7 +112,7 @@ public final class HeldTerm implements TermState {
     @Override
     public void requireValid(Duration margin) {
         if (margin.isNegative()) {
-            throw new IllegalArgumentException("a margin of " + margin + " is negative: give what the next step takes");
+            throw new IllegalArgumentException("a margin of " + margin + " is negative: pass the next step's duration");
         }
         long remainingNanos = remainingNanos();
         TermEnd why = end.get();
@@ -128,7 +128,7 @@ public final class HeldTerm implements TermState {
         InterruptibleRun.workGoesOn();
     }
 
-    /** An ended term stays ended, also if a clock is set back. */
+    /** Returns the time left in the term. An ended term stays ended, even if a clock is set back. */
     private long remainingNanos() {
         Moment now = clocks.now();
         long nanos = lease.remainingNanos(now);
@@ -136,7 +136,7 @@ public final class HeldTerm implements TermState {
             // The loop is late: it is about to end the term, or the process was paused.
             endHere(lease.whyOver(now));
         }
-        // Read last: this thread may have been paused since it read the clocks.
+        // Read the end last, because this thread may have been paused since it read the clocks.
         return end.get() == null ? nanos : 0;
     }
 
@@ -174,7 +174,11 @@ public final class HeldTerm implements TermState {
         refusals.tookFromOtherStore(resource);
     }
 
-    /** A lock has no earlier term to judge by. It should have no successor while it is held. */
+    /**
+     * Whether a guard's refusal is unlikely to come from an ordinary successor: an earlier term was refused too, or the
+     * term belongs to a lock that is still held. A lock has no earlier term to judge by, but should have no successor
+     * while it is held.
+     */
     @Override
     public boolean isRefusalSuspect() {
         return refusals.followsRefusedTerm(token())
@@ -199,7 +203,10 @@ public final class HeldTerm implements TermState {
         endHere(TermEnd.SUPERSEDED);
     }
 
-    /** Work stopped because too little of the term remains. If a renewal is overdue, that is the reason for its end. */
+    /**
+     * Ends the term as {@code STORE_UNREACHABLE} if a renewal is overdue. Called when the work has stopped because too
+     * little of the term remains.
+     */
     void endIfEndangered() {
         if (lease.isEndangered()) {
             endHere(TermEnd.STORE_UNREACHABLE);
@@ -214,9 +221,9 @@ public final class HeldTerm implements TermState {
     }
 
     /**
-     * Ends it, unless it is over.
+     * Ends the term, unless it is over.
      *
-     * @return the reason for its end: the first one counts
+     * @return the reason for the term's end; the first reason given counts
      */
     TermEnd end(TermEnd why) {
         endOnce(why);
@@ -237,8 +244,8 @@ public final class HeldTerm implements TermState {
     }
 
     /**
-     * Completes a future that the work may wait for. The work may have the only thread of the chosen executor: then
-     * another thread completes it, a little later.
+     * Completes a future that the work may wait for. If the work occupies the only thread of the chosen executor,
+     * another thread completes the future a little later.
      */
     private void signal(CompletableFuture<?> signal, Runnable complete) {
         workers.execute(complete);

@@ -17,7 +17,7 @@ public final class Holding {
     private final Supplier<CompletableFuture<Void>> release;
 
     /**
-     * Behind the handle of a term.
+     * Creates the state behind a term's handle.
      *
      * @param hasWaited whether another candidate was ahead in the queue
      * @param taken called when the caller has taken the term: from then on only the caller releases it
@@ -30,12 +30,15 @@ public final class Holding {
         this.release = release;
     }
 
-    /** The same term behind another handle. */
+    /** Returns a holding of the same term with a different release action, for another handle. */
     public Holding withRelease(Supplier<CompletableFuture<Void>> other) {
         return new Holding(term, hasWaited, taken, other);
     }
 
-    /** Tells guards that this is the term of a lock, and when it and its predecessor release the lock. */
+    /**
+     * Marks the term as a lock's term, and records for guards when the previous holder and this holder release the
+     * lock.
+     */
     public Holding ofLock() {
         term.markAsLock();
         if (hasWaited) {

@@ -29,7 +29,7 @@ public final class Observer implements AutoCloseable {
     private final Set<Observer> open;
     private final Watch watch;
     private Optional<Optional<Leader>> reported = Optional.empty();
-    /** The entry behind what was reported. */
+    /** The first entry of the queue when the leader was last reported. */
     private Optional<Optional<Entry>> seen = Optional.empty();
 
     private boolean asking;
@@ -56,7 +56,9 @@ public final class Observer implements AutoCloseable {
         scheduler.execute(this::poll);
     }
 
-    /** Ignores the keys of other elections whose names begin with this one's. */
+    /**
+     * Reads the leader again, unless the key belongs to another election whose name begins with this election's name.
+     */
     private void changed(Optional<String> key) {
         if (key.isEmpty() || CandidateKeys.canBeCandidate(election, key.get())) {
             readLeader();
@@ -130,7 +132,7 @@ public final class Observer implements AutoCloseable {
         }
     }
 
-    /** After this has returned no call begins. */
+    /** Stops observing. No call of the listener begins after this method has returned. */
     @Override
     public void close() {
         closed = true;

@@ -31,7 +31,10 @@ final class Refusals {
     /** The number of tries, about ten seconds, after which waiting for the former store is logged. */
     private static final int ORDINARY_ENTRIES = 14;
 
-    /** The number of tries, about half a minute, after which staying behind in an expected move is logged. */
+    /**
+     * The number of tries, about half a minute, after which a candidate logs that it is still in the old store although
+     * its process follows the move.
+     */
     private static final int EXPECTED_ENTRIES = 8;
 
     /** How long health shows a refusal. It must expire, because a follower never learns that the cause is fixed. */
@@ -80,7 +83,9 @@ final class Refusals {
                 refusal.suspect() ? refusal.remedy() : "none, if a later leader has begun");
     }
 
-    /** Whether a term before the one with this token was refused, and its resource has accepted none since. */
+    /**
+     * Whether a guard has refused a term before the term with this token, and the resource has accepted no term since.
+     */
     synchronized boolean followsRefusedTerm(long token) {
         Refusal before = last;
         return before != null && (before.token() != token || terms > 1);
@@ -99,7 +104,7 @@ final class Refusals {
         }
     }
 
-    /** Called for every guarded write, so it takes no lock. */
+    /** Forgets the last refusal if it came from this resource. Takes no lock, because every guarded write calls it. */
     void admitted(String resource) {
         Refusal before = last;
         if (before != null && before.resource().equals(resource)) {
@@ -107,13 +112,16 @@ final class Refusals {
         }
     }
 
-    /** Whether a resource has shown that another term has had this token. Not every guard can tell the two apart. */
+    /**
+     * Whether a refusal has shown that another term has had this token. The token must not be used again, because not
+     * every guard can tell two terms with the same token apart.
+     */
     boolean isUsed(long token) {
         Refusal before = last;
         return before != null && before.largestToken() == token;
     }
 
-    /** Returns the pause after a term that a guard has ended. The term counts as a part of it. */
+    /** Returns the pause after a term that a guard has ended. The length of the term is subtracted from the pause. */
     synchronized long pauseNanos(long termNanos, RandomGenerator random) {
         return terms < 2 ? 0 : Math.max(0, PAUSES.pause(terms - 2, random).toNanos() - termNanos);
     }

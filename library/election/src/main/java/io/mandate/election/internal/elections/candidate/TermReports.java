@@ -24,7 +24,8 @@ final class TermReports {
         String workload = settings.kind() == ElectionMonitor.Kind.PARTITION
                 ? PartitionName.of(election).job()
                 : settings.runtime().workload();
-        // The election by which a member holds its name is no partition.
+        // A workload's member holds its name through an election. That election is not a partition, so it is not
+        // reported.
         this.monitors = election.endsWith(CandidateKeys.MEMBER_END)
                 ? new Monitors(Runnable::run)
                 : settings.runtime().monitors();

@@ -31,7 +31,7 @@ public final class WorkCampaign<T extends @Nullable Object> extends Campaign {
         this.work = work;
         this.result = candidate.threads().afterWork();
         result.whenComplete((returned, failed) -> {
-            // By the caller: cancelled, or timed out.
+            // The caller has completed the future, by cancelling it or by a timeout.
             if (!completed) {
                 abandon();
             }

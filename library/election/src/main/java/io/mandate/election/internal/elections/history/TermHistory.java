@@ -40,12 +40,17 @@ public final class TermHistory {
 
     /** Other leaders write only when leaders change, so one or two tries are enough. */
     private static final int TRIES_MAX = 5;
-    /** When many candidates leave together, one of them wins each race. */
+    /**
+     * The limit of tries while closing. It is larger, because when many candidates leave together, only one candidate
+     * wins each compare-and-set.
+     */
     private static final int LAST_RACES_MAX = 50;
     /** After so many lost races in a row a warning is logged. */
     private static final int LOST_RACES_LOGGED = 10;
 
-    /** The end of a term is written later, because the store then serves the next candidate. */
+    /**
+     * The delay before the end of a term is written, because at that moment the store is serving the next candidate.
+     */
     private static final long END_DELAY_NANOS = 100_000_000;
 
     private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(100), Duration.ofSeconds(10));
@@ -59,7 +64,7 @@ public final class TermHistory {
     private final HistoryWarnings warnings;
     private final List<UnaryOperator<List<TermRecord>>> unwritten = new ArrayList<>();
     private CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
-    /** How many of the first changes are in the present request. */
+    /** How many changes at the head of {@code unwritten} are in the request in flight. */
     private int underWay;
 
     private int tries;
@@ -153,7 +158,7 @@ public final class TermHistory {
             return;
         }
         unwritten.add(edit);
-        // As many changes as the history can keep: a begin and an end of each term.
+        // Queue only as many changes as the history can keep: a beginning and an end for each term.
         if (unwritten.size() - underWay > 2 * length) {
             unwritten.remove(underWay);
         }

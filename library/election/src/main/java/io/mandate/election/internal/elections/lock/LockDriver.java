@@ -167,7 +167,7 @@ public final class LockDriver<H> {
      */
     public void requireOpen() {
         if (isReleased()) {
-            throw new IllegalStateException("lock " + name() + " is closed: make another one");
+            throw new IllegalStateException("lock " + name() + " is closed: build a new lock object");
         }
     }
 

@@ -32,7 +32,8 @@ final class LockRoute {
     }
 
     /**
-     * The pair keeps the lease in the other store between acquisitions, because it knows when that store is done with.
+     * Opens a candidate in one store of the pair. In the store that the lock was not built on, the pair keeps the lease
+     * between acquisitions, because the pair knows when that store is no longer needed.
      */
     private ElectionDriver open(StorePair pair, LeaseStore store) {
         if (store == settings.store()) {
@@ -54,7 +55,7 @@ final class LockRoute {
     }
 
     /**
-     * Replaces the candidate by one in the store where the lock lives.
+     * Replaces the candidate by a new candidate in the store where the lock lives.
      *
      * @throws LockMovedException if this process does not know that store
      */

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * them. Thread-safe.
  */
 public final class ThreadHoldings {
-    /** Not a thread local, which would outlive the lock. */
+    /** The holding of each thread. It is a map, because a thread local would outlive the lock. */
     private final Map<Thread, Shared> holdings = new ConcurrentHashMap<>();
 
     /** The calling thread has acquired the lock from the store. */

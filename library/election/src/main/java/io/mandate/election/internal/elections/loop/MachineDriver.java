@@ -58,7 +58,7 @@ public final class MachineDriver<E, F> {
         }
     }
 
-    /** Plans a wake-up, instead of the one planned before. */
+    /** Schedules a wake-up, which replaces the previous wake-up. */
     public void wakeAt(Moment when) {
         stop();
         wakeAt = when;
@@ -70,7 +70,7 @@ public final class MachineDriver<E, F> {
         return wakeAt != null && wakeAt.nanosSince(now) <= 0;
     }
 
-    /** Sends the event that time has passed, instead of the planned one. */
+    /** Sends the tick event now, and cancels the scheduled wake-up. */
     void wake() {
         stop();
         on(tick);

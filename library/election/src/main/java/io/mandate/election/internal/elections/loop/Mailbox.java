@@ -17,7 +17,10 @@ public final class Mailbox {
     /** An empty mailbox. */
     public Mailbox() {}
 
-    /** Runs a step now, or after the present ones. Throws what the first failed step threw, after all have run. */
+    /**
+     * Runs a step now, or after the steps that are running or queued. When all steps have run, throws the first
+     * exception that a step threw.
+     */
     void post(Runnable step) {
         waiting.add(step);
         if (running) {
@@ -39,7 +42,10 @@ public final class Mailbox {
         }
     }
 
-    /** Runs a part of the present step. If it fails, the other parts still run: their machine counts on them. */
+    /**
+     * Runs a part of the present step. If the part fails, the other parts still run, because their state machine
+     * assumes that all its effects are executed.
+     */
     void attempt(Runnable part) {
         try {
             part.run();

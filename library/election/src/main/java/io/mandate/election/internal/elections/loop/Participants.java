@@ -37,7 +37,7 @@ final class Participants {
 
     static IllegalStateException runtimeClosed() {
         return new IllegalStateException("the election runtime is closed: create another one, and choose it by"
-                + " runtime(…) where elections and workloads are described");
+                + " runtime(…) on the builders of elections and workloads");
     }
 
     synchronized void requireOpen() {
@@ -71,7 +71,7 @@ final class Participants {
 
     private Thread addHook() {
         Thread added = new Thread(this::leaveAtShutdown, "mandate-shutdown");
-        // The hook must not keep the application that began the first election.
+        // The hook must not retain the class loader of the application that began the first election.
         added.setContextClassLoader(Participants.class.getClassLoader());
         Runtime.getRuntime().addShutdownHook(added);
         return added;

@@ -22,7 +22,7 @@ public final class Predecessors {
 
     private final LeaseStore store;
     private final ProcessMarks marks;
-    /** By lease. Dead processes take no new ones. */
+    /** The revocations by lease id. The map stays small, because dead processes take no new leases. */
     private final Map<Long, CompletableFuture<Void>> revocations = new HashMap<>();
 
     Predecessors(LeaseStore store, ProcessMarks marks) {
@@ -50,7 +50,10 @@ public final class Predecessors {
         return outdated;
     }
 
-    /** Another client may have put the key on a lease of its own, which must stay. */
+    /**
+     * Whether the key belongs to a dead process and is still on that process's lease. Another client may have put the
+     * key on its own lease, which must not be revoked.
+     */
     private boolean isOfEndedProcess(String election, Entry entry) {
         return marks.ended().contains(CandidateKeys.processMark(entry.key()))
                 && entry.key().startsWith(CandidateKeys.prefix(election) + Long.toHexString(entry.leaseId()) + "-");

@@ -93,7 +93,10 @@ public final class RuntimeDriver {
         this.workload = workload;
     }
 
-    /** One thread for each running task; idle ones end. After the end, late tasks run on new threads. */
+    /**
+     * Creates a pool with one thread for each running task. Idle threads end, and tasks that come after the pool's
+     * shutdown run on new threads.
+     */
     private static ThreadPoolExecutor workers(OwnedThreads threads) {
         ThreadFactory factory = threads.numbered("mandate-work-");
         return new ThreadPoolExecutor(
@@ -106,12 +109,15 @@ public final class RuntimeDriver {
                 (task, ended) -> factory.newThread(task).start());
     }
 
-    /** The same loops and threads, for the elections of a participant, which closes them itself in the right order. */
+    /**
+     * Returns a driver that shares this runtime's loops and threads, for the elections of one participant. The
+     * participant closes these elections itself, in the right order.
+     */
     public RuntimeDriver forElectionsOfParticipant(String itsWorkload) {
         return new RuntimeDriver(this, itsWorkload);
     }
 
-    /** The workload whose elections use this driver; null if it is that of a whole runtime. */
+    /** The workload whose elections use this driver; null if the driver belongs to a whole runtime. */
     public @Nullable String workload() {
         return workload;
     }
@@ -121,7 +127,7 @@ public final class RuntimeDriver {
     }
 
     /**
-     * Returns if elections can begin on this store. A closed store is refused, because a candidate would wait for ever
+     * Checks that elections can begin on this store. A closed store is refused, because a candidate would wait for ever
      * on it. Elections of a participant are not refused, because the participant began before.
      *
      * @throws IllegalStateException if the store or this runtime is closed
@@ -133,7 +139,7 @@ public final class RuntimeDriver {
         participants.requireOpen();
         if (store.isClosed()) {
             throw new IllegalStateException("the connection to "
-                    + store.guarantees().store() + " is closed: open another one, and join the election on that");
+                    + store.guarantees().store() + " is closed: open another one, and join the election there");
         }
     }
 
@@ -184,7 +190,7 @@ public final class RuntimeDriver {
         }
     }
 
-    /** For random choices. */
+    /** Returns a seed for random choices. */
     public long seed() {
         return seeds.getAsLong();
     }

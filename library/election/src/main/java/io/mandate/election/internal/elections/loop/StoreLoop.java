@@ -61,9 +61,9 @@ public final class StoreLoop {
     private final Set<LeaseListener> candidates = new LinkedHashSet<>();
     /** The terms of candidates on this loop that are not over. */
     private int terms;
-    /** When the last of them ended. */
+    /** When the last term on this loop ended. */
     private Moment lastTerm;
-    /** Whether the last renewal was one of a holder that waits. */
+    /** Whether the last renewal was a standby renewal, which is sent while all candidates only wait. */
     private boolean standby;
 
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -110,7 +110,7 @@ public final class StoreLoop {
         return predecessors;
     }
 
-    /** From any thread. */
+    /** Returns the reader of the store's token metadata and moves. Any thread may call this. */
     public OriginReader origins() {
         return origins;
     }
@@ -156,7 +156,7 @@ public final class StoreLoop {
         candidates.remove(candidate);
     }
 
-    /** A candidate leads: from now on its death must be noticed soon. */
+    /** Notes that a candidate leads. The lease leaves standby, because a leader's death must be noticed soon. */
     public void termBegan() {
         terms++;
         if (standby) {
@@ -180,7 +180,10 @@ public final class StoreLoop {
     }
 
     private final class Supervisor implements SupervisedLoop.Supervisor {
-        /** Renews, or ends a lease whose deadline has passed, however many tasks wait before the timer for it. */
+        /**
+         * Renews the lease when due, or ends it after its deadline, even if many tasks are queued before the lease's
+         * timer.
+         */
         @Override
         public void beforeTask() {
             Moment now = scheduler.now();
@@ -278,7 +281,10 @@ public final class StoreLoop {
             }
         }
 
-        /** The last effect of every event: a lease whose deadline passed in a pause has ended by now. */
+        /**
+         * Sets the timer, and notes that the loop has run. This is the last effect of every event, so a lease whose
+         * deadline passed during a pause has ended by now.
+         */
         @Override
         public void wakeAt(SessionEffect.WakeAt effect) {
             driver.wakeAt(effect.when());

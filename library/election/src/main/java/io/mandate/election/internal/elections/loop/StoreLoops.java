@@ -55,7 +55,7 @@ final class StoreLoops {
     private long opened;
     private boolean closed;
 
-    /** @param marks asked for when an election begins, because it reads files */
+    /** @param marks is called only when an election begins, because the first call reads files */
     StoreLoops(LoopFactory factory, Monitors monitors, Supplier<ProcessMarks> marks) {
         this.marks = marks;
         this.monitors = monitors;

@@ -18,16 +18,17 @@ import org.jspecify.annotations.Nullable;
  * is: <b>a term begins only in the store where its name lives, and only when nobody still holds that name in the store
  * that it came from.</b>
  *
- * <p>A move records first a departure in the source, and then an arrival in the target. The name lives in the source
- * until the arrival. A process that knows only the source stops at the departure. One that knows only the target starts
- * when the {@link TransitRecord} says that the name is free, or that the mover has led the election itself. A process
- * that knows both (a {@link StorePair}) checks the other store directly, so its locks never wait for the move.
+ * <p>A move writes two {@link MoveRecord}s: first a departure in the source store, and then an arrival in the target
+ * store. The name lives in the source until the arrival. A process that knows only the source stops at the departure. A
+ * process that knows only the target starts when the {@link TransitRecord} says that the name is free, or that the
+ * mover has led the election itself. A process that knows both (a {@link StorePair}) checks the other store directly,
+ * so its locks never wait for the move.
  *
  * <p>The caller must be first in its queue before it asks. Every term in the source therefore has its key there before
  * the arrival, and a later read finds that key. Thread-safe.
  */
 public final class Clearance {
-    /** What asks for a term. Only locks can change their store. */
+    /** The kind of object that asks for a term. Only locks can switch to the other store of a move. */
     public enum Kind {
         ELECTION,
         LOCK,
@@ -37,29 +38,35 @@ public final class Clearance {
     /** The answer to a candidate that is first in its queue. */
     public sealed interface Verdict {}
 
-    /** The term may begin, with a token of this counter. */
+    /** The term may begin, and {@code origin} computes its fencing token. */
     public record Begin(Origin origin) implements Verdict {}
 
-    /** The name lives here, and may still be held where it came from. */
+    /** The name lives in this store, but may still be held in the store that it came from. */
     public record Wait(String why) implements Verdict {}
 
     /**
-     * The name does not live here.
+     * The name does not live in this store.
      *
-     * @param pair present if the name lives in its other store
+     * @param pair present if the name lives in the other store of this pair
      */
     public record Elsewhere(String why, Optional<StorePair> pair) implements Verdict {}
 
     private record FirstInSource(long transit, Entry entry) {}
 
-    /** How often one acquisition changes its store. Only stores that contradict each other would need more. */
+    /**
+     * How often one acquisition of a lock may switch stores. More switches would be needed only if the two stores
+     * contradicted each other.
+     */
     public static final int REDIRECTS_MAX = 8;
 
     private final LeaseStore store;
     private final String name;
     private final Kind kind;
 
-    /** The key that was first in the source at the first check after the arrival. No other can have a term there. */
+    /**
+     * The key that was first in the source's queue at the first check after the arrival. No other key can have a term
+     * in the source.
+     */
     private final AtomicReference<@Nullable FirstInSource> lastHolder = new AtomicReference<>();
 
     public Clearance(LeaseStore store, String name, Kind kind) {
@@ -68,7 +75,10 @@ public final class Clearance {
         this.kind = kind;
     }
 
-    /** Decides by the origins of the store. The stage may fail if the other store of a pair does not answer. */
+    /**
+     * Decides from {@code here}, the records of moves in this store. The stage may fail if the other store of a pair
+     * does not answer.
+     */
     public CompletionStage<Verdict> decide(Origins here, Instant now) {
         Optional<StorePair> pair = StorePair.of(store, name);
         Optional<StorePair> ofLock = pair.filter(found -> kind != Kind.ELECTION);
@@ -92,14 +102,20 @@ public final class Clearance {
                 .orElseGet(() -> now(new Begin(origin)));
     }
 
-    /** A job must not wait for the search for held locks, which may outlast the mover. */
+    /**
+     * Whether an election may begin at once, because its leader in the source has handed over to the mover. A job must
+     * not wait for the search for held locks, which may outlast the mover.
+     */
     private boolean isFreeAtOnce(Origins here, TransitRecord transit) {
         return kind == Kind.ELECTION
                 && transit.wasHandedOver(name)
                 && MovePhase.of(Origins.UNKNOWN, here, transit).hasArrived();
     }
 
-    /** The lock stays here with its old counter, if the other store is really the one that expects it. */
+    /**
+     * Decides for a lock whose departure is recorded here, but whose arrival is not yet recorded in the other store. If
+     * the other store really is the target of that move, the lock stays here and keeps its old token sequence.
+     */
     private Verdict beforeArrival(Origins here, Origins there, String why) {
         return here.lastMove(name)
                 .flatMap(departure ->
@@ -136,7 +152,10 @@ public final class Clearance {
                         .isEmpty());
     }
 
-    /** In the queue of a lock only a mover requests a hand-over. One that has died there must not stop the lock. */
+    /**
+     * Whether the first key in the source's queue can belong to a holder. In a lock's queue, only a mover requests a
+     * hand-over. Such a key is ignored, because a mover that has died there must not block the lock.
+     */
     private boolean canHold(Entry first) {
         return kind == Kind.ELECTION || !Rank.of(first.key()).requestsHandOver();
     }

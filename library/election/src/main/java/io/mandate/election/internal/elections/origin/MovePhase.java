@@ -34,7 +34,7 @@ public enum MovePhase {
                 .orElse(NOT_BEGUN);
     }
 
-    /** Returns the phase of the move that has written a transit to the target. */
+    /** Returns the phase of the move that has written this {@link TransitRecord} to the target. */
     public static MovePhase of(Origins source, Origins target, TransitRecord transit) {
         return of(source, target, transit.election(), transit.move());
     }

@@ -17,9 +17,10 @@ import java.util.Optional;
  *
  * @param floor a number above all fencing tokens from before the move, which also orders moves
  * @param arrival empty if the election has left
- * @param departure empty if the election has arrived, or if 0.0.4 has taken it away
+ * @param departure empty if the election has arrived, or if release 0.0.4 has moved it away
  * @param name the name of the move
- * @param earlierNames those of the earlier moves to this store, the latest first; none of them is made again
+ * @param earlierNames the names of the earlier moves to this store, the latest first; a move with such a name is not
+ *     made again
  */
 public record MoveRecord(
         String election,
@@ -34,11 +35,12 @@ public record MoveRecord(
     private static final String FORMAT = "mandate-move-1";
 
     /**
-     * The counter that a move has begun.
+     * The sequence of fencing tokens (the counter) that a move has started in its target store.
      *
-     * @param lead how far the elections that run the jobs are ahead of the others. In a deployment that turns spreading
-     *     on or off both kinds have leaders, and the new kind must get the resources whichever writes first
-     * @param spread whether the elections below the name have the lead, or the election itself
+     * @param lead the head start in tokens of the elections that run the jobs. While a deployment turns spreading on or
+     *     off, the shared election and the jobs' own elections both have leaders, and the new kind must get the guarded
+     *     resources whichever writes first
+     * @param spread true if the elections below the name have the head start, false if the election itself has it
      */
     public record Arrival(int counter, long offset, long lead, boolean spread, List<String> formerElections) {}
 
@@ -50,7 +52,7 @@ public record MoveRecord(
      */
     public record Departure(long transit, String before) {}
 
-    /** Whether the election has left for the store that has the transit with this id. */
+    /** Whether the election has left for the store that has the {@link TransitRecord} with this id. */
     public boolean hasLeftFor(long transit) {
         return departure.filter(left -> left.transit == transit).isPresent();
     }
@@ -62,7 +64,7 @@ public record MoveRecord(
         return names.stream().limit(NAMES_MAX).toList();
     }
 
-    /** No counter of this move begins above this token. */
+    /** Returns the largest token at which a token sequence of this move begins: the floor plus the head start. */
     public long ceiling() {
         return floor + arrival.map(Arrival::lead).orElse(0L);
     }

@@ -20,7 +20,9 @@ public record Origin(int counter, long since, long offset, List<String> formerEl
         return offset + creation;
     }
 
-    /** Returns the origin of a new term, which the random number tells from others with its token. */
+    /**
+     * Returns the origin of a new term. The random number distinguishes the term from other terms with the same token.
+     */
     public TermOrigin ofTerm(long creation, long random) {
         return new TermOrigin(
                 creation, TermOrigin.writer(counter, random), Math.min(since, token(creation)), formerElections);

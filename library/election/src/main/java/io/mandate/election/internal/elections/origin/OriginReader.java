@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads and caches a store's {@link Origins}, which a candidate needs before each term to compute its fencing token and
  * to learn of moves. Only one read is in flight at a time, and callers that need a fresh answer meanwhile share the
- * next one. No returned stage fails. Thread-safe.
+ * next read. No returned stage fails. Thread-safe.
  *
  * <p>If the store keeps denying the read, terms begin with what was last read, if anything, because the store's user
  * may lack the permission. Guards still distinguish such terms, and refuse them if the election was moved.
@@ -27,7 +27,10 @@ import org.slf4j.LoggerFactory;
 public final class OriginReader {
     private static final Logger LOG = LoggerFactory.getLogger(OriginReader.class);
 
-    /** After this many denials, terms begin anyway. Each follows a successful poll, so an outage does not count. */
+    /**
+     * After this many denied reads, terms begin anyway. Each read follows a successful poll of the queue, so an outage
+     * of the store does not count.
+     */
     private static final int TRIES_MAX = 5;
 
     /**
@@ -38,19 +41,20 @@ public final class OriginReader {
     private static final Pattern DENIAL = Pattern.compile("(?i)permission|denied|forbidden|authori[sz]");
 
     /**
-     * How old the origins of a lock's term may be, because a lock can be taken thousands of times in a second. A move
-     * waits this long between closing its source and opening its target.
+     * The maximum age of the cached origins with which a lock's term may begin. Locks use the cache because a lock can
+     * be taken thousands of times in a second. A move waits this long between closing its source and opening its
+     * target.
      */
     public static final long RECENT_NANOS = 1_000_000_000;
 
-    /** How often a store is asked that has never answered. */
+    /** The interval between reads of a store that has never allowed a read of its origins. */
     private static final long REFUSED_NANOS = 60_000_000_000L;
 
     private final LeaseStore store;
     private final Supplier<Moment> clocks;
 
     private Origins known = Origins.UNKNOWN;
-    /** When the last request was sent whose result stands; null before the first. */
+    /** When the request was sent that last confirmed {@code known} or was accepted as denied; null before that. */
     private @Nullable Moment asked;
 
     private int failures;
@@ -59,7 +63,7 @@ public final class OriginReader {
     private boolean everRead;
     private boolean reading;
     private boolean nextIsForTerm;
-    /** For those that came while a request was under way, and need a later one. */
+    /** The result of the next read, for callers that came while a read was in flight and need a fresher answer. */
     private @Nullable CompletableFuture<Optional<Origins>> next;
 
     /** A reader that goes by the machine's clocks. */
@@ -67,7 +71,7 @@ public final class OriginReader {
         this(store, () -> new Moment(System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis())));
     }
 
-    /** @param store does not throw */
+    /** @param store a store whose methods report failures through their stages, and never throw */
     public OriginReader(LeaseStore store, Supplier<Moment> clocks) {
         this.store = store;
         this.clocks = clocks;
@@ -76,9 +80,9 @@ public final class OriginReader {
     /**
      * Returns the origins for a term that is about to begin, and gives the store's counter an id if it has none.
      *
-     * @param ofLock whether the request may have begun a second ago, unless the lock is being moved; otherwise the
-     *     request begins after this call
-     * @param creation that of the term's key
+     * @param ofLock true for a lock, which may use a read that began up to a second ago unless the lock is being moved.
+     *     In all other cases the read begins after this call
+     * @param creation the creation version of the term's key
      * @return empty if the caller should try again
      */
     public CompletionStage<Optional<Origins>> forTerm(String election, boolean ofLock, long creation, long random) {
@@ -87,12 +91,15 @@ public final class OriginReader {
                         .orElseGet(() -> CompletableFuture.completedFuture(read)));
     }
 
-    /** As {@link #forTerm}, for a term of a mover. It writes to no resource, so the store needs no counter for it. */
+    /**
+     * As {@link #forTerm}, for a mover's term. A mover writes to no guarded resource, so the store's counter needs no
+     * id.
+     */
     public CompletionStage<Optional<Origins>> forMover() {
         return notOlderThan(0, true);
     }
 
-    /** Returns the origins for a caller that only reports a token: after a failure, those that were read before. */
+    /** Returns the origins for a caller that only reports a token. If the read fails, returns the cached origins. */
     public CompletionStage<Origins> forReader() {
         return notOlderThan(0, false).thenApply(read -> read.orElseGet(this::known));
     }
@@ -123,7 +130,10 @@ public final class OriginReader {
         return result.copy();
     }
 
-    /** By both clocks, because the monotonic one may stand still while the machine is suspended. */
+    /**
+     * Returns the larger of the ages by the monotonic clock and by the wall clock, because the monotonic clock may
+     * stand still while the machine is suspended.
+     */
     private long ageOf(Moment request) {
         Moment now = clocks.get();
         return Math.max(now.nanosSince(request), now.wallNanos() - request.wallNanos());
@@ -173,8 +183,9 @@ public final class OriginReader {
     }
 
     /**
-     * Makes the store's counter begin at or below this creation. Another election's first term may have named it while
-     * this key was waiting, and a guard relies on a counter's first token.
+     * Makes sure that the store's counter has an id, and that its first token is at most this creation version. The
+     * first term of another election may have written the counter while this key was waiting, and guards rely on a
+     * counter's first token.
      */
     private CompletionStage<Optional<Origins>> withCounter(Origins read, long creation, long random) {
         synchronized (this) {
@@ -185,7 +196,10 @@ public final class OriginReader {
         return writeCounter(read, Origins.newCounter(random), creation, 0).handle(this::written);
     }
 
-    /** Each refusal shows the counter with a smaller first token than before, so the tries come to an end. */
+    /**
+     * Writes the counter by compare-and-set. Each refused write shows a smaller first token than the write before, so
+     * the retries come to an end.
+     */
     private CompletionStage<Origins> writeCounter(Origins read, int counter, long creation, long version) {
         return store.compareAndSet(Origins.COUNTER_KEY, version, Origins.counterText(counter, creation), 0)
                 .thenCompose(result -> {

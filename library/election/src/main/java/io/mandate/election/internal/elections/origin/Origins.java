@@ -23,14 +23,14 @@ import java.util.stream.Stream;
 public record Origins(int counter, long since, List<MoveRecord> moves, List<TransitRecord> transits) {
     public static final String PREFIX = "mandate/origin/";
 
-    /** Of a store that has not been read. */
+    /** The origins of a store that has not been read. */
     public static final Origins UNKNOWN = new Origins(0, 0, List.of(), List.of());
 
     static final String COUNTER_KEY = PREFIX + "counter";
 
     private static final String COUNTER_FORMAT = "mandate-counter-1";
 
-    /** Reads them by one linearizable request. Keys of other programs are skipped. */
+    /** Reads a store's origins by one linearizable request. Keys of other programs are skipped. */
     public static CompletionStage<Origins> read(LeaseStore store) {
         return store.list(PREFIX, LeaseStore.LIST_MAX).thenApply(entries -> {
             Origins found = ofMoves(entries.stream().map(Entry::value).toList());
@@ -74,7 +74,10 @@ public record Origins(int counter, long since, List<MoveRecord> moves, List<Tran
         return COUNTER_FORMAT + "\t" + counter + "\t" + firstToken;
     }
 
-    /** Returns a value that is about to be stored, with another id if it names the store's counter. */
+    /**
+     * Returns the value to store under a key: with the counter's id replaced if the key is the store's counter key, and
+     * otherwise unchanged.
+     */
     public static String withCounterId(String key, String value, IntSupplier id) {
         return key.equals(COUNTER_KEY)
                 ? value.replaceFirst("(?<=^" + COUNTER_FORMAT + "\t)\\d+", Integer.toString(id.getAsInt()))
@@ -86,7 +89,11 @@ public record Origins(int counter, long since, List<MoveRecord> moves, List<Tran
         return counter != 0 && since <= token;
     }
 
-    /** Some stores count for each directory. The key's own creation is then below the tokens of all elections. */
+    /**
+     * Returns these origins with the counter that the entry holds. The counter's first token is at most the entry's own
+     * creation version: some stores count versions for each directory, and that version is then below the tokens of all
+     * elections.
+     */
     Origins withCounter(Entry entry) {
         String[] fields = entry.value().split("\t", -1);
         try {
@@ -102,7 +109,10 @@ public record Origins(int counter, long since, List<MoveRecord> moves, List<Tran
         }
     }
 
-    /** Returns the counter of an election: that of the last move of it or of a name above it, or else the store's. */
+    /**
+     * Returns the token sequence of an election. The sequence comes from the last move of the election or of a name
+     * above it; without such a move, it is the store's own counter.
+     */
     public Origin of(String election) {
         return lastMove(election)
                 .map(move -> move.originOf(election))
@@ -117,7 +127,7 @@ public record Origins(int counter, long since, List<MoveRecord> moves, List<Tran
                         .thenComparingInt(move -> move.election().length()));
     }
 
-    /** Returns these origins as they were before the departures of a transit. */
+    /** Returns these origins as they were before the move with this {@link TransitRecord#id} wrote its departures. */
     Origins before(long transit) {
         List<MoveRecord> earlier = moves.stream()
                 .flatMap(move -> move.hasLeftFor(transit)
@@ -127,7 +137,7 @@ public record Origins(int counter, long since, List<MoveRecord> moves, List<Tran
         return new Origins(counter, since, earlier, transits);
     }
 
-    /** Whether a move has taken an election from this store to the other one, under the same name. */
+    /** Whether a move has taken an election from this store to the store of {@code other}, under the same name. */
     boolean hasGoneTo(Origins other, String election) {
         return lastMove(election)
                 .filter(last -> last.arrival().isEmpty()
@@ -137,21 +147,24 @@ public record Origins(int counter, long since, List<MoveRecord> moves, List<Tran
                 .isPresent();
     }
 
-    /** Whether this is the store that a transit comes from, and the move has closed the name here. */
+    /** Whether this store is the source of the record's move, and the move has closed the name here. */
     public boolean isSourceOf(TransitRecord transit) {
         return moveOf(transit.formerName())
                 .filter(last -> last.hasLeftFor(transit.id()))
                 .isPresent();
     }
 
-    /** Returns the transit of exactly this name. */
+    /** Returns the {@link TransitRecord} of exactly this name. */
     public Optional<TransitRecord> transitOf(String election) {
         return transits.stream()
                 .filter(transit -> transit.election().equals(election))
                 .findFirst();
     }
 
-    /** Returns the transit by which an election has arrived, if anything of that may still be held in the source. */
+    /**
+     * Returns the {@link TransitRecord} of the move that has brought an election here, if any of the names in that
+     * record may still be held in the source.
+     */
     public Optional<TransitRecord> draining(String election) {
         return lastMove(election)
                 .filter(last -> last.arrival().isPresent())
@@ -161,14 +174,14 @@ public record Origins(int counter, long since, List<MoveRecord> moves, List<Tran
                 .filter(transit -> !transit.held().equals(TransitRecord.Held.NONE));
     }
 
-    /** Whether a transit has not arrived yet, or is still draining. */
+    /** Whether the record's name has not arrived in this store yet, or its source is still draining. */
     public boolean isUnfinished(TransitRecord transit) {
         return MovePhase.of(UNKNOWN, this, transit) != MovePhase.COMPLETE;
     }
 
     /**
      * Whether the store has had a term, the election is here, and no move of it is under way. Only then may a lock rely
-     * on recent origins.
+     * on cached origins.
      */
     boolean isAtRest(String election) {
         return counter != 0

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 public final class StorePair {
     private static final List<StorePair> OPEN = new CopyOnWriteArrayList<>();
 
-    /** A store, with what was last read of it. That only says where a lock tries first. */
+    /** A store and its last read origins. These origins only decide in which store a lock tries first. */
     private static final class Side {
         final LeaseStore store;
         volatile Origins known = Origins.UNKNOWN;
@@ -104,7 +104,7 @@ public final class StorePair {
                 && !source.known.hasGoneTo(there, name);
     }
 
-    /** Returns the store in which a name was last seen to live, for a lock or election that was built on this one. */
+    /** Returns the store in which a name was last seen to live, for a lock or election built on {@code builtOn}. */
     public LeaseStore home(LeaseStore builtOn, String name) {
         Origins here = side(builtOn).known;
         Origins there = side(otherThan(builtOn)).known;
@@ -112,7 +112,10 @@ public final class StorePair {
         return awaited || here.hasGoneTo(there, name) ? otherThan(builtOn) : builtOn;
     }
 
-    /** As {@link #home}, after reading that store again, and the other one if the name has left. Never fails. */
+    /**
+     * As {@link #home}, but first reads the store where the name was last seen, and also the other store if the name
+     * has left. The stage never fails.
+     */
     public CompletionStage<LeaseStore> findHome(LeaseStore builtOn, String name) {
         LeaseStore last = home(builtOn, name);
         return read(last)

@@ -13,13 +13,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The progress of the move of one election or lock name, stored in the target store. It has the move's settings, so
- * that another process can complete the move, and lists the locks and elections that may still be held in the source.
- * It is written before the source is closed, and never deleted, because a delayed request could then create it again.
- * Its text has the same syntax as a {@link MoveRecord}.
+ * The progress of the move of one election or lock name, stored in the target store. The record has the move's
+ * settings, so that another process can complete the move, and lists the locks and elections that may still be held in
+ * the source. The record is written before the source is closed, and never deleted, because a delayed request could
+ * then create it again. Its text has the same syntax as a {@link MoveRecord}.
  *
  * @param id is shared by all names of one move, and by their departures in the source
- * @param unfinishedMove the name of an earlier move whose holders this record stands for too; usually empty
+ * @param unfinishedMove the name of an earlier move whose remaining holders this record also covers; usually empty
  * @param handedOver the elections, by their names in the source, that the mover led there while it closed the source
  */
 public record TransitRecord(
@@ -35,16 +35,16 @@ public record TransitRecord(
     private static final String FORMAT = "mandate-transit-1";
 
     /**
-     * What may still be held in the source, by its names there.
+     * The locks and elections that may still be held in the source, by their names in the source.
      *
-     * @param all whether that is true of the moved name and of every name below it
-     * @param until when each is free at the latest; {@link Instant#MAX} unless it is a timed lock
+     * @param all whether the moved name and every name below it may still be held
+     * @param until when each name is free at the latest; {@link Instant#MAX} unless the name is a timed lock
      */
     public record Held(boolean all, Map<String, Instant> until) {
         public static final Held ALL = new Held(true, Map.of());
         public static final Held NONE = new Held(false, Map.of());
 
-        /** Returns what both allow for, with the times of the later one. */
+        /** Returns the names that both this list and {@code later} count as held, with the times from {@code later}. */
         public Held narrowedTo(Held later) {
             if (all || later.all) {
                 return all ? later : this;
@@ -60,7 +60,7 @@ public record TransitRecord(
         return Origins.PREFIX + "+" + URLEncoder.encode(election, StandardCharsets.UTF_8);
     }
 
-    /** Returns the name in the source of a lock or election within this one. */
+    /** Returns the name that a lock or election at or below this record's name has in the source. */
     public String inSource(String within) {
         return formerName + within.substring(election.length());
     }
@@ -70,12 +70,18 @@ public record TransitRecord(
         return election + within.substring(formerName.length());
     }
 
-    /** Returns until when a lock or election within this one may be held in the source; empty if it is free there. */
+    /**
+     * Returns until when a lock or election at or below this record's name may be held in the source; empty if it is
+     * free there.
+     */
     Optional<Instant> heldUntil(String within) {
         return Optional.ofNullable(held.all ? Instant.MAX : held.until.get(inSource(within)));
     }
 
-    /** Whether an election within this one has no leader in the source, whatever else is still held there. */
+    /**
+     * Whether an election at or below this record's name has no leader in the source, because its leader handed over to
+     * the mover. Other names may still be held there.
+     */
     boolean wasHandedOver(String within) {
         return handedOver.contains(inSource(within));
     }

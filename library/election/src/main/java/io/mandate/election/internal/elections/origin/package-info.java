@@ -1,4 +1,7 @@
-/** What a store says about the tokens of its elections: which counter issues them, and which elections have moved. */
+/**
+ * A store's metadata on fencing tokens: which sequence (counter) the tokens of each election come from, and which
+ * elections have moved.
+ */
 @NullMarked
 package io.mandate.election.internal.elections.origin;
 

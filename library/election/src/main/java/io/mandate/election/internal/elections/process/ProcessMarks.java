@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * process has certainly ended, the keys are dead. If the file is lost, the lease simply expires.
  *
  * <p>The key itself cannot name the process: machines that were cloned from one snapshot have the same boot id, and
- * each would miss the processes of the others. Nor can the file name the lease: a restored store gives its id to
- * another.
+ * each would miss the processes of the others. Nor can the file name the lease: a restored store gives the same id to
+ * another lease.
  *
  * <p>Each process reads the files once, before its first election, so no loop waits for a disk. A file lock would also
  * work across containers, but POSIX drops a lock when any code of the living process closes that file.

@@ -13,7 +13,7 @@ import java.util.List;
  * by its id and start time, because ids are reused.
  */
 record ProcessTable(Path proc) {
-    /** For the mounts of a host with thousands of containers. */
+    /** The size limit of a file. It is large enough for the list of mounts on a host with thousands of containers. */
     private static final int FILE_BYTES_MAX = 16 << 20;
 
     // Positions in /proc/PID/stat, counted from the field after the name.
@@ -22,13 +22,14 @@ record ProcessTable(Path proc) {
     private static final int START_TICKS = 19;
 
     /**
-     * Names the boot and the namespaces within which process ids and start times mean what they mean here.
+     * Identifies this boot and this process's namespaces. Process ids and start times are comparable only within the
+     * same scope.
      *
      * @throws IOException also if a living process could be missing from the table
      */
     String scope(long ownPid) throws IOException {
         if (!read("self/stat").startsWith(ownPid + " ")) {
-            throw new IOException(proc + " is that of another namespace");
+            throw new IOException(proc + " belongs to another namespace");
         }
         if (read("self/mounts").contains("hidepid=")) {
             throw new IOException(proc + " hides processes");
@@ -54,7 +55,10 @@ record ProcessTable(Path proc) {
         return status(pid).get(START_TICKS);
     }
 
-    /** Returns false unless it is certain. A main thread can be a zombie while other threads still run. */
+    /**
+     * Returns true only if the process has certainly ended. A zombie counts only if it has one thread, because a main
+     * thread can be a zombie while other threads still run.
+     */
     boolean hasEnded(long pid, String startTicks) {
         try {
             List<String> status = status(pid);
@@ -76,7 +80,10 @@ record ProcessTable(Path proc) {
         return fields;
     }
 
-    /** Files below /proc/sys give nothing to a second read, so the first must have room for all. */
+    /**
+     * Reads a whole file. Files below /proc/sys return nothing to a second read, so the first read needs room for the
+     * whole content.
+     */
     private String read(String name) throws IOException {
         try (InputStream file = Files.newInputStream(proc.resolve(name))) {
             return new String(file.readNBytes(FILE_BYTES_MAX), StandardCharsets.ISO_8859_1);

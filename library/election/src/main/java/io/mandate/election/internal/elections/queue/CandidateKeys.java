@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * without a slash, so that one list has the keys of all members.
  */
 public final class CandidateKeys {
-    /** Ends the name of a member's election, and of no other. */
+    /** The last character of the name of a member's election. No other election's name ends with it. */
     public static final String MEMBER_END = ":";
 
     /** The part after the prefix. Go prints a negative lease with a sign. */

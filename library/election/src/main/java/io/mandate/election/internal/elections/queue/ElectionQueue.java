@@ -17,7 +17,10 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 public final class ElectionQueue {
-    /** The lengths of successive lists: nearly always the first key is a candidate's. */
+    /**
+     * The factor by which each further list is longer. The first list has one key, which is nearly always a candidate's
+     * key.
+     */
     private static final int LIMIT_GROWTH = 100;
 
     private ElectionQueue() {}
@@ -83,18 +86,27 @@ public final class ElectionQueue {
         });
     }
 
-    /** As {@link #first}, for a caller that does not stay to see the lease of a dead leader end. */
+    /**
+     * As {@link #first}, but first ends a dead leader's lease, for a caller that reads once and so would not see the
+     * lease expire.
+     */
     public static CompletionStage<Optional<Entry>> livingLeader(LeaseStore store, String election) {
         return living(
                 store, () -> first(store, election), first -> first.stream().toList());
     }
 
-    /** As {@link #all}, for a caller that does not stay to see the leases of dead candidates end. */
+    /**
+     * As {@link #all}, but first ends the leases of dead candidates, for a caller that reads once and so would not see
+     * the leases expire.
+     */
     public static CompletionStage<List<Entry>> livingCandidates(LeaseStore store, String election) {
         return living(store, () -> all(store, election), candidates -> candidates);
     }
 
-    /** The keys that begin with the election's name, of which the first candidate's is not that of a dead process. */
+    /**
+     * Lists the keys that begin with the election's name, after making sure that the first candidate's process is not
+     * dead.
+     */
     public static CompletionStage<List<Entry>> keysWithLivingLeader(LeaseStore store, String election) {
         return living(
                 store,
@@ -124,6 +136,6 @@ public final class ElectionQueue {
     private static StoreException crowded(String election) {
         return new StoreException("the first " + LeaseStore.LIST_MAX + " keys below '" + CandidateKeys.prefix(election)
                 + "' are no candidates of election " + election
-                + ", and more cannot be listed: hold it under a name that no other keys begin with");
+                + ", and more cannot be listed: give the election a name that no other keys begin with");
     }
 }

@@ -20,7 +20,7 @@ public final class Names {
         requireKey("name of an election", name, ELECTION_BYTES_MAX);
         if (name.endsWith(CandidateKeys.MEMBER_END) && !name.contains("/members/")) {
             throw new IllegalArgumentException("the name of an election '" + name + "' ends with '"
-                    + CandidateKeys.MEMBER_END + "', as only those of a workload's members do: choose another name");
+                    + CandidateKeys.MEMBER_END + "', which is reserved for a workload's members: choose another name");
         }
     }
 

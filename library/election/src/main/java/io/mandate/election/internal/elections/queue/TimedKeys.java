@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
  * host and an id of the acquisition.
  */
 public final class TimedKeys {
-    /** The ending keeps the terms of these locks apart from those of elections and partitions. */
+    /**
+     * The form of a lock's kind. The ending "lock" keeps the terms of timed locks apart from the terms of elections and
+     * partitions.
+     */
     public static final Pattern KIND = Pattern.compile("[a-z][a-z0-9-]{0,27}lock");
 
     /** Ends the value of a lock whose holder has finished, and whose end therefore no longer changes. */

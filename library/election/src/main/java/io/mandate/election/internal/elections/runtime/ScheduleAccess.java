@@ -23,7 +23,10 @@ public final class ScheduleAccess {
         SCHEDULES.install(create, behind);
     }
 
-    /** A schedule by a function that returns a later time than it gets, at once, and never throws. */
+    /**
+     * Returns a schedule that computes each due time by a function. The function must return a time later than its
+     * argument, and must neither block nor throw.
+     */
     public static Schedule of(UnaryOperator<Instant> slotAfter) {
         return SCHEDULES.create(slotAfter);
     }

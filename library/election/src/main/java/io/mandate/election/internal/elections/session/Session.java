@@ -42,7 +42,7 @@ import java.util.random.RandomGenerator;
  */
 public final class Session {
     private static final long GRANT_PAUSE_NANOS_MIN = 100_000_000;
-    /** The pauses grow to this at least, however short the TTL. */
+    /** The lower bound of the longest pause between grants, however short the TTL is. */
     private static final long GRANT_PAUSE_NANOS_LOW = 1_000_000_000;
 
     private static final long GRANT_PAUSE_NANOS_MAX = 5_000_000_000L;
@@ -53,9 +53,9 @@ public final class Session {
         /**
          * A lease is requested.
          *
-         * @param grants the number of failed ones, which lengthen the pause before the next one
+         * @param grants the number of failed grants, which lengthen the pause before the next grant
          * @param next when a grant is due
-         * @param endedLeaseId the lease before, whose deadline has passed; 0 for none
+         * @param endedLeaseId the previous lease, whose deadline has passed; 0 for none
          */
         record Asking(SentRequests sent, int grants, Moment next, long endedLeaseId) implements State {}
 
@@ -94,7 +94,7 @@ public final class Session {
     private final RandomGenerator random;
     private State state = new State.Idle();
     private long attempts;
-    /** Renewals that have failed since the last one succeeded, or one was asked for. */
+    /** The number of renewals that have failed since the last successful renewal or the last {@code RenewNow} event. */
     private int failures;
 
     private Moment lastEvent = new Moment(0, 0);
@@ -150,7 +150,7 @@ public final class Session {
                 boolean paused =
                         held.deadline.passedInSuspension(now) || now.nanosSince(lastEvent) > options.standstillNanos();
                 effects.add(new SessionEffect.Ended(held.leaseId, paused ? TermEnd.PAUSED : TermEnd.STORE_UNREACHABLE));
-                // The store may keep it a little longer, and the next candidates would wait for its end.
+                // The store may keep the lease a little longer, and the next candidates would wait for its end.
                 effects.add(new SessionEffect.Revoke(held.leaseId));
                 ask(held.leaseId);
             }
@@ -177,7 +177,7 @@ public final class Session {
                 return;
             }
             if (state instanceof State.Asking asking && asking.endedLeaseId != 0) {
-                // Again: the store was probably away when it ended.
+                // Revoke the previous lease again, because the store was probably unreachable when that lease ended.
                 effects.add(new SessionEffect.Revoke(asking.endedLeaseId));
             }
             become(new State.Held(
@@ -186,8 +186,9 @@ public final class Session {
         }
 
         /**
-         * A store that takes two thirds of the TTL for a grant would not renew the lease in time. Its keys, renewals
-         * and successor would only lengthen the queue there, in which a fresher grant may wait already.
+         * Whether a grant came too late to use. A store that takes two thirds of the TTL for a grant would not renew
+         * the lease in time. The lease's keys, its renewals and the grant that replaces it would only lengthen the
+         * store's backlog, in which a fresher grant may already wait.
          */
         private boolean isTooLate(Deadline granted) {
             return granted.remainingNanos(now) <= options.renewalIntervalNanos();
@@ -266,7 +267,7 @@ public final class Session {
             }
         }
 
-        /** Also warns, and says when the next event is due. */
+        /** Sends the grant or renewal that is due, warns if the lease is endangered, and schedules the next wake-up. */
         void sendDueRequests() {
             if (state instanceof State.Asking asking) {
                 State.Asking sent = asking.next.nanosSince(now) <= 0 ? sendGrant(asking) : asking;
@@ -304,8 +305,9 @@ public final class Session {
         }
 
         /**
-         * Doubles with each failed grant, and is spread by a quarter to either side. At half a TTL, grants are rarer
-         * than renewals were; longer pauses would only bring the members of a workload back one by one.
+         * Returns the pause before the next grant. The pause doubles with each failed grant, and has a jitter of 25% in
+         * either direction. With a pause of half a TTL, grants are already rarer than renewals were; longer pauses
+         * would only make the members of a workload return one by one.
          */
         private long pauseNanos(int grantsBefore) {
             long firstNanos = Math.max(GRANT_PAUSE_NANOS_MIN, options.answerNanosMax());
@@ -326,7 +328,10 @@ public final class Session {
             return warned;
         }
 
-        /** Until two thirds of the time since the last renewal have passed: the next one was due after one third. */
+        /**
+         * Returns the time until the lease is endangered, which is two thirds of the TTL after the last renewal. The
+         * next renewal is due after one third.
+         */
         private long untilEndangeredNanos(State.Held held) {
             return held.renewed.plusNanos(2 * options.renewalIntervalNanos()).nanosSince(now);
         }

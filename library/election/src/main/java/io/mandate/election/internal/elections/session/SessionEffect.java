@@ -11,7 +11,7 @@ public sealed interface SessionEffect {
     /** Calls the handler's method of this effect. */
     void accept(Handler handler);
 
-    /** One method for each effect, so that a new one does not compile until it is handled. */
+    /** One method for each effect, so that a new effect does not compile until it is handled. */
     interface Handler {
         void grant(Grant effect);
 
@@ -89,7 +89,7 @@ public sealed interface SessionEffect {
         }
     }
 
-    /** Send {@link SessionEvent.Tick} at this moment, instead of the one requested before. */
+    /** Send {@link SessionEvent.Tick} at this moment. This replaces the wake-up that was requested before. */
     record WakeAt(Moment when) implements SessionEffect {
         @Override
         public void accept(Handler handler) {

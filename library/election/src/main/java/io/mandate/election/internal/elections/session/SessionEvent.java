@@ -8,7 +8,7 @@ public sealed interface SessionEvent {
     /** Calls the handler's method of this event. */
     void accept(Handler handler);
 
-    /** One method for each event, so that a new one does not compile until it is handled. */
+    /** One method for each event, so that a new event does not compile until it is handled. */
     interface Handler {
         void open(Open event);
 
@@ -29,7 +29,10 @@ public sealed interface SessionEvent {
         void close(Close event);
     }
 
-    /** A holder that waited leads now, or the connection that its lease is bound to is new or lost. */
+    /**
+     * The lease must be renewed at once: a waiting candidate has become the leader, or the connection that the lease is
+     * bound to is new or lost.
+     */
     record RenewNow() implements SessionEvent {
         @Override
         public void accept(Handler handler) {
@@ -102,7 +105,7 @@ public sealed interface SessionEvent {
         }
     }
 
-    /** The holder can no longer vouch for what is on its lease, and wants another one. */
+    /** The holder no longer trusts the state of the keys on its lease, and wants a new lease. */
     record GiveUp() implements SessionEvent {
         @Override
         public void accept(Handler handler) {

@@ -23,7 +23,9 @@ public record SessionOptions(long ttlMillis, double driftBound, long graceMillis
     /** A clock that is off by more is broken. */
     public static final double DRIFT_BOUND_MAX = 0.5;
 
-    /** Ten times what clocks of computers may be off without being reported as defect. */
+    /**
+     * One percent, which is ten times the drift that a computer's clock may have without being reported as defective.
+     */
     public static final double DRIFT_BOUND_DEFAULT = 0.01;
 
     private static final int TRIES_PER_GRACE = 10;
@@ -79,14 +81,17 @@ public record SessionOptions(long ttlMillis, double driftBound, long graceMillis
         return ttlMillis * 1_000_000 / 3;
     }
 
-    /** A holder renews after a third of the TTL at most, so one that has not run for half of it was suspended. */
+    /**
+     * Returns the idle time after which the process counts as paused: half of the TTL. A running holder renews after a
+     * third of the TTL at the latest.
+     */
     public long standstillNanos() {
         return ttlMillis * 1_000_000 / 2;
     }
 
     /**
-     * The pause after a failed renewal. The grace may be running then, so the first tries follow each other quickly,
-     * for twice that time.
+     * Returns the pause after a failed renewal. The grace period of an early take-over may be running then, so retries
+     * follow each other quickly for the first two grace periods.
      */
     long retryNanos(int failuresBefore) {
         long usualNanos = answerNanosMax() / 4;

@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  * <p>It does three things side by side, each by what it last read from the store:
  *
  * <ol>
- *   <li><b>Plan.</b> When the members differ from those of the plan, and have been the same for the rebalance delay,
+ *   <li><b>Plan.</b> When the members differ from the plan's members, and have been the same for the rebalance delay,
  *       the plan is replaced, by compare-and-set on the version that was read <em>before</em> the members were. So each
  *       plan is made for members that were read after the previous plan was written. All members compute the same plan.
- *       The senior one, which joined first, writes it; the others wait longer, each by its rank, in case it does not. A
- *       member that has lost its lease and is still in the plan first gives the others time to come back too.
+ *       The member that joined first writes it; the others wait longer, each by its rank, in case that member fails to.
+ *       A member that has lost its lease and is still in the plan first gives the others time to come back too.
  *   <li><b>Own.</b> The member campaigns for the partitions that the plan gives to it, in an election for each. It
  *       resigns from the others, after their work has finished. The next owner queues up meanwhile, and leads when the
- *       key of the previous one is deleted. So a partition never has two owners, however old a member's plan is.
+ *       previous owner's key is deleted. So a partition never has two owners, however old a member's plan is.
  *   <li><b>Join and leave.</b> A member that is not registered owns nothing. A member that leaves announces it, and
  *       releases its partitions when the plan gives them to others, so that each moves only once.
  * </ol>
@@ -48,22 +48,22 @@ public final class Membership {
     /** A plan is at most so many rebalance delays late, even if members join and leave all the time. */
     private static final int REBALANCE_DELAYS_MAX = 5;
 
-    /** Members of a higher rank wait no longer than this one before they write a plan. */
+    /** The largest rank that lengthens a member's wait before it writes a plan. Higher ranks wait just as long. */
     private static final int RANK_MAX = 10;
 
     private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(20), Duration.ofMillis(1_280));
 
-    /** The timeout of a request grows to this multiple of the first one. */
+    /** The timeout of a request grows to this multiple of the first timeout. */
     private static final int TIMEOUT_GROWTH_MAX = 8;
 
     private sealed interface State {
-        /** @param registered whether the other members see this one */
+        /** @param registered whether the other members see this member */
         record Joined(boolean registered) implements State {}
 
         /**
          * Waits until the plan gives its partitions to others.
          *
-         * @param registered whether the other members see this one
+         * @param registered whether the other members see this member
          * @param overdueAt when it releases them without such a plan
          */
         record Leaving(boolean registered, Moment overdueAt) implements State {}
@@ -108,7 +108,10 @@ public final class Membership {
     private @Nullable Outdated outdated;
     /** Whether this member has ever lost its registration. */
     private boolean wasLost;
-    /** When the members that lost their leases together with this one should be back; null if it has lost none. */
+    /**
+     * When the members that lost their leases together with this member should be back; null if this member has never
+     * lost its lease.
+     */
     private @Nullable Moment othersBackAt;
 
     private long attempts;
@@ -334,8 +337,8 @@ public final class Membership {
             }
             Moment next = due;
             if (next != null && next.nanosSince(now) <= 0) {
-                // A request that is not answered in time is sent again. The answer to the old one is ignored, so the
-                // timeout must grow until a slow store can meet it.
+                // A request that is not answered in time is sent again. The answer to the old request is ignored, so
+                // the timeout must grow until a slow store can meet it.
                 long timeoutNanos = options.answerNanosMax();
                 if (awaited != 0) {
                     timeoutsInARow++;

@@ -12,7 +12,7 @@ public sealed interface MembershipEffect {
     /** Calls the handler's method of this effect. */
     void accept(Handler handler);
 
-    /** One method for each effect, so that a new one does not compile until it is handled. */
+    /** One method for each effect, so that a new effect does not compile until it is handled. */
     interface Handler {
         void readWorkload(ReadWorkload effect);
 
@@ -83,7 +83,7 @@ public sealed interface MembershipEffect {
         }
     }
 
-    /** Tell the other members that this one takes no more partitions. */
+    /** Tell the other members that this member takes no more partitions. */
     record AnnounceLeaving() implements MembershipEffect {
         @Override
         public void accept(Handler handler) {
@@ -99,7 +99,7 @@ public sealed interface MembershipEffect {
         }
     }
 
-    /** Send a {@link MembershipEvent.Tick} at this time, instead of the one planned before. */
+    /** Send a {@link MembershipEvent.Tick} at this time. This replaces the wake-up that was requested before. */
     record WakeAt(Moment when) implements MembershipEffect {
         @Override
         public void accept(Handler handler) {

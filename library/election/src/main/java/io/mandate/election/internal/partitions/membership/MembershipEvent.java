@@ -8,7 +8,7 @@ public sealed interface MembershipEvent {
     /** Calls the handler's method of this event. */
     void accept(Handler handler);
 
-    /** One method for each event, so that a new one does not compile until it is handled. */
+    /** One method for each event, so that a new event does not compile until it is handled. */
     interface Handler {
         void registered(Registered event);
 

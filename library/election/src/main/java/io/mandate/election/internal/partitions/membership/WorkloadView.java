@@ -21,7 +21,7 @@ public record WorkloadView(long planVersion, Plan plan, Members members, List<St
         joinOrder = List.copyOf(joinOrder);
     }
 
-    /** Whether the plan is the one for these members. */
+    /** Whether the plan is up to date for these members. */
     boolean isPlanCurrent() {
         return paused ? Planner.repaired(plan, members).equals(plan) : Planner.fits(plan, members);
     }

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * @param pins the name of the member that must own each pinned partition, whenever it is active and has capacity
  */
 public record Members(List<PlanMember> members, SortedMap<Integer, String> pins) {
-    /** A plan names all members, in one value of the store. */
+    /** The limit of members. It exists because a plan names all members, and must fit into one value of the store. */
     public static final int MEMBERS_MAX = 1_000;
 
     public Members {

@@ -34,10 +34,10 @@ public final class Plan {
     private volatile int @Nullable [] standbys;
 
     /**
-     * A plan of these parts. The arrays must not be used by the caller any more.
+     * Creates a plan. The arrays must not be used by the caller any more.
      *
      * @param active in the order of their names
-     * @param remembered names of previous owners that are not active, those that left last first
+     * @param remembered names of previous owners that are not active, starting with the owner that left most recently
      * @param owners an index in {@code active} for each partition, or {@link #NONE}
      * @param previousOwners an index in {@code active} followed by {@code remembered} for each partition, or
      *     {@link #NONE}

@@ -9,7 +9,7 @@ package io.mandate.election.internal.partitions.plan;
  * @param draining whether it gives all partitions away and takes none
  */
 public record PlanMember(String name, int weight, int capacity, String zone, boolean draining) {
-    /** Fine enough for any difference between machines. */
+    /** The largest weight. The range is fine enough for any difference between machines. */
     public static final int WEIGHT_MAX = 1_000;
 
     public PlanMember {

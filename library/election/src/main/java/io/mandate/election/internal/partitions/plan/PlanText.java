@@ -51,12 +51,15 @@ final class PlanText {
     private static final String NO_MEMBER = "..";
     private static final String DIGITS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
-    /** The longest plan, with names of 100 bytes, is shorter. A text that expands to more is refused. */
+    /**
+     * The limit of an expanded text; a longer text is refused. The longest valid plan, with names of 100 bytes, is
+     * shorter.
+     */
     private static final int PLAIN_BYTES_MAX = 1 << 19;
 
     private static final Pattern HEAD = Pattern.compile(PLAIN + "\n" + PARTITIONS + "(\\d{1,5})\n");
 
-    /** Enough for the head. */
+    /** The number of bytes to expand in order to match {@code HEAD}. */
     private static final int HEAD_BYTES = 40;
 
     private PlanText() {}
@@ -189,7 +192,7 @@ final class PlanText {
         }
         if (names.size() < active.size() + remembered.size() || names.contains("")) {
             throw new IllegalArgumentException(
-                    "the plan remembers a member twice, or an active one, or one without a name");
+                    "the plan remembers a member twice, or remembers an active member or a member without a name");
         }
     }
 

@@ -65,7 +65,7 @@ public final class Planner {
     private final int[] owners;
     private final Quotas shares;
 
-    /** For each active member, the previous owner of one of its partitions, or none. */
+    /** For each active member, the previous owner of one of the member's partitions, or {@code NONE}. */
     private final int[] donor;
 
     /** Returns the plan that follows this one, for these members. */
@@ -81,7 +81,7 @@ public final class Planner {
         return new Planner(before, members, true).plan();
     }
 
-    /** Returns whether a plan is the one for these members, so that the {@link #next} plan would be equal. */
+    /** Returns whether a plan is up to date for these members, so that the {@link #next} plan would be equal. */
     public static boolean fits(Plan plan, Members members) {
         return next(plan, members).equals(plan);
     }
@@ -112,7 +112,10 @@ public final class Planner {
         return none;
     }
 
-    /** Called in the order of the partitions: if the capacity is not enough, the lower ones are pinned. */
+    /**
+     * Pins a partition to a member that has capacity. Calls come in the order of the partitions, so if the capacity is
+     * not enough, the partitions with lower numbers are pinned.
+     */
     private void pin(int partition, int member) {
         if (member == NONE || partition < 0 || partition >= owners.length) {
             return;
@@ -224,8 +227,8 @@ public final class Planner {
     }
 
     /**
-     * The previous owner of a partition. If that has no capacity because it owns partitions of another previous owner,
-     * that one; and so on.
+     * Returns the member that should get a partition back, which is normally its previous owner. If that member has no
+     * capacity because it owns partitions of another previous owner, that other previous owner is tried, and so on.
      */
     private int previousOwnerOrDonor(int partition, Capacity capacity) {
         int to = last.previousOwner(partition);

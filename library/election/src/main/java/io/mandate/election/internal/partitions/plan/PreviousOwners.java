@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  *
  * <p>When the owner of a partition leaves, it becomes the partition's previous owner; but an earlier previous owner
  * that is active stays, and mostly gets the partition. So a member that returned, and lacks a partition because shares
- * are rounded, keeps its claim; and partitions of the remaining members do not stay reserved for one that never
+ * are rounded, keeps its claim; and partitions of the remaining members do not stay reserved for a member that never
  * returns. A previous owner is forgotten when it owns the partition again, when the partition moves for balance or a
  * pin, and when more than {@value #REMEMBERED_MAX} previous owners are absent: then those that left first are
  * forgotten.
@@ -73,8 +73,8 @@ final class PreviousOwners {
     /**
      * Chooses the names to remember.
      *
-     * @param remembered receives them
-     * @return for each name of the last plan its index in the next one, or none
+     * @param remembered receives the chosen names
+     * @return for each name of the last plan its index in the next plan, or {@code NONE}
      */
     private int[] remember(List<String> remembered) {
         boolean[] needed = new boolean[last.names()];

@@ -13,7 +13,7 @@ import java.util.Map;
 final class PreviousPlan {
     private final Plan plan;
 
-    /** The active member of each name in the plan, or none. */
+    /** For each name in the plan, the member's index among the active members, or {@code NONE}. */
     private final int[] nowAt;
 
     PreviousPlan(Plan plan, List<PlanMember> active) {
@@ -47,21 +47,27 @@ final class PreviousPlan {
         return nowAt(plan.previousOwnerAt(partition));
     }
 
-    /** The zone of a partition's owner if that left: what made it fail may make others in its zone fail. */
+    /**
+     * Returns the zone of a partition's owner if the owner has left, and otherwise the empty string. What made the
+     * owner fail may make other members in its zone fail.
+     */
     String zoneLeft(int partition) {
         return hadOwner(partition) && owner(partition) == NONE
                 ? plan.memberAt(plan.ownerAt(partition)).zone()
                 : "";
     }
 
-    /** The name of a partition's previous owner if it stays with its owner, as an index; or none. */
+    /**
+     * Returns the name index of a partition's previous owner for the case that the partition stays with its owner, or
+     * {@code NONE}.
+     */
     int previousOwnerIfKept(int partition) {
         return plan.previousOwnerAt(partition);
     }
 
     /**
-     * The name of a partition's previous owner if its owner left, as an index; or none. It is the owner that left,
-     * unless there is an earlier one that is active.
+     * Returns the name index of a partition's previous owner for the case that its owner has left, or {@code NONE}. The
+     * result is the owner that left, unless an earlier previous owner is active.
      */
     int previousOwnerIfReleased(int partition) {
         return previousOwner(partition) == NONE && hadOwner(partition)
@@ -69,7 +75,10 @@ final class PreviousPlan {
                 : plan.previousOwnerAt(partition);
     }
 
-    /** The number of names: of the active members, followed by those remembered, those that left last first. */
+    /**
+     * Returns the number of names in the plan. The active members come first, and then the remembered names, starting
+     * with the member that left most recently.
+     */
     int names() {
         return nowAt.length;
     }
@@ -78,7 +87,7 @@ final class PreviousPlan {
         return plan.nameAt(name);
     }
 
-    /** The active member of a name, or none. */
+    /** Translates a name's index in the plan to the member's index among the active members, or to {@code NONE}. */
     int nowAt(int name) {
         return name == NONE ? NONE : nowAt[name];
     }

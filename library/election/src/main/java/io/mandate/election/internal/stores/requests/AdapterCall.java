@@ -83,7 +83,7 @@ public final class AdapterCall {
     }
 
     private static String describe(@Nullable Object value) {
-        return value == null ? "null" : "something that is no answer to what was asked, or has null in it";
+        return value == null ? "null" : "a result that does not match the request, or contains null";
     }
 
     static IllegalStateException fault(Object adapter, String method, String what, @Nullable Throwable cause) {

@@ -21,7 +21,10 @@ final class Batch<Q, A> {
     /** Longest batch, by its keys and values: half of etcd's default limit for a request. */
     private static final int BYTES_MAX = 768 << 10;
 
-    /** A request, and its answer. It can be cancelled until it is in a batch: then it was never sent. */
+    /**
+     * A request and the future of its answer. Cancelling succeeds only until the request joins a batch, so a cancelled
+     * request was never sent.
+     */
     static final class Item<Q, A> extends CompletableFuture<A> {
         final RequestKind<Q, A> kind;
         final Moment asked;

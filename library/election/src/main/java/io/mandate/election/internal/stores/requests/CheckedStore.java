@@ -221,7 +221,7 @@ public final class CheckedStore implements LeaseStore {
         try {
             return adapter.isClosed();
         } catch (RuntimeException | Error failed) {
-            // Then its requests fail too.
+            // Count the store as open. If the adapter fails here, its requests fail too.
             return false;
         }
     }

@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * event loop, where the answers are delivered too.
  */
 final class Lane {
-    /** The limit of batches in flight. A higher one would only make the batches smaller. */
+    /** The limit of batches in flight. A higher limit would only make the batches smaller. */
     private static final int BATCHES_MAX = 16;
 
-    /** Most waiting requests: a store that does not answer fails them within seconds. */
+    /** The limit of queued requests. If the store does not answer, the queued requests fail within seconds. */
     private static final int WAITING_MAX = 200_000;
 
-    /** A lane yields to more urgent ones for so long at most, and then sends once. */
+    /** The longest time for which a lane yields to more urgent lanes. The lane then sends once. */
     private static final long YIELD_NANOS_MAX = 1_000_000_000;
 
     /** A batch times out after this many times the last latency, so that a slow store is not taken for a dead one. */
@@ -230,7 +230,7 @@ final class Lane {
             }
         }
 
-        /** False if it has timed out before. */
+        /** Marks the batch as no longer in flight. Returns false if it has timed out before. */
         private boolean end() {
             if (over) {
                 return false;

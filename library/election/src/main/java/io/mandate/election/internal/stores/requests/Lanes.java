@@ -27,7 +27,10 @@ public final class Lanes {
     private static final int WINDOW_INITIAL = 16;
     private static final int WINDOW_MAX = 16 * LeaseStore.BATCH_MAX;
 
-    /** Well below the timeouts of adapters, of which the shortest default is a second. */
+    /**
+     * The longest time that requests should queue at the store. It is well below the timeouts of adapters, whose
+     * shortest default is a second.
+     */
     private static final long QUEUE_NANOS_MAX = 400_000_000;
 
     /** Low-priority lanes get an eighth of the campaigns' queueing allowance. */
@@ -53,13 +56,14 @@ public final class Lanes {
         this.store = CheckedStore.of(adapter);
         this.ttlNanos = ttlMillis * 1_000_000;
         long queueNanos = Math.min(QUEUE_NANOS_MAX, ttlNanos / 8);
-        // An adapter may take a third of the TTL, and emulated leases ask theirs up to three times in a row.
+        // An adapter may take a third of the TTL for a request, and emulated leases send up to three requests in a row
+        // to their adapter.
         boolean emulated = store.guarantees().expiry() == StoreGuarantees.Expiry.OBSERVER;
         long timeoutNanos = Math.max(TIMEOUT_NANOS_MIN, Math.min(TIMEOUT_NANOS_LOW, ttlNanos));
         timeoutNanos = Math.max(timeoutNanos, Math.min(Lane.TIMEOUT_NANOS_MAX, emulated ? ttlNanos : ttlNanos / 3));
         Latency latency = new Latency();
         Limits first = new Limits(WINDOW_INITIAL, WINDOW_INITIAL, WINDOW_MAX, queueNanos, ttlNanos / 3);
-        // Polls come all the time, so what their window has learnt is never old.
+        // Polls come all the time, so their window's size is never outdated, and may stay large after an idle time.
         Limits second = yielding(LeaseStore.BATCH_MAX, first);
         Limits third = yielding(WINDOW_INITIAL, first);
         this.urgent = new Lane(store, loop, new SendWindow(first, latency), timeoutNanos, random, null);

@@ -13,10 +13,10 @@ import java.util.function.Supplier;
  * closed. Thread-safe.
  */
 public final class PendingAnswers {
-    /** Most requests under way at a time: beyond it the store answers more slowly than it is asked. */
+    /** The limit of requests in flight. It is reached only if the store answers more slowly than it is asked. */
     private static final int REQUESTS_MAX = 10_000;
 
-    /** Compared by identity. */
+    /** A pending answer. Instances are compared by identity. */
     private static final class Owed<A> {
         final CompletableFuture<A> answer = new CompletableFuture<>();
     }
@@ -37,7 +37,10 @@ public final class PendingAnswers {
         return trackWithoutLimit(request);
     }
 
-    /** For the requests that keep a lease alive: they are few, and no others may crowd them out. */
+    /**
+     * Tracks a request that keeps a lease alive. The limit does not apply, because such requests are few and other
+     * requests must not crowd them out.
+     */
     public <A> CompletableFuture<A> trackWithoutLimit(Supplier<CompletionStage<A>> request) {
         Owed<A> mine = new Owed<>();
         owed.add(mine);

@@ -8,11 +8,12 @@ import org.jspecify.annotations.Nullable;
  * where they cost the store nothing, do not time out, and stand in the way of no renewal. Confined to a loop.
  *
  * <p>The window follows the latency, as delay-based congestion control does. If n requests were under way and the last
- * of them took d, then n × target / d would have taken the target. The window becomes that number plus one, and the one
- * makes the shares of several processes equal over time. It begins small after each idle time, and doubles at most with
- * each round trip, because after an outage all processes begin at once.
+ * of them took d, then n × target / d would have taken the target. The window becomes that number plus one, and adding
+ * one makes the shares of several processes equal over time. It begins small after each idle time, and doubles at most
+ * with each round trip, because after an outage all processes begin at once.
  *
- * <p>A window with a shorter target yields to one with a longer target, also to that of another process.
+ * <p>A window with a shorter target yields to a window with a longer target, even if that window belongs to another
+ * process.
  */
 public final class SendWindow {
     /** After this many consecutive failures, the store counts as unavailable. */
@@ -32,7 +33,7 @@ public final class SendWindow {
     /**
      * Requests that are answered together.
      *
-     * @param underWay how many were under way with them
+     * @param underWay how many requests were in flight, including these, when they were sent
      */
     public record Sent(int requests, int underWay, Moment at) {}
 
@@ -58,7 +59,7 @@ public final class SendWindow {
             size = Math.min(size, limits.idleMax);
         }
         if (underWay > 0 && silentSince != null && now.nanosSince(silentSince) > limits.targetNanosMax) {
-            // The store has stalled. What is sent now would stand in the way of renewals when it goes on.
+            // The store has stalled. Requests that are sent now would delay renewals when the store resumes.
             size = Math.min(size, Math.max(1, limits.initial / 4));
         }
         return Math.max(0, size - underWay);
@@ -78,7 +79,8 @@ public final class SendWindow {
         long targetNanos = Math.min(limits.targetNanosMax, 2 * latency.leastNanos(nanos, now) + limits.queueNanos);
         double fitting = (double) sent.underWay * targetNanos / nanos + 1;
         int grown = Math.max(limits.idleMax, Math.min(size + sent.requests, 2 * Math.max(underWay, sent.underWay)));
-        // One late answer halves what is in use at most: a single request can be late for reasons of its own.
+        // One late answer shrinks the window at most to half of the part in use, because a single request can be late
+        // for reasons of its own.
         int used = Math.min(size, Math.max(underWay, sent.underWay));
         size = (int) Math.min(Math.min(limits.max, grown), Math.max(fitting, used / 2.0));
         underWay -= sent.requests;

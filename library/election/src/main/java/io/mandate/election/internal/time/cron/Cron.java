@@ -58,7 +58,10 @@ public record Cron(CronFields fields, ZoneId zone) implements UnaryOperator<Inst
         }
     }
 
-    /** A time of day that the clocks show twice has had its slot the first time. */
+    /**
+     * Skips the second occurrence of times that the clocks show twice, because a job at a time of day has had its slot
+     * at the first occurrence.
+     */
     private LocalDateTime afterRepeatedTimes(LocalDateTime from, ZoneOffset offset) {
         ZoneOffsetTransition around =
                 fields.isInterval() ? null : zone.getRules().getTransition(from);

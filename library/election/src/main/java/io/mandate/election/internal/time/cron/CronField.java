@@ -38,7 +38,7 @@ record CronField(String what, int min, int max, List<String> names) {
             if (stepped.length > 2) {
                 throw refused(part);
             }
-            // Spring takes a step beyond the range for "only the first".
+            // Spring accepts a step that is larger than the range, which then matches only the first value.
             int step = stepped.length == 2 ? digits(stepped[1], 1, crontab ? max : Integer.MAX_VALUE) : 1;
             int[] range = range(stepped[0], stepped.length == 2, crontab);
             for (int value = range[0]; value <= range[1]; value += step) {

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * {@link io.mandate.election.Schedule#cron}. Immutable.
  */
 final class CronFields {
-    /** Lists of all seconds, minutes, hours and days together are shorter. */
+    /**
+     * The longest accepted expression. Even an expression that lists all seconds, minutes, hours and days is shorter.
+     */
     private static final int EXPRESSION_CHARS_MAX = 1_000;
 
     private static final Map<String, String> MACROS = Map.of(
@@ -81,7 +83,7 @@ final class CronFields {
         return interval;
     }
 
-    /** The first matching time that is not before {@code from}, on a day before that of the horizon. */
+    /** Returns the first matching time that is not before {@code from}, on a day before the day of {@code horizon}. */
     Optional<LocalDateTime> firstFrom(LocalDateTime from, LocalDateTime horizon) {
         LocalTime earliest = from.toLocalTime();
         for (LocalDate day = from.toLocalDate(); day.isBefore(horizon.toLocalDate()); day = day.plusDays(1)) {
