@@ -24,7 +24,8 @@ final class Structure {
     private static final String ELECTION_TYPES = "election.types";
 
     private static final String DRIVERS =
-            "io\\.mandate\\.election\\.internal\\.(jobs\\.driver|moves|elections\\.(lock|candidate|loop))";
+            "io\\.mandate\\.(election\\.internal\\.(jobs\\.driver|moves|elections\\.(lock|candidate|loop))"
+                    + "|spring\\.boot\\.internal\\.(annotations|calls|jobs))";
 
     private final Dependencies modules = new Dependencies();
     private final SortedMap<String, Dependencies> packagesByModule = new TreeMap<>();
@@ -98,13 +99,15 @@ final class Structure {
     }
 
     /**
-     * The package, but for the API of elections. That is one package, so that users import one, and has two parts: the
-     * types that the library below it takes and returns, and the classes that create what is below.
+     * The package, except for the APIs of elections and of the starter. Each is one package, so that users import one,
+     * and has two parts: the types that the library below it takes and returns, and the classes that create what is
+     * below.
      */
     private static String part(JavaClass type) {
         String name = packageName(type);
         return switch (name) {
             case "election" -> createsWhatIsBelow(type) ? name : ELECTION_TYPES;
+            case "spring.boot" -> createsWhatIsBelow(type) ? name : "spring.boot.types";
             case "election.internal.elections.runtime" -> "election";
             case "election.internal.stores.emulation" -> "election.store.records";
             case "election.internal" -> ELECTION_TYPES;

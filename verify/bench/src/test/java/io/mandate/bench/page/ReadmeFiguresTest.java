@@ -9,12 +9,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The two tables under "Figures" in the README repeat medians of the performance page. */
+/** The tables of figures in the README repeat medians of the performance page. */
 class ReadmeFiguresTest {
     private static final Path ROOT = Path.of("../..");
 
@@ -25,6 +26,21 @@ class ReadmeFiguresTest {
         assertThat(rowsUnder("Figures", Files.readString(ROOT.resolve("README.md"))))
                 .withFailMessage("The tables under \"Figures\" in README.md must be:%n%n%s", expected)
                 .isEqualTo(expected.lines().filter(line -> !line.isEmpty()).toList());
+    }
+
+    @Test
+    void theComparisonOfLibrariesHasTheFiguresOfThePage() throws IOException {
+        List<String> page = rowsUnder(
+                "Jobs beside db-scheduler and ShedLock", Files.readString(ROOT.resolve("docs/performance.md")));
+        List<String> readme = rowsUnder("Beside other libraries", Files.readString(ROOT.resolve("README.md")));
+
+        Map.of(
+                        "ms from a kill until a commit, tuned to 500 ms", "kill in a run: ms until a commit",
+                        "idle leader, at the defaults: ms of CPU time a second", "idle leader: ms of CPU time a second",
+                        "idle instances, at the defaults: statements a second", "idle instances: statements a second")
+                .forEach((label, measured) -> assertThat(cells(readme, label).subList(1, 4))
+                        .as(label)
+                        .isEqualTo(cells(page, measured + " | 10 | 3").subList(3, 6)));
     }
 
     @Test

@@ -188,8 +188,9 @@ public final class Mover {
                     if (failure == null && drained) {
                         if (drain.hasSearched()) {
                             LOG.info(
-                                    "move-complete move={} consequence=\"it no longer needs the former store\"",
-                                    LogText.word(move.name()));
+                                    "move-complete move={} names={} consequence=\"the former store is not needed\"",
+                                    LogText.word(move.name()),
+                                    LogText.word(move.elections()));
                         }
                         end(null);
                         return;
@@ -209,7 +210,8 @@ public final class Mover {
             log.accept("move-awaits-holders move={} held={} remedy=\"{}\"", new Object[] {
                 LogText.word(move.name()),
                 LogText.word(drain.describe()),
-                "keep the former store and the move's settings until a process logs move-complete"
+                "keep the former store and the move's settings until a process logs move-complete for these names,"
+                        + " and the old instances have stopped"
             });
             move.target().workers().execute(() -> result.complete(madeNow));
         }

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.locks.Lock;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -299,14 +298,15 @@ class MoveTest {
     }
 
     @Test
-    void theFirstDeploymentWarnsOfMoreNamesInCodeThanAMoveTakesAlong(CapturedOutput log) {
-        Elections elections =
-                start("old", "mandate.move.to.jdbc.table=elections").getBean(Elections.class);
+    void theFirstDeploymentWarnsOfANameInCodeThatIsNotListed(CapturedOutput log) {
+        Elections elections = start("old", "mandate.move.to.jdbc.table=elections mandate.move.also=order")
+                .getBean(Elections.class);
 
-        IntStream.range(0, 16).forEach(id -> elections.named("order/" + id));
+        elections.named("order/1");
+        elections.named("parcel/1");
         assertThat(log.toString()).doesNotContain("move-omits-name");
-        elections.named("order/16");
-        assertThat(log.toString()).contains("add order to mandate.move.also");
+        elections.named("rare");
+        assertThat(log.toString()).contains("add rare to mandate.move.also");
     }
 
     @Test

@@ -82,7 +82,7 @@ final class MoveAtStart implements SmartLifecycle, AutoCloseable {
     private void takeAlong(String name) {
         if (inCode.add(name)) {
             try {
-                if (!starting && properties.from() != null) {
+                if (!starting) {
                     makeMove();
                 }
             } catch (RuntimeException failed) {

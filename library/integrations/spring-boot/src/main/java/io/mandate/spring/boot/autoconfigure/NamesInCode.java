@@ -73,19 +73,22 @@ final class NamesInCode {
     /** Adds a name to the move, and returns true, unless it has moved already or cannot be moved. */
     boolean add(String name) {
         StoredElections.requireName(name);
-        String move = properties.from() == null ? null : properties.name();
-        List<String> moved = move == null
-                ? List.of()
-                : StoredElections.namesMovedBy(target.get(), move)
-                        .toCompletableFuture()
-                        .join();
+        StoreProperties from = properties.from();
+        String move = properties.name();
+        if (from == null || move == null) {
+            omit(name, "the next deployment moves a name from code only if it happens to use that name");
+            return false;
+        }
+        List<String> moved = StoredElections.namesMovedBy(target.get(), move)
+                .toCompletableFuture()
+                .join();
         settled.addAll(moved);
         if (isSettled(name)) {
             return false;
         }
-        Optional<String> obstacle = move != null && !moved.isEmpty() && !hasCarriedLocks(move)
+        Optional<String> obstacle = !moved.isEmpty() && !hasCarriedLocks(move)
                 ? Optional.of("release 0.0.4 has made the move")
-                : excess(moved).or(() -> failureOfFormerStore(name));
+                : excess(moved).or(() -> failureOf(from, name));
         obstacle.ifPresentOrElse(cause -> omit(name, cause), () -> names.add(name));
         return obstacle.isEmpty();
     }
@@ -120,11 +123,7 @@ final class NamesInCode {
                 : Optional.of("at most " + MOVED_MAX + " names from code are moved one by one");
     }
 
-    private Optional<String> failureOfFormerStore(String name) {
-        StoreProperties from = properties.from();
-        if (from == null) {
-            return Optional.empty();
-        }
+    private Optional<String> failureOf(StoreProperties from, String name) {
         try (LeaseStore store = stores.apply(from)) {
             StoredElections.leader(store, name).toCompletableFuture().join();
             return Optional.empty();
@@ -137,7 +136,7 @@ final class NamesInCode {
         omitted.add(firstPart(name));
         LOG.warn(
                 "move-omits-name name={} cause=\"{}\" remedy=\"if old instances use it, it can have a holder in each"
-                        + " store: add {} to mandate.move.also\"",
+                        + " store, and guards can refuse it: add {} to mandate.move.also\"",
                 LogText.word(name),
                 LogText.escaped(cause),
                 LogText.escaped(firstPart(name)));

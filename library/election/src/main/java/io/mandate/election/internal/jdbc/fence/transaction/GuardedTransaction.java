@@ -259,6 +259,10 @@ public final class GuardedTransaction {
         if (state instanceof Fenced fenced) {
             return fenced;
         }
+        if (state instanceof Doomed) {
+            throw new IllegalStateException("the transaction on " + resource.name()
+                    + " has failed: roll it back, and call enter(…) in the next one");
+        }
         throw new IllegalStateException("the transaction on " + resource.name()
                 + (state instanceof Open
                         ? " has no fence: call enter(…) first"
