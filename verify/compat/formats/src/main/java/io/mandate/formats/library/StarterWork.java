@@ -14,7 +14,7 @@ public final class StarterWork {
     /** Releases up to 0.0.5 have the class in the starter's root package. */
     public static final String CLASS = StarterWork.class.getResource("/io/mandate/spring/boot/LeaderWork.class") == null
             ? "io.mandate.spring.boot.internal.annotations.LeaderWork"
-            : "io.mandate.spring.boot.internal.annotations.LeaderWork";
+            : "io.mandate.spring.boot.LeaderWork";
 
     private final Object work;
 

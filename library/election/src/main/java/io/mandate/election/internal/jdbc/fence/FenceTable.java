@@ -73,7 +73,11 @@ public record FenceTable(Connection connection, Dialect dialect, String name, St
                 : sameTerm.plus(" AND (token < ? OR version = ?)", claim.term().token(), found.version());
     }
 
-    /** @param locking the end of the query, such as {@code " FOR UPDATE"} */
+    /**
+     * Reads the resource's row; null if there is none.
+     *
+     * @param locking the end of the query, such as {@code " FOR UPDATE"}
+     */
     @Nullable
     public FenceRow read(String locking) throws SQLException {
         List<FenceRow> rows = Sql.of("SELECT " + FenceRow.COLUMNS + " FROM " + name)

@@ -31,7 +31,11 @@ public final class GuardSchema {
         return name;
     }
 
-    /** @throws SQLException if there is no such schema */
+    /**
+     * Returns the name by which statements reach one of the guard's tables.
+     *
+     * @throws SQLException if there is no such schema
+     */
     public String table(Connection connection, String table) throws SQLException {
         String known = prefix;
         if (known == null && name != null) {

@@ -16,7 +16,7 @@ public record PostgresSnapshot(String server, long next, List<Long> running) {
     public static final String COLUMNS =
             "extract(epoch FROM pg_postmaster_start_time())::text, txid_current_snapshot()::text";
 
-    /** @param text as in {@code 10:20:10,14,15} */
+    /** Parses a server's snapshot from a text such as {@code 10:20:10,14,15}. */
     public static PostgresSnapshot of(String server, String text) {
         List<Long> numbers = Stream.of(text.split("[:,]")).map(Long::valueOf).toList();
         return new PostgresSnapshot(server, numbers.get(1), numbers.subList(2, numbers.size()));
