@@ -156,7 +156,8 @@ final class MarkedSession {
             fence.retire(other, mark);
         } catch (SQLException | RuntimeException failure) {
             LOG.warn(
-                    "task-stays-guarded election={} cause=\"{}\"",
+                    "task-stays-guarded election={} cause=\"{}\" consequence=\"the lock's next holder may end this"
+                            + " task's session\" remedy=\"leave a spare connection in the pool\"",
                     LogText.word(term.election()),
                     LogText.escaped(SqlFailures.summary(failure)));
         }

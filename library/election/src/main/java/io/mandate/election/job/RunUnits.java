@@ -62,7 +62,8 @@ record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTr
             work.run(connection.unwrap(RunConnection.class), connection);
             return;
         }
-        // Hibernate may have got the connection from a tenant's unwatched pool, so its commit cannot be intercepted.
+        // Hibernate may have taken the connection from a tenant's pool that has no proxy. The real commit cannot be
+        // intercepted then, so the fence is confirmed here, just before the framework commits.
         RunConnection unseen = new RunConnection(
                 Objects.requireNonNull(RunThread.current()), fence.database.dataSource.unwatched(), connection);
         try {

@@ -140,8 +140,8 @@ public final class Mover {
                     "move-from-unused-store move={} store=\"{}\" remedy=\"{}\"",
                     LogText.word(move.name()),
                     LogText.escaped(move.sourceStore().guarantees().store()),
-                    "if the old instances use another store, each lock can have two holders now:"
-                            + " name that store in a move of another name");
+                    "none in a new environment. If the old instances use another store, each lock can have two holders"
+                            + " now: make a move with a new name, and with that store as its source");
         }
         names.forEach(name -> LOG.info(
                 "election-moved election={} move={} from={} tokens-above={}",

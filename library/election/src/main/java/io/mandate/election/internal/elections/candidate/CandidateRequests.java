@@ -107,7 +107,8 @@ final class CandidateRequests {
         boolean full = entries.size() >= LeaseStore.LIST_MAX;
         if (full && !crowded) {
             LOG.warn(
-                    "election-crowded election={} candidate={} keys={} remedy=\"a name that fewer keys begin with\"",
+                    "election-crowded election={} candidate={} keys={}"
+                            + " cause=\"too many keys begin with the election's name\" remedy=\"choose another name\"",
                     LogText.word(options.name()),
                     LogText.word(options.candidate()),
                     entries.size());

@@ -34,7 +34,7 @@ public record ElectionOptions(
         }
         if (weight < 0 || weight > CandidacyOptions.WEIGHT_MAX) {
             throw new IllegalArgumentException("a weight of " + weight + " is not between 0 and "
-                    + CandidacyOptions.WEIGHT_MAX + ": count the kinds of work that this candidate has");
+                    + CandidacyOptions.WEIGHT_MAX + ": set it to the number of kinds of work that this candidate can run");
         }
         if (essentialWeight.orElse(0) < 0 || essentialWeight.orElse(0) > weight) {
             throw new IllegalArgumentException("an essential weight of " + essentialWeight.orElse(0)

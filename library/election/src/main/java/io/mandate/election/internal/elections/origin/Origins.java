@@ -90,9 +90,9 @@ public record Origins(int counter, long since, List<MoveRecord> moves, List<Tran
     }
 
     /**
-     * Returns these origins with the counter that the entry holds. The counter's first token is at most the entry's own
-     * creation version: some stores count versions for each directory, and that version is then below the tokens of all
-     * elections.
+     * Returns these origins with the counter that the entry holds. The counter's first token is capped at the entry's
+     * creation version. In a store that counts versions for each directory, the stored value comes from one election,
+     * and could exceed another election's tokens.
      */
     Origins withCounter(Entry entry) {
         String[] fields = entry.value().split("\t", -1);

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <pre>
  * 62      set; otherwise only releases up to 0.0.3 have written
  * 48..61  the writer's counter
- * 45..47  0: room for the carry of those releases
+ * 45..47  0; they take the overflow when such a release increments the version
  * 20..44  the writer's term
  * 19      isMarked
  *  4..18  stamp
@@ -62,7 +62,7 @@ public record FenceVersion(long writer, boolean isMarked, long stamp, long depth
         return STAMPS.get() - issued >= MARKED / DEPTHS - 1;
     }
 
-    /** Reads the column. The writer is {@link Fence#WRITER_UNKNOWN} if an early release has visibly written since. */
+    /** Reads the column. The writer is {@link Fence#WRITER_UNKNOWN} if the bits show that 0.0.3 or earlier wrote last. */
     public static FenceVersion of(long bits) {
         long writer = ((bits - HAS_WRITER) >> COUNTER_SHIFT) * TERMS + bits / LOW % TERMS;
         FenceVersion read = new FenceVersion(writer, bits % LOW >= MARKED, bits % MARKED / DEPTHS, bits % DEPTHS);
