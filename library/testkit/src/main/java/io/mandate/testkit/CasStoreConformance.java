@@ -168,7 +168,7 @@ public abstract class CasStoreConformance implements ConformanceSuite {
         }
     }
 
-    /** {@link CasStore#existing} is optional. */
+    /** Checks that {@link CasStore#existing} lists the record, if the store implements that optional method. */
     private void assertListedIfTheStoreLists(String name) {
         boolean isUnsupported = get(store.existing("unused/")
                 .handle((names, failure) ->
@@ -307,8 +307,9 @@ public abstract class CasStoreConformance implements ConformanceSuite {
     }
 
     /**
-     * A driver that repeats a write by itself is refused by its own first one. Here nobody else writes, so every
-     * refusal is wrong: a candidate would believe that it has no key, and leave one behind.
+     * Checks that a lost response is reported as a failure. If a driver retries the write by itself, the retry is
+     * refused because the first attempt took effect. Nobody else writes here, so every refusal is wrong: a candidate
+     * would believe that it has no key, and leave one behind.
      */
     @Test
     void aLostAnswerIsAFailureAndNeverARefusal() throws Exception {
@@ -338,8 +339,8 @@ public abstract class CasStoreConformance implements ConformanceSuite {
     }
 
     /**
-     * A connection to a host that has lost its power, or through a firewall that has forgotten it, ends without a
-     * reset. Requests may fail meanwhile, but an adapter must find its way to a new connection.
+     * Checks that the adapter replaces connections that have died without a reset, as when a host loses power or a
+     * firewall forgets them. Requests may fail meanwhile.
      */
     @Test
     void connectionsThatHaveGoneSilentAreReplaced() throws Exception {
@@ -349,7 +350,7 @@ public abstract class CasStoreConformance implements ConformanceSuite {
         try (LossyProxy proxy = new LossyProxy(Objects.requireNonNull(server), 0);
                 CasStore relayed = connect(proxy.address(), SHORT_TIMEOUT)) {
             Eventually.eventually("a first answer", patience(), () -> answers(relayed, name, 1), all -> all);
-            // Requests at the same time fill a pool, each of whose connections could cost a timeout.
+            // Fill the adapter's pool by concurrent requests. Each silenced connection could then cost a timeout.
             answers(relayed, name, BURST);
 
             proxy.silenceConnections();
@@ -367,7 +368,10 @@ public abstract class CasStoreConformance implements ConformanceSuite {
         return answered.stream().filter(this::get).count() == reads;
     }
 
-    /** An earlier write without an answer may still be under way: from now on its version is old, and it is refused. */
+    /**
+     * Writes the record until a write succeeds, and returns the new version. An earlier unanswered write that is still
+     * in flight then expects an old version, and is refused.
+     */
     private String overtake(String name, String content) {
         Optional<String> written = Optional.empty();
         while (written.isEmpty()) {
@@ -398,7 +402,10 @@ public abstract class CasStoreConformance implements ConformanceSuite {
         Eventually.eventually(what, patience(), calls::get, count -> count > moreThan);
     }
 
-    /** Callers on a loop do not expect an exception between two requests. */
+    /**
+     * A failure must be reported through the returned stage, because callers on an event loop do not expect a request
+     * method to throw.
+     */
     @Test
     void requestsAfterClosingFailTheStage() {
         String name = freshName();

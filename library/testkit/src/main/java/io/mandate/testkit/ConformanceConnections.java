@@ -24,7 +24,10 @@ import org.junit.jupiter.api.BeforeEach;
  * key prefix, and removes the test's keys and leases afterwards.
  */
 abstract class ConformanceConnections {
-    /** Shorter leases could expire in a pause of a busy machine, and the test would prove nothing. */
+    /**
+     * The shortest TTL that tests use. A shorter lease could expire in a pause of a busy machine, and the test would
+     * prove nothing.
+     */
     private static final long TTL_MILLIS_MIN = 500;
 
     private static final long LONG_TTL_MILLIS = 120_000;
@@ -65,7 +68,7 @@ abstract class ConformanceConnections {
     }
 
     void measureLatency() {
-        // The first request may open connections and create tables.
+        // Do not time the first request, which may open connections and create tables.
         get(store.read(prefix + "k"));
         long startNanos = System.nanoTime();
         get(store.read(prefix + "k"));
@@ -77,7 +80,7 @@ abstract class ConformanceConnections {
         try (LeaseStore last = connect()) {
             leftovers.remove(last, this::get);
         } finally {
-            // JUnit may be set to run all tests on one instance.
+            // Reset the state, because JUnit may be configured to run all tests on one instance.
             leftovers = new Leftovers();
             closeAll();
         }

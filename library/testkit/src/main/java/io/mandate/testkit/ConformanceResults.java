@@ -26,7 +26,7 @@ final class ConformanceResults implements BeforeTestExecutionCallback, TestWatch
     private final List<String> checks = new ArrayList<>();
     private String product = "";
 
-    /** Asks while the server runs: some tests start one for each check. */
+    /** Asks for the product's name before a test, while the server is running. Some suites start a server per test. */
     @Override
     public void beforeTestExecution(ExtensionContext context) throws Exception {
         if (directory != null && product.isEmpty()) {
@@ -61,7 +61,7 @@ final class ConformanceResults implements BeforeTestExecutionCallback, TestWatch
         if (directory != null && !product.isEmpty()) {
             List<String> lines = new ArrayList<>(List.of(product));
             lines.addAll(checks);
-            // Several classes can inherit one nested class, whose name alone is not unique.
+            // Name the file by the unique id, because several classes can inherit the same nested class.
             String file = context.getUniqueId().replaceAll("[^\\w.]+", "-");
             Files.write(Files.createDirectories(Path.of(directory)).resolve(file), lines);
         }

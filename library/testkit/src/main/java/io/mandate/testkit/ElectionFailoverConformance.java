@@ -42,7 +42,7 @@ public abstract class ElectionFailoverConformance extends FailoverConformance {
         final Map<String, Leader> leaders = new ConcurrentHashMap<>();
     }
 
-    /** The first one of its election in a generation. */
+    /** The first leader of an election within a generation. */
     private record Leader(long token, long sinceNanos) {}
 
     private final Set<String> terms = ConcurrentHashMap.newKeySet();
@@ -102,7 +102,7 @@ public abstract class ElectionFailoverConformance extends FailoverConformance {
                 resign();
                 long killNanos = System.nanoTime();
                 killLeader();
-                // Those too that began before the store's leader was dead.
+                // Resign again, to end the terms that began before the store's leader was dead.
                 resign();
                 Map<String, Leader> next = awaitLeaders();
                 List<Long> takeOvers = next.values().stream()
@@ -119,7 +119,7 @@ public abstract class ElectionFailoverConformance extends FailoverConformance {
         } finally {
             CompletableFuture<Void> closed = CompletableFuture.allOf(
                     candidates.stream().map(Election::closeAsync).toArray(CompletableFuture<?>[]::new));
-            // Or each leader would be waited for until its drain timeout.
+            // Let the leaders' work return. Otherwise closing would wait for each leader until its drain timeout.
             generation.end.countDown();
             closed.join();
             stores.forEach(LeaseStore::close);

@@ -80,7 +80,10 @@ public abstract class FailoverConformance implements ConformanceSuite {
         assertThat(creations).as("creations of later keys, in order").isSorted().doesNotHaveDuplicates();
     }
 
-    /** Creates a key as a candidate does: until the store has answered. */
+    /**
+     * Creates a key and returns its creation revision. Like a candidate, it retries until the store answers, and
+     * accepts a key that an earlier attempt has created.
+     */
     private long create(LeaseStore store, String key) throws InterruptedException {
         long startNanos = System.nanoTime();
         while (true) {

@@ -162,7 +162,9 @@ public abstract class GuardConformance<R> {
         return true;
     }
 
-    /** Runs a check of a promise that a guard may disclaim by the named method. */
+    /**
+     * Runs the check of an optional guarantee, or skips it if the named method says that the guard does not give it.
+     */
     private static void unlessDisclaimed(boolean promised, String method, Executable check) {
         Assumptions.assumeTrue(promised, method + "() returns false");
         try {
@@ -203,7 +205,7 @@ public abstract class GuardConformance<R> {
         };
     }
 
-    /** Each method of a guard, by a holder that does not know that its term has ended. */
+    /** Asserts that update, once and fence all refuse a term whose holder does not know that it has ended. */
     void assertRefused(Term holder, Class<? extends RuntimeException> why) throws Exception {
         Guard<R> guard = open();
         Term updating = StoppedTerm.of(holder);
@@ -307,7 +309,10 @@ public abstract class GuardConformance<R> {
         assertThat(entries()).as("the entries after %s", call).isEqualTo(expected);
     }
 
-    /** A restored store issues its tokens again, and another store counts up to any token. */
+    /**
+     * Two terms can have the same token: a restored store issues its tokens again, and another store can reach any
+     * token.
+     */
     @Test
     void anotherTermWithTheSameTokenIsRefused() {
         unlessDisclaimed(keepsWriter(), "keepsWriter", () -> {
@@ -401,7 +406,10 @@ public abstract class GuardConformance<R> {
         assertThat(entries()).containsExactly("one", "four");
     }
 
-    /** The caller acts on the result: an earlier leader must not change what it is based on. */
+    /**
+     * A repeated operation must fence too. The caller acts on its result, so an earlier leader must no longer be able
+     * to change the resource.
+     */
     @Test
     void aRepeatedOperationShutsOutEarlierTerms() throws Exception {
         Term old = nextTerm();

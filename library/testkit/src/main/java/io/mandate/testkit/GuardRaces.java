@@ -22,7 +22,10 @@ final class GuardRaces<R> {
     private static final int WRITERS = 4;
     private static final int ENTRIES_PER_WRITER = 10;
 
-    /** How long a test holds a writer for others to overtake it. If the guard locks, they wait, and nothing is lost. */
+    /**
+     * How long a test holds a writer so that others can overtake it. If the guard uses a lock, the others wait instead,
+     * and no write is lost.
+     */
     private static final long HOLD_MILLIS = 300;
 
     private static final long WAIT_SECONDS_MAX = 30;
@@ -82,7 +85,7 @@ final class GuardRaces<R> {
                 return "";
             });
         } catch (OutcomeUnknownException endedInItsCommit) {
-            // Either order below is true then.
+            // The late write may or may not have committed, and the assertion below accepts both.
         } catch (GuardException | TermEndedException refused) {
             assertThat(suite.entries()).doesNotContain("late");
         }
@@ -106,7 +109,7 @@ final class GuardRaces<R> {
         try {
             overtaking.get(HOLD_MILLIS, TimeUnit.MILLISECONDS);
         } catch (TimeoutException theGuardLocks) {
-            // Then the successor writes after this writer.
+            // The guard makes the successor wait, so the successor writes after this writer.
         }
     }
 
@@ -144,12 +147,15 @@ final class GuardRaces<R> {
         assertThat(suite.entries()).containsExactlyInAnyOrderElementsOf(all);
     }
 
-    /** So that writers overtake each other also where one would be done before the next begins. */
+    /**
+     * Waits briefly for the other writers, so that their writes overlap. Otherwise one could finish before the next
+     * begins.
+     */
     private static void meet(CyclicBarrier others) throws InterruptedException {
         try {
             others.await(HOLD_MILLIS, TimeUnit.MILLISECONDS);
         } catch (TimeoutException | BrokenBarrierException theGuardLocks) {
-            // Then they write one after the other.
+            // The guard makes the other writers wait, so they write one after the other.
         }
     }
 }

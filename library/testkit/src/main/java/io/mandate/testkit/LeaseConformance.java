@@ -22,7 +22,10 @@ abstract class LeaseConformance extends KeyConformance {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
     }
 
-    /** Fails if the store ended the lease too early; aborts the test if it was too slow itself. */
+    /**
+     * Handles a lease that ended unexpectedly. Fails the test if the TTL had not passed yet; otherwise the machine was
+     * too slow, and the test is aborted.
+     */
     static void judgeEnd(long sentNanos, long ttlMillis, String what) {
         long passedMillis = millisSince(sentNanos);
         if (passedMillis < ttlMillis) {

@@ -28,15 +28,21 @@ final class Leftovers {
 
     private static final Set<String> MAKING = Set.of("compareAndSet", "compareAndSetAll", "grant");
 
-    /** Taken from the requests, because a write may take effect although it fails. */
+    /** The keys to delete. They are taken from the requests, because a write that reports a failure may take effect. */
     private final Set<String> keys = ConcurrentHashMap.newKeySet();
 
-    /** One for each request that makes something. A test may end before its answers, or their callbacks, have come. */
+    /**
+     * A future for each request that may create a key or lease. The clean-up waits for them, because a test may end
+     * before the responses arrive or their callbacks run.
+     */
     private final List<CompletableFuture<Optional<LeaseGrant>>> requests = new ArrayList<>();
 
     private boolean isRemoving;
 
-    /** The same store; what is made through it is remembered. It makes nothing once {@link #remove} has begun. */
+    /**
+     * Wraps a store so that the keys and leases created through it are recorded. Once {@link #remove} has begun, the
+     * wrapper refuses to create more.
+     */
     LeaseStore remembering(LeaseStore store) {
         return (LeaseStore) Proxy.newProxyInstance(
                 LeaseStore.class.getClassLoader(), new Class<?>[] {LeaseStore.class}, (proxy, method, arguments) -> {

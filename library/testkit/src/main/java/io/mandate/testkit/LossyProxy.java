@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class LossyProxy implements AutoCloseable {
     private static final int BUFFER_BYTES = 65_536;
 
-    /** Every proxy loses the same answers, so that a failed test can be repeated. */
+    /** The fixed seed that decides which responses are lost, so that a failed test can be repeated. */
     private static final long SEED = 0;
 
     /** One end of a proxied connection. */
@@ -235,7 +235,8 @@ public final class LossyProxy implements AutoCloseable {
         }
         awaitHealing();
         if (!link.silent) {
-            // This ends the other direction too, after it has delivered what a partition has held back.
+            // Close the receiver's socket, which ends the other direction too. Data that a partition held back has been
+            // delivered by now.
             end(to);
         }
     }
@@ -288,7 +289,7 @@ public final class LossyProxy implements AutoCloseable {
             toServer.setTcpNoDelay(true);
             client.setTcpNoDelay(true);
             if (tunnels) {
-                // A client sends nothing after the head of its CONNECT until it is answered, so no byte is swallowed.
+                // Skip the CONNECT headers. Buffering loses no data, because the client waits for the response.
                 BufferedReader head = new BufferedReader(new InputStreamReader(client.getInputStream(), ISO_8859_1));
                 for (String line = head.readLine(); line != null && !line.isEmpty(); ) {
                     line = head.readLine();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * which deletes all its keys at once. Confined to one thread.
  */
 final class MemoryKeyspace {
-    /** The limit of keys and of leases: more in a test are an endless loop. */
+    /** The maximum number of keys and of leases. A test that exceeds it is probably in an endless loop. */
     static final int KEYS_MAX = 1_000_000;
 
     static final int LEASES_MAX = 1_000_000;
@@ -181,7 +181,11 @@ final class MemoryKeyspace {
         }
     }
 
-    /** @param latenessNanos how long after its TTL it ends, unless it is renewed */
+    /**
+     * Grants a lease.
+     *
+     * @param latenessNanos how long after its TTL the lease expires, unless it is renewed
+     */
     LeaseGrant grant(long ttlMillis, long latenessNanos, long nowNanos) {
         expire(nowNanos);
         if (leases.size() >= LEASES_MAX) {

@@ -22,7 +22,9 @@ final class PortBlocks implements AutoCloseable {
     private static final int BLOCK_PORTS = 25;
     private static final int BLOCKS = 200;
 
-    /** After so many blocks, the earliest are used again, and the rest is left to others. */
+    /**
+     * The maximum number of blocks that one JVM reserves. It then reuses its oldest, and leaves the rest to other JVMs.
+     */
     private static final int RESERVED_MAX = 20;
 
     private final Deque<Socket> reserved = new ArrayDeque<>();
@@ -46,7 +48,7 @@ final class PortBlocks implements AutoCloseable {
     }
 
     private static Socket reserve() throws IOException {
-        // At random, so that the clients of a test that has just ended find no new server.
+        // Start at a random block, so that clients left over from a test that has just ended do not reach a new server.
         int begin = ThreadLocalRandom.current().nextInt(BLOCKS);
         for (int block = begin; block < begin + BLOCKS; block++) {
             Socket reservation = new Socket();

@@ -57,12 +57,12 @@ final class RealTimeKeyspace {
         return System.nanoTime() - startNanos;
     }
 
-    /** Runs on the thread. */
+    /** Returns the keyspace. Call this only on the store's thread. */
     MemoryKeyspace keys() {
         return keyspace;
     }
 
-    /** Runs on the thread. */
+    /** Writes a key if it has the expected version. Call this only on the store's thread. */
     CasResult compareAndSet(String key, long expectedVersion, String value, long leaseId) {
         if (expectedVersion == 0 && leaseId != 0) {
             identity.campaigned();
@@ -71,7 +71,7 @@ final class RealTimeKeyspace {
                 key, expectedVersion, Origins.withCounterId(key, value, identity::id), leaseId, nowNanos());
     }
 
-    /** Runs on the thread. */
+    /** Grants a lease, and schedules its expiry. Call this only on the store's thread. */
     LeaseGrant grant(long ttlMillis) {
         LeaseGrant granted = keyspace.grant(ttlMillis, 0, nowNanos());
         scheduleExpiryCheck();

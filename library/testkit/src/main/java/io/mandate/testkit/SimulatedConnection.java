@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * to the store's {@link StoreFaults}. Use it only on the thread that runs the simulation.
  */
 public final class SimulatedConnection implements LeaseStore {
-    /** The limit of requests under way: a client with more never stops sending. */
+    /** The maximum number of requests in flight. A client that exceeds it is probably in an endless loop. */
     static final int REQUESTS_MAX = 10_000;
 
     private final SimulatedStore store;
@@ -251,7 +251,9 @@ public final class SimulatedConnection implements LeaseStore {
         }
     }
 
-    /** The caller gets a failure at once, or a timeout. */
+    /**
+     * Loses a request or its response. Half of the time the caller sees a broken connection; otherwise it times out.
+     */
     private void lose(Request<?> request) {
         if (store.happens(0.5)) {
             store.time().after(store.latencyNanos(), () -> fail(request, "the connection broke"));

@@ -87,7 +87,7 @@ public abstract class StoreConformance extends JobConformance implements Conform
         assertThat(get(store.read(prefix + "k"))).isEmpty();
     }
 
-    /** Two of them would become the same bytes of UTF-8. */
+    /** Unpaired surrogates must be refused, because different ones would be encoded as the same UTF-8 bytes. */
     @Test
     void keysAndValuesWithHalfASurrogatePairAreRefused() {
         String key = prefix + "\ud800";
@@ -201,7 +201,10 @@ public abstract class StoreConformance extends JobConformance implements Conform
         }
     }
 
-    /** Callers on a loop do not expect an exception between two requests. */
+    /**
+     * A failure must be reported through the returned stage, because callers on an event loop do not expect a request
+     * method to throw.
+     */
     @Test
     void failuresFailTheStageAndAreNotThrown() {
         long leaseId = longLease();

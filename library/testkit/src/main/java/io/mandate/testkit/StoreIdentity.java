@@ -16,7 +16,7 @@ final class StoreIdentity {
     private static final int IDS = TermOrigin.TEST_COUNTER_MAX - TermOrigin.COUNTER_MAX;
     private static final AtomicLong MADE = new AtomicLong();
 
-    /** The last store with each id, the latest first. It also guards the ids. */
+    /** The last store to get each id, most recent first. This list is also the lock that guards the id fields. */
     private static final List<StoreIdentity> HOLDERS = new ArrayList<>();
 
     private final long number = MADE.incrementAndGet();

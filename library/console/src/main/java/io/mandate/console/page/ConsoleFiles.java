@@ -20,7 +20,7 @@ public final class ConsoleFiles {
     public static final String POLICY =
             "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-    /** The headers of each answer to the page. */
+    /** The HTTP headers of every response that the console sends. */
     public static final Map<String, String> HEADERS =
             Map.of("Content-Security-Policy", POLICY, "X-Content-Type-Options", "nosniff", "Cache-Control", "no-store");
 
@@ -52,7 +52,7 @@ public final class ConsoleFiles {
 
     private ConsoleFiles() {}
 
-    /** The names of the files by the paths of their URLs. */
+    /** Returns a map from each URL path to the name of the file that is served there. */
     public static Map<String, String> byPath() {
         Map<String, String> names = new HashMap<>(Map.of("/console", INDEX, "/console/", INDEX));
         PARTS.forEach(name -> names.put("/console/" + name, name));

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * read them all. An instance serves one poll.
  */
 final class NamedKeys {
-    /** Returns the keys with any of some prefixes, by one request. */
+    /** Lists, in one request, the keys that have any of the given prefixes. */
     interface Lists {
         List<Entry> of(List<String> prefixes);
     }
@@ -57,7 +57,10 @@ final class NamedKeys {
         readMoves();
     }
 
-    /** A store refuses a request as a whole, so after a refusal each name is tried alone. */
+    /**
+     * Reads the keys under each name's own prefixes. A store denies a request as a whole, so after a denial this checks
+     * the permissions name by name, and reads what is allowed.
+     */
     private List<Entry> readFirst(List<String> names) {
         try {
             return list(names.stream().flatMap(name -> KeyLayout.prefixesOf(name).stream()));
@@ -96,7 +99,10 @@ final class NamedKeys {
         }
     }
 
-    /** Judges by the text of the gRPC status among the causes, because this module does not have gRPC. */
+    /**
+     * Returns whether the store denied permission. It looks for the gRPC status in the causes' messages, because this
+     * module does not depend on gRPC.
+     */
     private static boolean isDenial(StoreException failure) {
         return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
                 .limit(CAUSES_MAX)
@@ -114,8 +120,8 @@ final class NamedKeys {
     }
 
     /**
-     * Reads the records of moves. Elections work without that permission, so a denial is reported only if one was
-     * moved.
+     * Reads the records of moves. Elections work without permission to read them, so a denial is reported only if an
+     * election was moved.
      */
     private void readMoves() {
         try {

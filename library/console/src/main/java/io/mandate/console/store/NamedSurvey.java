@@ -20,7 +20,7 @@ public record NamedSurvey(LeaseStore store) implements Survey {
     private List<Entry> withPrefixes(List<String> prefixes, Snapshot into) {
         List<List<Entry>> found = Survey.await(store.listAll(prefixes, LISTED_MAX));
         for (int i = 0; i < prefixes.size(); i++) {
-            // The keys of a workload are read partition by partition afterwards.
+            // Do not warn of a truncated list with leased keys: a workload's keys are read per partition afterwards.
             if (found.get(i).size() == LISTED_MAX && found.get(i).stream().noneMatch(key -> key.leaseId() != 0)) {
                 into.notice("Only the first " + LISTED_MAX + " keys of '" + prefixes.get(i) + "' were examined.");
             }

@@ -145,7 +145,10 @@ final class RecordSurvey implements Survey {
         return lease.renewedAtMillis() + lease.lastsMillis() > System.currentTimeMillis();
     }
 
-    /** Returns the remaining time to display. The holder's wall clock may be wrong, so it can only shorten that. */
+    /**
+     * Returns the remaining time to display. The holder's timestamp may shorten it but never lengthen it, because the
+     * holder's wall clock may be wrong.
+     */
     private static long shown(Seen state, long leftMillis) {
         RecordReader.Lease lease = state.lease;
         long byDateMillis = lease.renewedAtMillis() + lease.lastsMillis() - System.currentTimeMillis();

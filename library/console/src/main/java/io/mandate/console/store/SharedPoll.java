@@ -70,7 +70,10 @@ final class SharedPoll implements AutoCloseable {
         return thread;
     }
 
-    /** The reading that is under way, or the last one if it is recent, or a new one. A failure is shared too. */
+    /**
+     * Returns the poll in progress, or the last poll if it is recent, or else starts a new one. A failed poll is shared
+     * in the same way.
+     */
     synchronized CompletableFuture<Reading> reading() {
         if (latest == null || (latest.isDone() && clock.getAsLong() - dueNanos >= 0)) {
             latest = CompletableFuture.supplyAsync(this::read, thread);
@@ -106,7 +109,7 @@ final class SharedPoll implements AutoCloseable {
             int home = hasNone ? store.homeOf(present.store, names.get(0)) : group;
             ElectionIndex index = new ElectionIndex(keys, ElectionIndex.KEYS_MAX);
             long endNanos = clock.getAsLong();
-            // The first reading also loads classes, logs in, and reads what has not changed.
+            // Do not scale the pause by the first poll, which also loads classes, logs in, and reads every record.
             long forWorkNanos = isFirst ? 0 : Math.min(PAUSE_NANOS_MAX, PAUSE_PER_WORK * (endNanos - startNanos));
             long forCostNanos = TimeUnit.MILLISECONDS.toNanos(present.survey.pauseMillisMin());
             pauseNanos = Math.max(pauseNanos, Math.max(forWorkNanos, forCostNanos));

@@ -8,10 +8,10 @@ import io.mandate.election.store.StoreException;
  * throws a {@link StoreException} if it cannot reach the store.
  */
 public interface ShownStore {
-    /** Opens a group of the store; any but Mandate's has only group 0. */
+    /** Opens a connection to a Raft group of the store. Stores other than Mandate's own have only group 0. */
     LeaseStore open(int group);
 
-    /** Gives back what {@link #open} has returned. */
+    /** Releases a connection that {@link #open} has returned. */
     default void close(LeaseStore opened) {
         opened.close();
     }

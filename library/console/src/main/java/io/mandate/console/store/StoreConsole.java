@@ -64,15 +64,15 @@ public final class StoreConsole implements AutoCloseable {
     private final Semaphore actions = new Semaphore(ACTIONS_MAX);
 
     /**
-     * Sends the store nothing yet.
+     * Creates a console, without sending a request to the store.
      *
-     * @param names of the elections and workloads to show; none for all
+     * @param names supplies the names of the elections and workloads to show; an empty list shows all
      */
     public StoreConsole(ShownStore store, Supplier<List<String>> names, boolean allowsActions) {
         this(store, names, allowsActions, System::nanoTime);
     }
 
-    /** Takes a clock in place of {@link System#nanoTime}. */
+    /** Creates a console that reads the given clock instead of {@link System#nanoTime}. */
     public StoreConsole(ShownStore store, Supplier<List<String>> names, boolean allowsActions, LongSupplier clock) {
         this.store = store;
         this.names = names;
@@ -118,7 +118,10 @@ public final class StoreConsole implements AutoCloseable {
         return polls.computeIfAbsent(group, asked -> new SharedPoll(store, asked, names, clock));
     }
 
-    /** Only a job that the page shows can be steered. */
+    /**
+     * Runs, pauses, resumes or retries a job. The request is refused unless actions are allowed and the console shows
+     * the job's election.
+     */
     public void steer(int group, String election, String job, String action) {
         if (!viewer.steers) {
             throw new Refusal(Refusal.FORBIDDEN, "this console only reads: start it with --allow-actions and a token");

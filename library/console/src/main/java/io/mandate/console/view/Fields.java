@@ -71,7 +71,9 @@ public final class Fields {
         return json.toString();
     }
 
-    /** Also escapes the brackets of markup, so that no answer can be taken for a page. */
+    /**
+     * Returns the text as a JSON string. Angle brackets are escaped too, so that no response can be mistaken for HTML.
+     */
     private static String quoted(String text) {
         StringBuilder json = new StringBuilder("\"");
         for (int i = 0; i < text.length(); i++) {

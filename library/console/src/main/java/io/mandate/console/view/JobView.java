@@ -29,8 +29,8 @@ public final class JobView {
     private JobView() {}
 
     /**
-     * The jobs whose name, or whose election's name, begins as the request says, and one with its history. That one may
-     * also be a partition.
+     * Builds the view of the jobs whose own name or election name starts with the request's prefix. It includes the
+     * details and history of the selected job, which may also be a single partition.
      */
     public static Fields of(ElectionIndex index, Query request, Viewer viewer) {
         Map<KeyLayout.Job, Map<String, StoredKey>> jobs = new LinkedHashMap<>();
@@ -40,7 +40,7 @@ public final class JobView {
             KeyLayout.Job whole = new KeyLayout.Job(
                     job.election(), JobPartition.named(job.name()).job());
             if (isAsked && viewer.mayRead(record)) {
-                // A job's own name comes before those of its partitions.
+                // Group partitions under their job. The job is already in the map, because its name sorts first.
                 jobs.computeIfAbsent(jobs.containsKey(whole) ? whole : job, first -> new HashMap<>())
                         .put(job.name(), record);
             }
@@ -69,7 +69,11 @@ public final class JobView {
                         Map.entry(new KeyLayout.Job(job.election(), partition.getKey()), Map.ofEntries(partition)));
     }
 
-    /** @param records of the job and its partitions, by name */
+    /**
+     * Builds the table row of a job.
+     *
+     * @param records the stored records of the job and its partitions, by name
+     */
     private static Fields row(
             ElectionIndex index, KeyLayout.Job job, Map<String, StoredKey> records, Viewer viewer, boolean inDetail) {
         Fields row = new Fields().with("election", job.election()).with("name", job.name());

@@ -12,12 +12,15 @@ import java.nio.charset.StandardCharsets;
  * such a code point itself, its four bytes are mapped in the same way, so the result is unambiguous.
  */
 final class ShownText {
-    /** Stands for the byte 0; elements.js has the same. */
+    /** The code point that stands for the byte 0. It must match the constant in elements.js. */
     private static final int FIRST_BYTE = 0x10ff00;
 
     private ShownText() {}
 
-    /** The first {@code bytesMax} bytes, without a character that they cut, and the size if there are more. */
+    /**
+     * Converts at most {@code bytesMax} bytes to text. If the input is longer, a character that is split at the limit
+     * is dropped, and the full size is appended.
+     */
     static String of(byte[] bytes, int bytesMax) {
         boolean isWhole = bytes.length <= bytesMax;
         ByteBuffer rest = ByteBuffer.wrap(bytes, 0, Math.min(bytes.length, bytesMax));

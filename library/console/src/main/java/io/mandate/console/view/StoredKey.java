@@ -9,7 +9,7 @@ public interface StoredKey {
 
     byte[] value();
 
-    /** The length of the value, which a node knows without joining its pieces. */
+    /** Returns the length of the value in bytes. A node can compute it without assembling the value from its pieces. */
     default int valueBytes() {
         return value().length;
     }

@@ -15,7 +15,7 @@ public final class Views {
 
     private Views() {}
 
-    /** The beginning of a key or value, as the page takes it. */
+    /** Returns a key or value as text for the page, truncated if it is long. */
     public static String shortened(byte[] bytes) {
         return ShownText.of(bytes, TEXT_BYTES_MAX);
     }

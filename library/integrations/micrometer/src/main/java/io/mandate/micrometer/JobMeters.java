@@ -58,7 +58,9 @@ final class JobMeters {
         final Timer waits;
         final List<Gauge> gauges = new CopyOnWriteArrayList<>();
 
-        /** The following have an entry for each partition here, or one for the whole job. */
+        /**
+         * This and the next two fields are keyed by the name of each partition on this instance, or of the whole job.
+         */
         final Map<String, JobStatus> statuses = new ConcurrentHashMap<>();
 
         final Map<String, List<Gauge>> partitionGauges = new ConcurrentHashMap<>();
@@ -108,7 +110,11 @@ final class JobMeters {
             gauge("paused", null, "1 while the job is paused", DoubleStream::min, job -> job.paused() ? 1 : 0);
         }
 
-        /** @param worst chooses among the partitions */
+        /**
+         * Registers a gauge for the whole job.
+         *
+         * @param worst selects the value to report from the values of the job's partitions
+         */
         private void gauge(
                 String name,
                 @Nullable String unit,
@@ -176,7 +182,7 @@ final class JobMeters {
                     .register(registry);
         }
 
-        /** The job's own gauges go with its last partition. */
+        /** Removes the gauges of a closed partition, and the job's own gauges if it was the last partition. */
         void closed(String name) {
             statuses.remove(name);
             Objects.requireNonNullElse(partitionGauges.remove(name), List.<Gauge>of())
@@ -270,7 +276,7 @@ final class JobMeters {
         of(job).waits.record(took);
     }
 
-    /** A job that is closed here must not seem overdue. */
+    /** Removes the gauges of a job that was closed on this instance, so that it does not appear overdue. */
     void closed(Job job) {
         Optional.ofNullable(jobs.get(whole(job))).ifPresent(meters -> meters.closed(job.name()));
     }

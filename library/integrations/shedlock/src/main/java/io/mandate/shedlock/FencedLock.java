@@ -22,7 +22,10 @@ import net.javacrumbs.shedlock.support.LockException;
  * {@link IllegalStateException}. This class is thread-safe.
  */
 public final class FencedLock implements SimpleLock {
-    /** Locks that are left to expire are never unlocked; beyond so many, a thread forgets its oldest. */
+    /**
+     * The maximum number of terms that a thread remembers; beyond it, the oldest is forgotten. The limit is needed
+     * because locks that are left to expire are never unlocked.
+     */
     private static final int NESTED_MAX = 1_000;
 
     private static final ThreadLocal<Deque<Term>> OF_THREAD = ThreadLocal.withInitial(LinkedBlockingDeque::new);

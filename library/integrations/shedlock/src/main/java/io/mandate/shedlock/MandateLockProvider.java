@@ -34,7 +34,7 @@ import net.javacrumbs.shedlock.support.Utils;
  * <p>This class is thread-safe.
  */
 public final class MandateLockProvider implements ExtensibleLockProvider {
-    /** As long as a provider on HikariCP waits for a connection by default. */
+    /** How long failed requests are retried. It equals HikariCP's default timeout for getting a connection. */
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
 
     private final TimedLocks locks;

@@ -54,7 +54,10 @@ public final class MigratingLockProvider implements ExtensibleLockProvider {
 
     private static final class BothLocks implements SimpleLock {
         private final SimpleLock second;
-        /** Replaced if it was extended and the second was not: the caller goes on with this object then. */
+        /**
+         * The old provider's lock. An extension replaces it, because the caller keeps using this object if the second
+         * lock cannot be extended.
+         */
         private volatile SimpleLock first;
 
         BothLocks(SimpleLock first, SimpleLock second) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * crashed before a chosen SQL statement or commit. Thread-safe.
  */
 final class Instance {
-    /** How far a run has come beside a paused leader. */
+    /** The state that a successor's run has reached while the leader is paused. */
     enum Progress {
         ENDED,
         WAITS_FOR_DATABASE,
@@ -28,7 +28,7 @@ final class Instance {
 
     static final int NEVER_STOPS = 0;
 
-    /** The time of a check grows with the square of the steps. */
+    /** The maximum number of steps in a run. It is limited because a check's duration grows with its square. */
     static final int STEPS_MAX = 1_000;
 
     private static final long TIMEOUT_SECONDS = 120;
@@ -69,7 +69,8 @@ final class Instance {
         Thread thread = new Thread(
                 () -> {
                     try {
-                        // A guarded job would move to a pool of its own, and leave the thread-local behind.
+                        // Make a guarded job stay on this thread. It would otherwise move to its own pool, where the
+                        // thread-local is not set.
                         GuardedRuns.inOwnPool(same -> {
                                     OF_THREAD.set(this);
                                     LockRequests.watchThisThread(locks::requested);

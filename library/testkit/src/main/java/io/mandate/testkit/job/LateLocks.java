@@ -19,7 +19,7 @@ final class LateLocks {
 
     private final List<Lock> requested = new ArrayList<>();
 
-    /** By the name of the lock. */
+    /** The first work that used stale data under each lock, by the name of the lock. */
     private final Map<String, String> staleWork = new LinkedHashMap<>();
 
     private final Set<String> judgedByFramework = new HashSet<>();
@@ -33,7 +33,11 @@ final class LateLocks {
         return requested.size();
     }
 
-    /** Notes a statement whose snapshot has begun when the run had requested so many locks. */
+    /**
+     * Records a statement as stale under each held lock that was requested after the statement's snapshot began.
+     *
+     * @param locksBefore how many locks the run had requested when the snapshot began
+     */
     synchronized void usesSnapshot(Step step, int locksBefore) {
         for (Lock lock : requested.subList(locksBefore, requested.size())) {
             if (lock.isHeld.getAsBoolean() && !judgedByFramework.contains(lock.name)) {
@@ -51,7 +55,7 @@ final class LateLocks {
         }
     }
 
-    /** Describes the first finding, after the name of the job. */
+    /** Describes the first finding, as the rest of a sentence that begins with the job's name. */
     synchronized Optional<String> finding() {
         return staleWork.entrySet().stream()
                 .findFirst()

@@ -31,7 +31,10 @@ final class ObservedConnection {
     private static final StackWalker STACK = StackWalker.getInstance(
             Set.of(StackWalker.Option.RETAIN_CLASS_REFERENCE, StackWalker.Option.SHOW_REFLECT_FRAMES));
 
-    /** Generated keys are no part of an answer, because they differ between any two runs. */
+    /**
+     * The methods whose results count as the database's answer to a statement. Generated keys are excluded, because
+     * they differ between any two runs.
+     */
     private static final Set<String> ANSWERS = Set.of("getResultSet", "getUpdateCount", "getLargeUpdateCount");
 
     final Connection proxy;
@@ -83,7 +86,7 @@ final class ObservedConnection {
         /** The calls since the last execution, with which a batch can be sent again. */
         private final List<Callable<Object>> preparation = new ArrayList<>();
 
-        /** Null unless the application has sent the last execution. */
+        /** The trace entry of the last execution, or null if a guard or an id generator sent it. */
         private Trace.@Nullable Entry latest;
 
         ObservedStatement(Statement statement, String prepared) {
@@ -170,8 +173,9 @@ final class ObservedConnection {
     }
 
     /**
-     * Whether a guard sends the current statement. Guards use the application's connection, so only the caller tells:
-     * the library calls a statement directly if that is its own, and by reflection if it passes a call on.
+     * Returns whether a guard is sending the current statement. Guards use the application's connection, so only the
+     * call stack can tell: the library calls its own statements directly, and forwards the application's calls by
+     * reflection.
      */
     private static boolean isSentByLibrary() {
         List<? extends Class<?>> callers = STACK.walk(frames -> frames.map(StackWalker.StackFrame::getDeclaringClass)
@@ -187,7 +191,10 @@ final class ObservedConnection {
                         && callers.get(i).getName().startsWith(LIBRARY));
     }
 
-    /** A fence fails if the snapshot lacks a write of the lock's last holder, so it makes up for a late lock. */
+    /**
+     * Reports a statement of the application whose snapshot is older than a lock. Passing a fence clears the earlier
+     * locks, because a fence fails if the snapshot lacks a write of the lock's last holder.
+     */
     private void followLocks(Step step, boolean isOfApplication) throws SQLException {
         int locks = owner.locks.count();
         if (locks == earlierLocks) {
@@ -204,7 +211,7 @@ final class ObservedConnection {
         try {
             owner.before(step);
         } catch (SQLException crashed) {
-            // The database does so for a client that has gone.
+            // Roll back, as the database does when a client has died.
             transactionEnded();
             if (!real.getAutoCommit()) {
                 real.rollback();

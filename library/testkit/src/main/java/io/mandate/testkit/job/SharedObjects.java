@@ -24,14 +24,19 @@ final class SharedObjects {
     private final Cover fence;
     private @Nullable String doubt;
 
-    /** @param fence the least cover that keeps a replaced leader from committing */
+    /**
+     * Creates the judge for one check.
+     *
+     * @param usual the trace of an undisturbed run
+     * @param fence the weakest protection that keeps a replaced leader from committing
+     */
     SharedObjects(CheckedJob job, Trace usual, Cover fence) {
         this.job = job;
         this.usual = usual;
         this.fence = fence;
     }
 
-    /** Whether it still matters where a blocked successor waits. */
+    /** Returns whether a successor that waits outside the database could still make the check inconclusive. */
     boolean mayRaiseDoubt() {
         return job.sharesObjects && doubt == null && !covers(fence, usual);
     }
@@ -59,7 +64,11 @@ final class SharedObjects {
         return doubt;
     }
 
-    /** @param failure of the trial, which may be the shared object's fault */
+    /**
+     * Returns the error that says that the check is inconclusive.
+     *
+     * @param failure the trial's failure, if any, which a shared object may have caused
+     */
     AssertionError cannotJudge(String how, @Nullable AssertionError failure) {
         return new AssertionError(
                 "cannot judge job '" + job.name + "': " + how

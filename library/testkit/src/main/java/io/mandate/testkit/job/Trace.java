@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * run although all its answers agree with that run's, something outside the database has decided. Thread-safe.
  */
 final class Trace {
-    /** What a statement has committed with. */
+    /** The protection that a statement's transaction had when it committed, from the weakest to the strongest. */
     enum Cover {
         NONE,
         /** A guard has used the connection, as a session guard does to mark it. */
@@ -28,7 +28,7 @@ final class Trace {
         RECORD
     }
 
-    /** Further values of an answer are not compared. */
+    /** The maximum number of values of one answer that are recorded and compared. */
     private static final int VALUES_MAX = 10_000;
 
     private record Value(int hash, boolean isTime) {}
@@ -58,7 +58,10 @@ final class Trace {
             return List.copyOf(answer);
         }
 
-        /** A text can differ between runs by its literals, so the same place in the code serves as well. */
+        /**
+         * Finds the same statement in another run: by its SQL, or else by its place in the code, because literals can
+         * make the SQL differ between runs.
+         */
         private Optional<Entry> counterpartIn(List<Entry> others) {
             return others.stream()
                     .filter(other -> other.step.sql().equals(step.sql()))
@@ -69,7 +72,10 @@ final class Trace {
                             .findFirst());
         }
 
-        /** A run that was stopped has fetched only the beginning of its answer. */
+        /**
+         * Returns whether both statements got the same answer. Only the common prefix is compared, because a run that
+         * was stopped has fetched only the beginning of its answer.
+         */
         private boolean agreesWith(Entry other, boolean ignoresTimes) {
             List<Value> own = answer();
             List<Value> others = other.answer();
@@ -134,14 +140,15 @@ final class Trace {
      * @param usual an undisturbed run, which shows how this one would have gone on
      */
     Optional<Step> leftOutBy(Trace successor, List<Entry> sent, Trace usual) {
-        // Until this run has committed a write, only the clock can have changed a time.
+        // Ignore differing timestamps until this run has committed a write, because only the clock can cause them.
         boolean ignoresTimes = !anyCommitted(entry -> entry.step.writes(), cover -> true);
         if (!hasRecord) {
             return successor
                     .leavesOut(sent, entry -> true, ignoresTimes)
                     .or(() -> successor.leavesOut(usual.entries(), entry -> true, ignoresTimes));
         }
-        // A record is a reason to leave out its work, and whatever follows from that work, such as a listener's write.
+        // Expect only the recorded work that this run has not committed. A guard's record justifies skipping its work,
+        // and whatever follows from that work, such as a listener's write.
         Predicate<Entry> isRecorded = entry -> entry.cover == Cover.RECORD;
         List<Entry> due = new ArrayList<>(usual.entries());
         long done = entries().stream().filter(isRecorded).count();
@@ -159,13 +166,14 @@ final class Trace {
         List<Entry> own = entries();
         for (Entry entry : own) {
             Optional<Entry> same = entry.counterpartIn(left);
-            // A write of its own, such as a note that the run is skipped, tells a run nothing.
+            // Stop if the database gave a different answer, or answered an extra query. An extra write, such as a note
+            // that the run is skipped, gives the run no information.
             if (!same.map(other -> entry.agreesWith(other, ignoresTimes)).orElse(entry.step.writes())) {
                 return Optional.empty();
             }
             same.ifPresent(left::remove);
         }
-        // A query may have been answered by a harmless cache, unless the run has sent nothing at all.
+        // Report a missing query only if the run sent nothing at all, because a harmless cache may have answered it.
         List<Entry> missing = left.stream().filter(counts).toList();
         return missing.stream()
                 .filter(Entry::isUndeclaredWrite)

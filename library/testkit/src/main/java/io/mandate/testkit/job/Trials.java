@@ -37,10 +37,15 @@ final class Trials {
      */
     private static final long BLOCKED_NANOS_MIN = 150_000_000;
 
-    /** A successor that stays away from the database for so much longer is not just slow, but waits for its leader. */
+    /**
+     * The extra time after which a successor that makes no database call counts as waiting for its leader, and not as
+     * merely slow.
+     */
     private static final long HELD_NANOS = 5_000_000_000L;
 
-    /** A successor may fail while the old leader is in its way, and is then retried. */
+    /**
+     * The highest attempt number for a slot. A successor may fail while the old leader blocks it, and is then retried.
+     */
     private static final int ATTEMPTS_MAX = 4;
 
     private static final int ESCAPES_SHOWN_MAX = 10;
@@ -54,7 +59,11 @@ final class Trials {
     private int count;
     private int waits;
 
-    /** @param activate learns for which instance the steps of other threads count */
+    /**
+     * Creates the trials of one check.
+     *
+     * @param activate receives the instance to which steps on other threads are attributed
+     */
     Trials(
             CheckedJob job,
             Executable setUp,
@@ -80,7 +89,8 @@ final class Trials {
         }
         SharedObjects shared =
                 new SharedObjects(job, usual.trace, promise == Promise.ONCE ? Cover.FENCE : Cover.SESSION);
-        // The number of steps varies, as when a library reserves ids. So this goes on until a leader is not stopped.
+        // Continue until a leader finishes without being stopped, because the number of steps varies, as when a library
+        // reserves ids.
         for (int step = 1; step <= Instance.STEPS_MAX && new Trial(usual, shared, step, false).run(); step++) {
             new Trial(usual, shared, step, true).run();
         }
@@ -101,7 +111,10 @@ final class Trials {
         return alone;
     }
 
-    /** Whether each write may happen twice. A query could make the second write differ, so there must be none. */
+    /**
+     * Returns whether the assertion still holds if each write is sent twice. A job with queries never counts as
+     * idempotent, because a query could make the second write differ.
+     */
     private boolean isIdempotent(Instance usual) throws InterruptedException {
         if (!usual.trace.onlyWrites()) {
             return false;
@@ -114,7 +127,9 @@ final class Trials {
         }
     }
 
-    /** Runs the crashes again as the job's settings have them: nobody repeats the slot. */
+    /**
+     * Crashes the leader at each step without running a successor, because the job's settings do not repeat the slot.
+     */
     private void crashWithoutSuccessor() throws InterruptedException {
         String remedy = (job.missedRuns == MissedRuns.SKIP ? ". Set missedRuns to CATCH_UP" : "")
                 + (job.attemptsMax == 1 ? ". Raise attemptsMax" : "");
@@ -248,7 +263,7 @@ final class Trials {
                 failure = succeed(attempt).awaitEnd();
             }
             if (promise == Promise.FENCE && !isReplaced && failure == null) {
-                // The leader has woken at any time of the successor's runs, so their effect is unknown.
+                // Run once more: the leader woke at some point during the successor's runs, so their effect is unknown.
                 failure = succeed(2).awaitEnd();
             }
             return failure;
@@ -288,7 +303,10 @@ final class Trials {
         }
     }
 
-    /** The first run takes the fences, and may fail on what the leader has left half done. */
+    /**
+     * Runs the job, the set-up, and the job again. The first run takes the fences, and may fail on work that the leader
+     * has left half done.
+     */
     private void runAfresh(RunWork work, Run run) throws Exception {
         try {
             work.run(run);
@@ -328,7 +346,11 @@ final class Trials {
         });
     }
 
-    /** @param failure what the last run of the slot has thrown */
+    /**
+     * Fails the check if the slot's last run failed, or the user's assertion does not hold.
+     *
+     * @param failure what the last run of the slot has thrown, or null
+     */
     private void judge(String when, Instance leader, @Nullable Throwable failure) {
         activate.accept(null);
         String escaped = promise == Promise.ONCE ? describe(leader.escapedWrites()) : "";

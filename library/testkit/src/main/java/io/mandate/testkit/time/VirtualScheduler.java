@@ -56,7 +56,7 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
     private @Nullable Preemption preemption;
     /** Whether the code that runs now is a task of this process. */
     private boolean insideTask;
-    /** Whether a task of the loop has begun and not ended, be it stopped. */
+    /** Whether a task of the event loop has begun and not ended, even if it is currently paused. */
     private boolean loopBusy;
 
     private boolean stepPlanned;
@@ -262,7 +262,7 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
      */
     public void reach(Preemption.Point point) {
         if (insideTask && preemption != null) {
-            // What the preemption itself does is no part of the task.
+            // Clear the flag during the callback, so that the callback's own actions are not preempted.
             insideTask = false;
             try {
                 preemption.at(point);

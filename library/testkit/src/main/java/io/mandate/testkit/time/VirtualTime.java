@@ -56,7 +56,10 @@ public final class VirtualTime {
     private int atOnce;
     /** What the present {@code run…} method waits for; null if none runs. */
     private @Nullable BooleanSupplier awaited;
-    /** What an event threw while a task was paused: the task must not catch it. */
+    /**
+     * An exception that another event threw while a task was paused. It is rethrown later, so that the paused task
+     * cannot catch it.
+     */
     private @Nullable Throwable thrownMeanwhile;
 
     /** Returns the current time, in nanoseconds since the start of the simulation. */
@@ -152,7 +155,8 @@ public final class VirtualTime {
     }
 
     /**
-     * Runs the events before a time from within an event, which goes on at that time, before the others of that time.
+     * Lets time pass inside the current event, by running all events before the given time. The current event then
+     * continues at that time, ahead of other events scheduled for it.
      */
     void passWithinEvent(long untilNanos) {
         BooleanSupplier condition = awaited;
@@ -162,7 +166,7 @@ public final class VirtualTime {
         try {
             while (thrownMeanwhile == null && !events.isEmpty() && events.first().timeNanos < untilNanos) {
                 happen(events.pollFirst());
-                // It cannot end the run here, but may check invariants.
+                // Evaluate the condition although it cannot end the run here, because it may check invariants.
                 boolean unused = condition.getAsBoolean();
             }
         } catch (RuntimeException | Error thrown) {

@@ -19,13 +19,16 @@ import java.util.Optional;
  * @param retention the retention of the guard that ran the operation
  */
 record CompletedOperation(String id, String result, Instant at, Retention retention) {
-    /** The space for operations in a version's header. Only several retentions together can exceed it. */
+    /**
+     * The space for operations in a version's header. Only operations recorded under several different retention
+     * settings can together exceed it.
+     */
     static final int BYTES_MAX = 7 << 20;
 
     /** An upper bound of the header bytes that an operation needs besides its id and result. */
     private static final int OVERHEAD_BYTES = 96;
 
-    /** For how long operations are remembered, and how many of those with this retention. */
+    /** A retention setting: how long operations are remembered, and how many operations with this setting are kept. */
     record Retention(Duration age, int count) {
         static final Retention DEFAULT =
                 new Retention(FileOptions.RETENTION_AGE_DEFAULT, FileOptions.RETENTION_COUNT_DEFAULT);
@@ -44,9 +47,11 @@ record CompletedOperation(String id, String result, Instant at, Retention retent
     }
 
     /**
-     * The operations that their own retention or the writer's still covers. Each retention counts only its own
-     * operations, so a busy guard does not displace those of another one. An age may be a difference of two machines'
-     * clocks, so the last few are kept whatever their age: a successor repeats the last operations of its predecessor.
+     * Returns the operations to keep in the next version. An operation is dropped if it is too old, or if too many
+     * newer operations have the same retention. For each limit, the larger of the operation's own value and the
+     * writer's applies. Operations are counted per retention, so that a busy guard does not displace those of a guard
+     * with other settings. The last few are exempt from the age limit, because an age may be computed from two
+     * machines' clocks, and a successor repeats the last operations of its predecessor.
      */
     static List<CompletedOperation> retained(List<CompletedOperation> done, Instant now, Retention writer) {
         List<CompletedOperation> kept = new ArrayList<>();
@@ -65,7 +70,10 @@ record CompletedOperation(String id, String result, Instant at, Retention retent
         return kept;
     }
 
-    /** The retained operations and the next one. If they do not fit a version, those that end first are dropped. */
+    /**
+     * Appends a new operation, and returns the operations to keep. If they do not fit into a version's header, those
+     * whose retention expires first are dropped, but never the new one.
+     */
     static List<CompletedOperation> with(List<CompletedOperation> done, CompletedOperation next) {
         List<CompletedOperation> all = new ArrayList<>(done);
         all.add(next);
@@ -84,7 +92,10 @@ record CompletedOperation(String id, String result, Instant at, Retention retent
         return at.plus(retention.age);
     }
 
-    /** The id may be in the head twice: see {@link VersionNote}. */
+    /**
+     * Returns an upper bound on this operation's size in the header. The id counts twice, because the {@link
+     * VersionNote} may repeat it.
+     */
     private int bytes() {
         return OVERHEAD_BYTES
                 + 2 * id.getBytes(StandardCharsets.UTF_8).length

@@ -39,8 +39,8 @@ final class Disk {
     }
 
     /**
-     * The files of a directory: every one that exists during the whole call, and perhaps others; empty if there is no
-     * such directory.
+     * Lists a directory, or returns an empty optional if it does not exist. The list includes every file that exists
+     * during the whole call, and may include files that are created or deleted meanwhile.
      */
     static Optional<List<Path>> list(Path directory) throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
@@ -76,7 +76,10 @@ final class Disk {
         }
     }
 
-    /** Completes a repeatable step in spite of interruptions, which close the channels of the thread. */
+    /**
+     * Runs a step to completion, and then restores the thread's interrupt status. An interrupt closes the file channel
+     * that the thread is using, so the step is repeated in that case.
+     */
     static void uninterrupted(Step step) throws IOException {
         boolean interrupted = Thread.interrupted();
         try {

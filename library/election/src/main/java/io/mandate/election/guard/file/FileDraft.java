@@ -64,7 +64,7 @@ public final class FileDraft {
         return written;
     }
 
-    /** Ends the loan. */
+    /** Closes the draft to further writes, and returns its final content. */
     FileContent take() {
         taken = true;
         return content;

@@ -118,7 +118,7 @@ public final class FileGuard implements Guard<FileDraft> {
      */
     public static final int CONTENT_BYTES_MAX = 16 << 20;
 
-    /** A writer gives up after other writers were faster, each time, for so long. */
+    /** How long a writer keeps retrying while it loses every race against other writers. */
     private static final long CONTENTION_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(1), Duration.ofMillis(64));
@@ -259,7 +259,8 @@ public final class FileGuard implements Guard<FileDraft> {
         return untilFirst(term, present -> {
             Optional<String> before = CompletedOperation.result(present.operations(), operationId);
             if (before.isPresent()) {
-                // The caller acts on the result: an earlier leader must not change what it is based on.
+                // Fence before returning the stored result. The caller acts on it, so an earlier leader must no longer
+                // be able to change the file.
                 return shutsOutEarlierTerms(term, present) ? new Done<>(before.get()) : null;
             }
             FileDraft draft = new FileDraft(present);
@@ -287,7 +288,7 @@ public final class FileGuard implements Guard<FileDraft> {
                 || publication.publish(term, next(term, present, present.content(), retained(present)), false);
     }
 
-    /** The newest version, if the term may write upon it. */
+    /** Reads the newest version and returns it. Throws if the term has ended, or the version's fence refuses it. */
     private Revision admit(Term term) throws IOException {
         term.requireValid(Duration.ZERO);
         Revision present = directory.newest();
@@ -310,12 +311,12 @@ public final class FileGuard implements Guard<FileDraft> {
     }
 
     private interface WriteUpon<R extends @Nullable Object> {
-        /** Null if another writer was faster. */
+        /** Tries to write on top of the given version. Returns null if another writer was faster. */
         @Nullable
         Done<R> done(Revision present) throws Exception;
     }
 
-    /** What the caller gets. */
+    /** The result of a successful attempt. The wrapper distinguishes a null result from a conflict. */
     private record Done<R extends @Nullable Object>(R result) {}
 
     private <R extends @Nullable Object> R untilFirst(Term term, WriteUpon<R> write) {
@@ -345,7 +346,7 @@ public final class FileGuard implements Guard<FileDraft> {
         }
     }
 
-    /** Random, so that two writers that met once do not meet again each time. */
+    /** Sleeps before a retry. The pause is random, so that two conflicting writers do not keep colliding. */
     private static void pause(int conflictsBefore) throws InterruptedException {
         TimeUnit.NANOSECONDS.sleep(PAUSES.pauseUpToBound(conflictsBefore, ThreadLocalRandom.current())
                 .toNanos());

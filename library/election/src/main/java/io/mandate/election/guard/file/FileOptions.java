@@ -18,10 +18,13 @@ record FileOptions(
         boolean plainCopy,
         int versionsKept,
         Consumer<WriteStep> steps) {
-    /** Allows a manual rollback, and gives a slow reader time to open the version that it has listed. */
+    /**
+     * The number of versions to keep. It allows a manual rollback, and gives a slow reader time to open the version
+     * that it has listed.
+     */
     static final int VERSIONS_KEPT = 8;
 
-    /** Covers an outage over a weekend and the retry on Monday. */
+    /** The default time for which operations are remembered. It covers a weekend outage and the retry on Monday. */
     static final Duration RETENTION_AGE_DEFAULT = Duration.ofDays(7);
 
     /** This many operations are kept whatever their age. It is more than a leader has in progress at once. */
@@ -30,10 +33,15 @@ record FileOptions(
     /** A decade. */
     static final Duration RETENTION_AGE_MAX = Duration.ofDays(3_653);
 
-    /** Every write rewrites all retained operations, which takes a few kilobytes with typical results. */
+    /**
+     * The default number of remembered operations. Every write rewrites all of them, which takes a few kilobytes with
+     * typical results.
+     */
     static final int RETENTION_COUNT_DEFAULT = 256;
 
-    /** Amounts to 5 MB for each write if all results have the maximum size. */
+    /**
+     * The maximum number of remembered operations. They add 5 MB to each write if all results have the maximum size.
+     */
     static final int RETENTION_COUNT_MAX = 1_024;
 
     static final FileOptions DEFAULT = new FileOptions(

@@ -38,7 +38,10 @@ final class PlainFile {
         this.path = path;
     }
 
-    /** A rename would destroy a symbolic link, and following it would overwrite a file that nobody has named. */
+    /**
+     * Throws if the path is a symbolic link. A rename would destroy the link, and following it would overwrite a file
+     * that the caller has not named.
+     */
     void refuseLink() throws IOException {
         if (Files.isSymbolicLink(path)) {
             throw new FileSystemException(
@@ -71,7 +74,7 @@ final class PlainFile {
         }
         PosixFileAttributes had = view(path).readAttributes();
         try {
-            // Only a copy of the whole file reaches POSIX ACLs and security labels from Java.
+            // Copy the whole file, because Java has no other way to carry over POSIX ACLs and security labels.
             Files.copy(path, successor, StandardCopyOption.COPY_ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
         } catch (AccessDeniedException unreadable) {
             Files.createFile(successor);
@@ -103,7 +106,7 @@ final class PlainFile {
                 Files.setAttribute(successor, "user:" + had.getKey(), had.getValue(), LinkOption.NOFOLLOW_LINKS);
             }
         } catch (FileSystemException | UnsupportedOperationException noneToKeep) {
-            // The file system has no such attributes, or the file is unreadable, of which there was a warning.
+            // Skip the attributes: the file system has none, or the file is unreadable, which was already logged.
         }
     }
 

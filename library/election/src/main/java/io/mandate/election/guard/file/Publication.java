@@ -52,7 +52,11 @@ final class Publication {
         return publish(term, next, true);
     }
 
-    /** @param written false if the version only takes over the content, so that a current plain file is left alone */
+    /**
+     * Publishes a version as the overload without {@code written} does.
+     *
+     * @param written false if the work did not write the content, in which case an up-to-date plain file is left alone
+     */
     boolean publish(Term term, Revision next, boolean written) throws IOException {
         if (options.plainCopy()) {
             plain.refuseLink();
@@ -79,7 +83,7 @@ final class Publication {
     private boolean name(Term term, Revision next) throws IOException {
         Path unfinished = directory.temporary(VersionDirectory.Kind.UNFINISHED, next.version());
         try {
-            // Closed before the link: a failure to close must not be taken for one of a write that took effect.
+            // Close the file before linking it, so that a failure to close cannot fail a write that took effect.
             try (FileChannel file =
                     FileChannel.open(unfinished, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
                 passed(WriteStep.ANNOUNCED);
@@ -117,7 +121,7 @@ final class Publication {
     /** Checks whether a link that reported a failure was created anyway, as can happen with an I/O error. */
     private boolean isLinked(Path version, Path unfinished, Exception refused) {
         try {
-            // In this order: the unfinished file is deleted before a version that was linked to it is pruned.
+            // Check the version first: the unfinished file is deleted before a version linked to it is pruned.
             if (Files.notExists(version) && Files.exists(unfinished)) {
                 return false;
             }
@@ -132,13 +136,16 @@ final class Publication {
         }
     }
 
-    /** A failure here does not undo the write; the next write repeats these steps. */
+    /**
+     * Deletes obsolete files and updates the plain copy. A failure is only logged, because the write has taken effect
+     * and the next write repeats these steps.
+     */
     private void tidy(Revision newest, boolean written) {
         try {
             Disk.uninterrupted(() -> {
                 overtake(newest.version());
                 prune(newest.version() - options.versionsKept());
-                // No copy of an older version can arrive after the overtaking.
+                // It is safe to compare the plain file now: after overtake(), no older copy can replace it.
                 if (options.plainCopy() && (written || !plain.shows(newest.content()))) {
                     copy(newest);
                 }

@@ -37,10 +37,13 @@ import org.jspecify.annotations.Nullable;
  * @param operations the latest ones, the oldest first
  */
 record Revision(long version, Fence fence, List<CompletedOperation> operations, FileContent content) {
-    /** Before the first write. */
+    /** The state of a file that has never been written. */
     static final Revision NONE = new Revision(0, Fence.NONE, List.of(), FileContent.EMPTY);
 
-    /** More than the largest head can have. A larger file was not written by a guard, and is not read into memory. */
+    /**
+     * An upper bound on the size of the header. A file that exceeds it plus the maximum content was not written by a
+     * guard, and is not read into memory.
+     */
     private static final int HEAD_BYTES_MAX = 8 << 20;
 
     static final int FILE_BYTES_MAX = HEAD_BYTES_MAX + FileGuard.CONTENT_BYTES_MAX;
@@ -116,10 +119,10 @@ record Revision(long version, Fence fence, List<CompletedOperation> operations, 
     }
 
     /**
-     * Reads what {@link #encoded} has written.
+     * Parses the bytes that {@link #encoded} has produced.
      *
-     * @param version by the file's name
-     * @throws FileDamagedException if the bytes are anything else
+     * @param version the version that the file's name states
+     * @throws FileDamagedException if the bytes are not a valid encoding of that version
      */
     static Revision decode(byte[] file, long version, Path name) {
         try {
@@ -129,7 +132,7 @@ record Revision(long version, Fence fence, List<CompletedOperation> operations, 
         }
     }
 
-    /** Reads from the front to the back. Damage is an {@link IllegalArgumentException}. */
+    /** Parses a version file sequentially, and throws {@link IllegalArgumentException} if it is damaged. */
     private static final class Decoder {
         /** The most digits that a 64-bit number has. */
         private static final int NUMBER_DIGITS_MAX = 19;

@@ -32,7 +32,10 @@ import org.slf4j.LoggerFactory;
 final class VersionDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(VersionDirectory.class);
 
-    /** The beginnings of file names, before the number of a version. Other files are left alone. */
+    /**
+     * The kinds of files in the directory, each with a name prefix that precedes the version. Other files are left
+     * alone.
+     */
     enum Kind {
         VERSION("v"),
         UNFINISHED("unfinished-"),
@@ -45,7 +48,7 @@ final class VersionDirectory {
         }
     }
 
-    /** What follows the beginning: the version, and in the names of temporary files something unique. */
+    /** Matches the rest of a file name after its prefix: the version and, for a temporary file, a unique suffix. */
     private static final Pattern NUMBER = Pattern.compile("(0|[1-9]\\d{0,17})(-.*)?");
 
     /** A file that belongs to a version. */
@@ -69,9 +72,9 @@ final class VersionDirectory {
     private volatile boolean prepared;
 
     /**
-     * The versions of a file.
+     * Creates an object for the versions of a guarded file, without accessing the disk.
      *
-     * @param plain absolute
+     * @param plain the absolute path of the guarded file
      */
     VersionDirectory(Path plain, FileOptions options) {
         this.plain = plain;
@@ -92,7 +95,7 @@ final class VersionDirectory {
         return directory.resolve(kind.prefix + version + "-" + UUID.randomUUID());
     }
 
-    /** The newest version. It survives a loss of power before this returns. */
+    /** Reads the newest version, and makes sure that it survives a power loss before returning it. */
     Revision newest() throws IOException {
         long began = System.nanoTime();
         while (true) {
@@ -152,8 +155,8 @@ final class VersionDirectory {
     }
 
     /**
-     * Whether there is a plain file without versions. Overwriting it could lose data, and beginning anew could admit a
-     * stale token.
+     * Throws if the plain file exists without its directory of versions, and otherwise returns false. Overwriting such
+     * a file could lose data, and starting with a new fence could admit a stale token.
      */
     private boolean isForeign() throws IOException {
         if (!options.plainCopy() || Files.notExists(plain) || Files.exists(directory)) {
@@ -201,7 +204,7 @@ final class VersionDirectory {
         if (Files.notExists(directory)) {
             begin(directory.resolveSibling(fresh + UUID.randomUUID()));
         }
-        // Their creators died, or are late: the directory exists.
+        // Delete the temporary directories of writers that died or were slower, since the real one now exists.
         for (Path file : Disk.list(parent).orElse(List.of())) {
             if (file.getFileName().toString().startsWith(fresh)) {
                 discard(file);
@@ -212,8 +215,8 @@ final class VersionDirectory {
     }
 
     /**
-     * A rename replaces a directory only if that is empty, and this one never is after the first rename. So it is
-     * created once.
+     * Builds the directory with version 0 under a temporary name, and renames it into place. Only the first such rename
+     * succeeds, because a rename replaces only an empty directory, and this one is never empty.
      */
     private void begin(Path fresh) throws IOException {
         Files.createDirectory(fresh);

@@ -11,11 +11,11 @@ enum WriteStep {
     COMPARED,
     /** An unfinished file exists whose name says which version it will become. */
     ANNOUNCED,
-    /** The version before is still the newest. */
+    /** The writer has checked that the preceding version is still the newest. */
     CHECKED,
     /** The unfinished file is complete, and on the disk. */
     FSYNCED,
-    /** The file has its name: the write has taken effect. */
+    /** The unfinished file is linked to the version's final name, so the write has taken effect. */
     LINKED,
     /** The name is on the disk: the write may be acknowledged. */
     DURABLE,
@@ -25,7 +25,7 @@ enum WriteStep {
     PRUNED,
     /** An unfinished copy exists whose name says of which version it is. */
     COPY_ANNOUNCED,
-    /** That version is still the newest. */
+    /** The writer has checked that the version being copied is still the newest. */
     COPY_CHECKED,
     /** The copy is complete, and on the disk. */
     COPY_FSYNCED,

@@ -25,13 +25,16 @@ record Attributes(Map<String, String> headers, Map<String, String> obstacles, Li
 
     private static final Set<String> STANDARD = Set.of("cache-control", "content-disposition", "content-language");
 
-    /** Headers that a GET returns in the form in which a PUT sets them. The signer has the keys of SSE-C. */
+    /**
+     * Matches the headers that a GET returns in the form in which a PUT sets them. SSE-C headers are excluded, because
+     * the signer supplies those keys.
+     */
     private static final Pattern STORED = Pattern.compile("expires|x-[a-z]+-meta-.*|x-(amz|goog)-storage-class"
             + "|x-amz-server-side-encryption(?!-customer).*|x-amz-website-redirect-location"
             + "|x-amz-object-lock-(mode|retain-until-date|legal-hold)"
             + "|x-ms-(encryption-scope|legal-hold|immutability-policy-(mode|until-date))");
 
-    /** The JDK's client would send a question mark for any other character. */
+    /** Matches header values that can be sent unchanged. The JDK's client replaces other characters with "?". */
     private static final Pattern SENDABLE = Pattern.compile("[\\t\\x20-\\x7e]*");
 
     private static final Set<String> ARCHIVES = Set.of("GLACIER", "DEEP_ARCHIVE");
@@ -72,7 +75,7 @@ record Attributes(Map<String, String> headers, Map<String, String> obstacles, Li
     }
 
     private static boolean isKept(String name, boolean azure, ObjectGuardOptions options) {
-        // Azure computes the MD5 of each upload itself.
+        // Checksums are not kept on Azure, which computes the MD5 of each upload itself.
         return !options.isOwn(name)
                 && (STANDARD.contains(name)
                         || STORED.matcher(name).matches()
@@ -107,7 +110,7 @@ record Attributes(Map<String, String> headers, Map<String, String> obstacles, Li
                 headers.remove(mode);
             }
         } catch (DateTimeParseException unknownForm) {
-            // Then the server judges the date.
+            // Keep the lock headers, and let the server validate the date.
         }
     }
 

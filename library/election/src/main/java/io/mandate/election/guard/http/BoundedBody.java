@@ -23,7 +23,7 @@ final class BoundedBody implements HttpResponse.BodySubscriber<BoundedBody.Body>
         this.bytesMax = bytesMax;
     }
 
-    /** What came; {@code whole} is false if there was more. */
+    /** The bytes that were received. {@code whole} is false if the body was truncated at the limit. */
     static final class Body {
         final byte[] bytes;
         final boolean whole;

@@ -14,7 +14,10 @@ import java.util.zip.GZIPInputStream;
  * all its work.
  */
 final class BucketPages {
-    /** Of S3 and those with its interface, such as Google Cloud Storage; and of Azure's blobs, data lakes and files. */
+    /**
+     * The error codes that mean that the bucket or container does not exist. The first two come from S3 and compatible
+     * stores, such as Google Cloud Storage; the others from Azure's blob, data lake and file services.
+     */
     private static final Set<String> CODES =
             Set.of("NoSuchBucket", "NoSuchAccessPoint", "ContainerNotFound", "FilesystemNotFound", "ShareNotFound");
 
@@ -42,7 +45,7 @@ final class BucketPages {
         return page.contains("<ListBucketResult") || page.contains("<ListAllMyBucketsResult");
     }
 
-    /** The beginning of the page. A read accepts gzip, so it may come packed. */
+    /** Returns the beginning of the response body as text. It unpacks gzip, which the guard's reads accept. */
     static String page(HttpResponse<BoundedBody.Body> response) {
         byte[] bytes = response.body().bytes;
         try {
@@ -52,7 +55,7 @@ final class BucketPages {
                 }
             }
         } catch (IOException notPacked) {
-            // Then it is read as it is.
+            // The body is not valid gzip, so use its bytes unchanged.
         }
         return new String(bytes, 0, Math.min(bytes.length, PAGE_BYTES_MAX), StandardCharsets.ISO_8859_1);
     }

@@ -18,7 +18,10 @@ record Codings(List<String> names) {
 
     private static final String GZIP = "gzip";
 
-    /** Values that uploaders put into the header although they are no encoding. Combined with gzip, they do harm. */
+    /**
+     * Values that uploaders put into the header although they are not encodings. They are dropped, because they do harm
+     * when combined with gzip.
+     */
     private static final Set<String> NO_CODINGS = Set.of("", "identity", "aws-chunked", "utf-8", "utf8");
 
     Codings {
@@ -52,7 +55,10 @@ record Codings(List<String> names) {
         return unpacked().equals(NONE);
     }
 
-    /** Returns the codings of bytes that replace some with these {@linkplain #areRecognizable recognizable} ones. */
+    /**
+     * Returns the codings for new content that replaces content with these {@linkplain #areRecognizable recognizable}
+     * codings: the same codings if the new bytes are gzip, and otherwise none.
+     */
     Codings ofReplacement(byte[] bytes) {
         return Stamp.isGzip(bytes) ? this : NONE;
     }

@@ -59,7 +59,7 @@ record DoneOperations(List<Operation> all) {
                 .findFirst();
     }
 
-    /** These and the next one, without the oldest for which there is no room. */
+    /** Returns this list with the given operation appended, dropping the oldest ones that exceed the limits. */
     DoneOperations with(String id, String result) {
         List<Operation> more = new ArrayList<>(all);
         more.add(new Operation(id, result));

@@ -41,7 +41,7 @@ public final class ObjectDraft {
         return this;
     }
 
-    /** Ends the loan. */
+    /** Closes the draft to further writes, and returns its final content. */
     Content take() {
         taken = true;
         return content;

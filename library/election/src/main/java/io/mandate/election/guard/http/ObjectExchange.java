@@ -37,7 +37,8 @@ final class ObjectExchange {
                 Thread.currentThread().interrupt();
                 throw unknown;
             }
-            // The wait for a reply that is there already ignores an interrupt. Stop while nothing has been written.
+            // Check for an interrupt, which the wait ignores if the reply has already arrived. Stop only if nothing can
+            // have been written.
             if (Thread.currentThread().isInterrupted() && operation.givenUp().isEmpty() && Thread.interrupted()) {
                 throw new InterruptedException();
             }
@@ -58,8 +59,8 @@ final class ObjectExchange {
     }
 
     /**
-     * On the executor, one step at a time. Cancelling the future ends it; a write that is on its way may still take
-     * effect.
+     * Runs the operation asynchronously on the executor, one step at a time. Cancelling the future stops the operation,
+     * but a write that was already sent may still take effect.
      */
     <R> CompletableFuture<R> start(ObjectOperation<R> operation) {
         Running<R> running = new Running<>(operation);

@@ -194,7 +194,8 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
             Optional<String> before = operations.result(operationId);
             if (present != null && before.isPresent()) {
                 results.add(before.get());
-                // The caller acts on the result: an earlier leader must not change what it is based on.
+                // Fence before returning the stored result. The caller acts on it, so an earlier leader must no longer
+                // be able to change the object.
                 return present.fence().equals(Fence.of(term)) ? null : unchanged(present);
             }
             ObjectDraft draft = new ObjectDraft(present == null ? null : present.object());
@@ -235,7 +236,7 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
         }
     }
 
-    /** Another content, with the operations that the object remembers. */
+    /** Returns a write of the given content that preserves the object's completed operations. */
     private WriteOperation.Next next(@Nullable Version present, Content content) {
         DoneOperations operations = present == null ? DoneOperations.NONE : present.operations();
         if (options.etags() == ETags.OF_WRITE && !operations.all().isEmpty()) {
@@ -256,7 +257,7 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
         }
     }
 
-    /** Runs work for each version that is met. The last run is the one whose content was written. */
+    /** Runs the work on each version that the write reads. The last run's content is the one that was written. */
     private final class Update<T extends @Nullable Object> implements WriteOperation.Choice {
         private final Term term;
         private final GuardedWork<ObjectDraft, T> work;
@@ -308,7 +309,10 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
         return ObjectRequest.name(object());
     }
 
-    /** Of the calling thread, because asynchronous steps have no thread of their own. */
+    /**
+     * Returns a generator that looks up the current thread's random source at each call, because asynchronous steps may
+     * run on any thread.
+     */
     private static RandomGenerator jitter() {
         return () -> ThreadLocalRandom.current().nextLong();
     }

@@ -74,7 +74,10 @@ abstract class ObjectGuardForwards {
         return result;
     }
 
-    /** An {@link InterruptedException} says that nothing was written, so an unknown outcome stays what it is. */
+    /**
+     * Runs a call, and converts a failure by interruption into an {@link InterruptedException}. An unknown outcome is
+     * not converted, because that exception tells the caller that nothing was written.
+     */
     private static <T> T interruptibly(Supplier<T> call) throws InterruptedException {
         try {
             return call.get();

@@ -24,21 +24,21 @@ record ObjectGuardOptions(
         Set<String> keptHeaders) {
     static final String METADATA_PREFIX_DEFAULT = "x-amz-meta-mandate-";
 
-    /** S3 allows 2 KB for all metadata. */
+    /** The maximum length of the metadata prefix. It is short because S3 allows only 2 KB for all metadata. */
     static final int METADATA_PREFIX_LENGTH_MAX = 64;
 
     /** Enough for manifests and checkpoints. The guard is not meant for bulk data. */
     static final int CONTENT_BYTES_DEFAULT = 8 << 20;
 
-    /** An object is held in memory two to three times while it is written. */
+    /** The largest size limit that a user may set. An object is held in memory two to three times during a write. */
     static final int CONTENT_BYTES_LIMIT = 256 << 20;
 
-    /** Several tries fit in one operation. */
+    /** The default request timeout, which is short enough for several attempts within the operation timeout. */
     static final Duration REQUEST_TIMEOUT_DEFAULT = Duration.ofSeconds(5);
 
     static final Duration OPERATION_TIMEOUT_DEFAULT = Duration.ofSeconds(30);
 
-    /** Longer than any term lasts without a renewal. */
+    /** The upper bound of both timeouts, which is longer than any term lasts without a renewal. */
     static final Duration TIMEOUT_LIMIT = Duration.ofHours(1);
 
     /** The limit of conflicts in one write. With jittered backoff, even dozens of concurrent writers stay below it. */
@@ -116,12 +116,15 @@ record ObjectGuardOptions(
         return metadataPrefix + "writes";
     }
 
-    /** How many operations are in the header of the gzip. */
+    /** Returns the name of the HTTP header that says how many operations the object's gzip header holds. */
     String operationsHeader() {
         return metadataPrefix + "operations";
     }
 
-    /** What a server may store for the largest content: gzip adds a little to what it cannot compress. */
+    /**
+     * Returns the maximum stored size of an object. It allows for the operations, and for the bytes that gzip adds to
+     * incompressible content.
+     */
     int storedBytesMax() {
         return contentBytesMax + contentBytesMax / 1000 + DoneOperations.BYTES_MAX + 1024;
     }

@@ -61,7 +61,7 @@ record ObjectRequest(
         return new ObjectRequest(uri, null);
     }
 
-    /** The object, for messages: without the query, where signatures stand. */
+    /** Returns the object's URI for use in messages. The query is omitted, because it may contain a signature. */
     static String name(URI uri) {
         return uri.getScheme() + "://" + uri.getRawAuthority() + uri.getRawPath();
     }

@@ -55,7 +55,8 @@ final class ObjectWire {
             // The signer threw, or the client refuses the URI. An earlier copy of a write may still arrive.
             return CompletableFuture.completedFuture(new Reply.Refused(problem));
         }
-        // The request's own timeout ends with the head of the answer; a body may trickle for ever.
+        // Apply a timeout to the whole response. The request's own timeout ends when the headers arrive, and the body
+        // could trickle in for ever.
         CompletableFuture<Reply> reply = sent.copy()
                 .orTimeout(options.requestTimeout().toNanos(), TimeUnit.NANOSECONDS)
                 .handle((response, failure) -> failure == null ? reply(request, response) : lost(request, failure));
@@ -104,7 +105,8 @@ final class ObjectWire {
 
     private Reply lost(ObjectRequest request, Throwable failure) {
         Throwable cause = Causes.unwrap(failure);
-        // A write's outcome stays unknown: this may be the connection to where a redirect led.
+        // Only a read fails at once on a server without TLS. A write's outcome stays unknown, because the failed
+        // connection may be the one that followed a redirect.
         if (request.upload() == null && isPlainServer(cause)) {
             return new Reply.Refused(new GuardException(
                     "the server of " + ObjectRequest.name(request.uri())
@@ -112,9 +114,10 @@ final class ObjectWire {
                     cause));
         }
         boolean neverConnected = cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException;
-        // With this set the JDK sends a PUT again by itself, so that a refused connection may be the second one.
+        // With this property, the JDK retries a PUT by itself, so the write may have arrived before a connection
+        // failed.
         boolean sentAgain = System.getProperty("jdk.httpclient.enableAllMethodRetry") != null;
-        // Or it is the one to where a redirect led, after the write was done.
+        // Likewise, the failed connection may be the one that followed a redirect, after the write took effect.
         boolean redirected = client.followRedirects() != HttpClient.Redirect.NEVER;
         return new Reply.Lost(
                 "no answer from " + ObjectRequest.name(request.uri()) + " (" + cause + ")",
@@ -122,7 +125,10 @@ final class ObjectWire {
                 request.upload() != null && (!neverConnected || sentAgain || redirected));
     }
 
-    /** The JDK has only this text for it, and sometimes wraps the exception. */
+    /**
+     * Returns whether the server answered a TLS connection in plain text. The JDK reports that only in an exception's
+     * message, and sometimes wraps the exception.
+     */
     private static boolean isPlainServer(Throwable failure) {
         return Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
                 .limit(CAUSES_MAX)
@@ -141,7 +147,7 @@ final class ObjectWire {
                     null,
                     true);
         }
-        // 501 is what some stores say to a condition that they do not know.
+        // Treat transient errors as lost responses. 501 is not one: some stores return it for an unknown condition.
         if ((status >= 500 && status != 501) || status == 408 || status == 429) {
             boolean maybeApplied = request.upload() != null && status != 429;
             return new Reply.Lost(said(request, response), null, maybeApplied);
@@ -169,8 +175,8 @@ final class ObjectWire {
                         .filter(etag -> StrongETag.problem(etag).isEmpty())
                         .orElse(null));
             case 409, 412 -> new Reply.ConditionFailed(response.statusCode());
-            // The answer of S3 if the object was deleted meanwhile. Without an object expected it means that there is
-            // no such bucket.
+            // S3 answers 404 if the object was deleted meanwhile, which is a conflict. If the write expected no object,
+            // the status means that the bucket does not exist.
             case 404, 410 ->
                 upload.etag() == null ? refused(request, response) : new Reply.ConditionFailed(response.statusCode());
             default ->

@@ -16,12 +16,12 @@ enum Part {
     S3_ACL("acl", "x-amz-acl", "ACL", "s3:GetObjectAcl and s3:PutObjectAcl"),
     AZURE_TAGS("comp=tags", "x-ms-tags", "tags", "reading and writing of tags"),
 
-    /** Only the answer to a HEAD names it. */
+    /** The access tier of an Azure blob, which only the response to a HEAD request contains. */
     AZURE_TIER("", "x-ms-access-tier", "tier", "reading of the blob's properties");
 
     private final String query;
 
-    /** Sets the part in a PUT. */
+    /** The name of the header that sets this part in a PUT. */
     final String header;
 
     final String noun;

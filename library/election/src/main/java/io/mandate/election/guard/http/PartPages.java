@@ -33,7 +33,7 @@ final class PartPages {
     /** Returns the headers; empty if the page does not show the part. */
     static Optional<Map<String, String>> headers(Part part, HttpResponse<BoundedBody.Body> answer) {
         if (part == Part.AZURE_TIER) {
-            // A blob without a tier of its own goes on following its account.
+            // Set no tier if the blob inherits it, so that the blob keeps following its account's default.
             boolean inferred =
                     answer.headers().allValues("x-ms-access-tier-inferred").contains("true");
             return Optional.of(answer.headers()
@@ -69,11 +69,11 @@ final class PartPages {
             }
         }
         String owner = all(root, "Owner").stream().map(PartPages::grantee).collect(Collectors.joining());
-        // The default needs no header, which a bucket with ACLs turned off would refuse.
+        // Send no header for the default ACL, because a bucket with ACLs turned off would refuse it.
         if (grants.equals(Map.of(FULL_CONTROL, owner))) {
             return Map.of();
         }
-        // Some servers know only the canned ACLs.
+        // Use the canned ACL public-read where it is equivalent, because some servers know only canned ACLs.
         return grants.equals(Map.of(FULL_CONTROL, owner, "x-amz-grant-read", EVERYBODY))
                 ? Map.of(Part.S3_ACL.header, "public-read")
                 : grants;
@@ -104,7 +104,7 @@ final class PartPages {
             DocumentBuilderFactory factory = DocumentBuilderFactory.newDefaultNSInstance();
             factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
             DocumentBuilder parser = factory.newDocumentBuilder();
-            // The default handler prints to the standard error.
+            // Replace the default error handler, which prints to standard error.
             parser.setErrorHandler(new DefaultHandler());
             return Optional.of(parser.parse(new ByteArrayInputStream(page)).getDocumentElement())
                     .filter(root -> rootName.equals(root.getLocalName()));

@@ -27,7 +27,7 @@ final class Parts {
 
     /** Returns the parts that an object may have, by the answer to its GET. */
     List<Part> toRead(HttpHeaders answer) {
-        // MinIO has no ACLs, and counts tags for every reader.
+        // Detect servers that may hide parts. MinIO does not: it has no ACLs, and tells every reader the tag count.
         boolean mayHide = answer.firstValue("x-amz-request-id").isPresent()
                 && !answer.firstValue("Server").orElse("").startsWith("MinIO");
         List<Part> parts = new ArrayList<>();
@@ -57,7 +57,8 @@ final class Parts {
                 answer.statusCode() == 200 ? PartPages.headers(part, answer) : Optional.empty();
         if (headers.isPresent()) {
             if (part != Part.S3_UNCOUNTED_TAGS || headers.get().isEmpty()) {
-                // A server that has left tags uncounted is asked each time.
+                // Remember that the part is readable, unless the server had tags that its tag count omitted. Such a
+                // server is asked for the tags before every write.
                 readable.add(part);
             }
             return new Attributes(headers.get(), Map.of(), List.of());

@@ -17,7 +17,10 @@ final class Pauses {
      */
     private static final Backoff LOSSES = Backoff.between(Duration.ofMillis(4), Duration.ofSeconds(1));
 
-    /** A round that fails has two requests at least, and a whole one has nine. */
+    /**
+     * The first bound of the pause, as a multiple of the failed round's duration. A failed round has at least two
+     * requests, and a complete round has nine.
+     */
     private static final long ROUNDS_PER_PAUSE = 4;
 
     private static final long ROUNDS_PER_PAUSE_MAX = 128;

@@ -23,10 +23,16 @@ final class PreconditionProof {
     /** With this many concurrent writes, a server that does not compare and write atomically usually accepts two. */
     private static final int RACERS = 8;
 
-    /** A server that does not create objects atomically passes about every second race by luck. */
+    /**
+     * How often the race to create an object is run. A server that does not create objects atomically passes about
+     * every second race by luck.
+     */
     private static final int CREATIONS = 3;
 
-    /** MinIO closes a connection after a 412 without saying so, which may cost the next request its answer. */
+    /**
+     * How often a request is retried after a lost response. MinIO closes a connection after a 412 without announcing
+     * it, so the next request may get no response.
+     */
     private static final int LOSSES_MAX = 2;
 
     private static final String MARK = "mandate probe";
@@ -131,7 +137,10 @@ final class PreconditionProof {
         return URI.create(name() + path + "-" + randomId() + (query == null ? "" : "?" + query));
     }
 
-    /** The second attempt is for a connection that the server had closed. */
+    /**
+     * Deletes an object, and returns whether it is gone. Tries twice, because the first attempt may use a connection
+     * that the server has closed.
+     */
     private boolean delete(URI uri) throws InterruptedException {
         for (int attempt = 0; attempt < 2; attempt++) {
             if (wire.delete(uri)) {
@@ -158,7 +167,7 @@ final class PreconditionProof {
         return version.object().etag();
     }
 
-    /** Null if others wrote meanwhile. */
+    /** Reads the probe after a write, and returns that write's version, or null if others have written since. */
     private @Nullable Version readBack(ObjectRequest.Upload upload) throws InterruptedException {
         Version version = readWritten();
         return version.lineage().equals(upload.lineage()) ? version : null;
@@ -189,7 +198,7 @@ final class PreconditionProof {
     }
 
     /**
-     * Whether one of several writers won.
+     * Sends concurrent writes with the same condition, and returns whether one succeeded. Throws if several did.
      *
      * @param etag null for a race to create the object
      */

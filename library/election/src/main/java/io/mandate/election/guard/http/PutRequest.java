@@ -43,8 +43,9 @@ final class PutRequest {
     }
 
     /**
-     * Returns the signed request. Where the signer sets what the object has had, the request is made again without the
-     * object's setting, because the signer's headers may have been added to it, or contradict it.
+     * Returns the signed request. If the signer sets an attribute that the object already has, the request is built and
+     * signed again without the old value. Otherwise the signer's headers might be appended to that value, or contradict
+     * it.
      *
      * @throws GuardException if the request would lose something that the object has
      */
@@ -80,7 +81,7 @@ final class PutRequest {
     private Map<String, String> kept() {
         Map<String, String> kept = new HashMap<>(upload.attributes().headers());
         if (kept.keySet().stream().anyMatch(name -> name.startsWith("x-amz-object-lock-"))) {
-            // S3 takes a lock only with a checksum.
+            // Add a checksum, which S3 requires with an object lock. Its value is computed below.
             kept.put(Checksums.MD5, "");
         }
         if (!upload.codings().equals(Codings.NONE)

@@ -17,7 +17,7 @@ sealed interface Reply {
         }
     }
 
-    /** The server has shown a part of the object, or has refused to. */
+    /** The server has returned a {@link Part} of the object, such as its tags, or has refused to return it. */
     record PartRead(Attributes part) implements Reply {
         @Override
         public <R> R handle(Handler<R> handler) {
@@ -73,7 +73,7 @@ sealed interface Reply {
         }
     }
 
-    /** One method for each. */
+    /** A visitor with one method for each kind of reply. */
     interface Handler<R> {
         R found(Version version);
 

@@ -26,7 +26,10 @@ final class Stamp {
     /** The length of the gzip header before its extra field. */
     private static final int FIXED_BYTES = 10;
 
-    /** Of the extra field: its length, the two letters of our subfield, and the length of that. */
+    /**
+     * The bytes that precede the data in the extra field: the field's length, the two-letter id of the guard's
+     * subfield, and the subfield's length.
+     */
     private static final int EXTRA_HEAD_BYTES = 6;
 
     private Stamp() {}
@@ -93,9 +96,9 @@ final class Stamp {
     }
 
     /**
-     * The operations in the header.
+     * Returns the completed operations that are stored in the gzip header.
      *
-     * @param stored that a {@linkplain #isOn stamp is on}
+     * @param stored bytes for which {@link #isOn} has returned true
      */
     static DoneOperations operations(byte[] stored) throws IOException {
         int extraBytes = extraBytes(stored);

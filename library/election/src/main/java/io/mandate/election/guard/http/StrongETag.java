@@ -12,7 +12,7 @@ final class StrongETag {
 
     private StrongETag() {}
 
-    /** What is wrong with it; empty if nothing. */
+    /** Returns why the ETag cannot be used for a conditional write, or an empty optional if it can. */
     static Optional<String> problem(String etag) {
         if (etag.startsWith("W/")) {
             return Optional.of(

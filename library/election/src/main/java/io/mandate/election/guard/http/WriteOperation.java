@@ -66,7 +66,7 @@ final class WriteOperation
     /** What to write. */
     record Next(Content content, DoneOperations operations) {}
 
-    /** A write under way: made for {@code base}. */
+    /** A write in progress, with the lineage of the version that it is to replace. */
     private record Attempt(Lineage base, ObjectRequest.Upload upload) {
         String id() {
             return upload.lineage().latest();
@@ -93,7 +93,11 @@ final class WriteOperation
     private long deadlineNanos;
     private long nowNanos;
 
-    /** @param ids random enough that no two writes of the world have the same id */
+    /**
+     * Creates the state machine of one write.
+     *
+     * @param ids the source of write ids, which must be random enough to make them globally unique
+     */
     WriteOperation(
             Term term,
             URI uri,
@@ -125,7 +129,7 @@ final class WriteOperation
 
     @Override
     public Optional<OutcomeUnknownException> givenUp() {
-        // While LEARNING the write is done, so that "nothing was written" would be false.
+        // LEARNING counts too: the write has taken effect by then, so "nothing was written" would be false.
         return outcomeUnknown || phase == Phase.SENDING || phase == Phase.LEARNING
                 ? Optional.of(unknown("the writer was interrupted before the answer came"))
                 : Optional.empty();
@@ -282,8 +286,8 @@ final class WriteOperation
     }
 
     /**
-     * Sends the write again, unless the term is over or there were too many losses: then a last read decides, or, after
-     * that read, nothing can.
+     * Resends the write. If the term has ended or too many responses were lost, it reads the object once more to find
+     * out the outcome instead. It fails if that read was already made, or if the write certainly had no effect.
      */
     private Step<GuardedWrite<StoredObject>> sendAgain(String why) {
         losses++;

@@ -15,7 +15,7 @@ final class ClientVersion {
 
     /** @throws IllegalStateException if the client on the class path is too old */
     static void requireSafe() {
-        // A method that came with 4.0 decides, because a shaded jar may have lost the file with the version.
+        // Look for a method that was added in 4.0, because a shaded jar may lack the file with the version.
         if (Stream.of(ConsumerRecords.class.getMethods())
                 .noneMatch(method -> method.getName().equals("nextOffsets"))) {
             throw new IllegalStateException("kafka-clients has version " + found() + ", with which a delayed request"
@@ -32,7 +32,7 @@ final class ClientVersion {
                 properties.load(file);
             }
         } catch (IOException unreadable) {
-            // The version only adds to a message.
+            // Ignore the failure, because the version is only used in a message.
         }
         return properties.getProperty("version", "unknown").strip();
     }

@@ -27,7 +27,10 @@ final class ConfiguredClients implements Clients {
     /** Fetches wait only briefly: the guard reads existing records, and closing a consumer waits for its last fetch. */
     private static final int FETCH_WAIT_MILLIS = 10;
 
-    /** A reader that skips through the fence topic throws most of a fetch away. */
+    /**
+     * The fetch size per partition. It is small because a reader that skips through the fence topic discards most of
+     * each fetch.
+     */
     private static final int FETCH_BYTES = 128 << 10;
 
     private final Map<String, Object> settings;
@@ -61,7 +64,8 @@ final class ConfiguredClients implements Clients {
         own.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, transactionalId);
         own.putIfAbsent(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, TIMEOUT_MILLIS);
         own.putIfAbsent(ProducerConfig.MAX_BLOCK_MS_CONFIG, TIMEOUT_MILLIS);
-        // Only a serializer both sees the topic that the interceptors have chosen, and can stop the record.
+        // Run the step in a serializer, which is the only hook that both sees the topic that the interceptors have
+        // chosen and can stop the record.
         Serializer<byte[]> values = (topic, value) -> {
             step.forTopic(topic);
             return value;

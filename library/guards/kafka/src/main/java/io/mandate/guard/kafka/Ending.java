@@ -13,7 +13,10 @@ enum Ending {
     ABORTED,
     UNKNOWN;
 
-    /** The coordinator remembers only the last transaction of an id, whose end has raised the epoch by one. */
+    /**
+     * Derives how a transaction ended from the coordinator's state. The coordinator remembers only the last transaction
+     * of an id, whose end has raised the epoch by one, so any other transaction is {@link #UNKNOWN}.
+     */
     static Ending of(Epoch transaction, TransactionDescription known) {
         if (known.producerId() != transaction.producerId() || known.producerEpoch() != transaction.number() + 1) {
             return UNKNOWN;

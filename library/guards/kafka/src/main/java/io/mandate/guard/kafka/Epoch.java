@@ -8,7 +8,7 @@ import java.util.Optional;
  * {@code initTransactions}.
  */
 record Epoch(long producerId, int number) {
-    /** The commit of a later epoch gives the producer another id. */
+    /** The last epoch that is certain to keep the producer id. Committing a later one gives the producer a new id. */
     private static final int NUMBER_MAX = Short.MAX_VALUE - 2;
 
     /** The epoch of the transaction after this one, unless the epochs of this id are used up. */

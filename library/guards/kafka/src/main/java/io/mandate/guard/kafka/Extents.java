@@ -10,7 +10,10 @@ import java.util.List;
  * records of one resource. Nearby ranges are merged, so a range may also cover other records. Not thread-safe.
  */
 final class Extents {
-    /** Reading through a smaller gap costs less than a further request. */
+    /**
+     * Ranges that are closer than this many offsets are merged, because reading through the gap costs less than another
+     * request.
+     */
     private static final int GAP_MIN = 256;
 
     static final int RANGES_MAX = 64;
@@ -20,7 +23,11 @@ final class Extents {
 
     private final List<Range> ranges = new ArrayList<>();
 
-    /** @param offset beyond all earlier ones */
+    /**
+     * Adds an offset, extending the last range if it is near.
+     *
+     * @param offset an offset that is larger than all those added before
+     */
     void add(long offset) {
         int last = ranges.size() - 1;
         if (last >= 0 && offset - ranges.get(last).to() < GAP_MIN) {
@@ -31,7 +38,10 @@ final class Extents {
         }
     }
 
-    /** Joins the oldest ranges, because compaction has left the least between them. */
+    /**
+     * Merges ranges until at most {@code count} remain. The oldest are merged first, because compaction has left the
+     * fewest records between them.
+     */
     void limitTo(int count) {
         while (ranges.size() > count) {
             Range oldest = ranges.remove(0);

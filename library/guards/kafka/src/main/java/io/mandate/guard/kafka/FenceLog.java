@@ -29,7 +29,10 @@ final class FenceLog implements AutoCloseable {
     /** How often a blocked read checks for a hanging transaction. Most reads end sooner. */
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-    /** The check queries all brokers, and an unavailable broker must not delay the read for long. */
+    /**
+     * The timeout of the check for a hanging transaction. The check queries all brokers, and an unavailable one must
+     * not delay the read for long.
+     */
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
 
     /** The size of the first window of a backward search, in offsets. Each further window is four times as large. */
@@ -50,7 +53,7 @@ final class FenceLog implements AutoCloseable {
         consumer.assign(List.of(partition));
     }
 
-    /** Also verifies the topic's settings, which may have changed since the last time. */
+    /** Opens the clients and verifies the topic's settings, which may have changed since the last check. */
     static FenceLog open(Clients clients, FenceTopic topic, Deadline deadline) {
         Admin admin = clients.admin();
         try {
@@ -84,8 +87,8 @@ final class FenceLog implements AutoCloseable {
     }
 
     /**
-     * The high watermark. A consumer's own idea of the end is the stable one, and an open transaction of another
-     * resource keeps that before the latest fence.
+     * Returns the high watermark. The consumer would report the last stable offset instead, which another resource's
+     * open transaction can hold back before this resource's latest fence.
      */
     long end(Deadline deadline) {
         return end(IsolationLevel.READ_UNCOMMITTED, deadline);
@@ -96,7 +99,10 @@ final class FenceLog implements AutoCloseable {
         return deadline.await(ends.partitionResult(partition)).offset();
     }
 
-    /** The latest stored index between the end of a known one and a stable offset, or else the known one. */
+    /**
+     * Searches the topic between the end of a known index and a stable offset for a newer index. Returns the latest one
+     * found, or else the known one.
+     */
     TopicIndex latestIndex(TopicIndex known, long stableEnd, Deadline deadline) {
         AtomicReference<TopicIndex> latest = new AtomicReference<>(known);
         if (stableEnd - known.end() > WINDOW_FIRST) {
@@ -155,7 +161,8 @@ final class FenceLog implements AutoCloseable {
         Deadline nextCheck = Deadline.after(CHECK_INTERVAL);
         Optional<OpenTransaction> open = Optional.empty();
         consumer.seek(partition, reading.position());
-        // Compaction may meanwhile have replaced a record before the end by one after it, so no lag may remain.
+        // Read until there is no lag, because compaction may meanwhile have replaced a record before the end by one
+        // after it.
         while (end > 0
                 && (reading.position() < end || consumer.currentLag(partition).orElse(1) > 0)) {
             if (deadline.hasPassed()) {
@@ -201,7 +208,7 @@ final class FenceLog implements AutoCloseable {
         } catch (InterruptException interrupted) {
             throw interrupted;
         } catch (KafkaException unanswered) {
-            // The check only explains a wait, and must not fail a read that can still succeed.
+            // Ignore the failure. The check only explains a wait, and must not fail a read that can still succeed.
         }
         return open;
     }

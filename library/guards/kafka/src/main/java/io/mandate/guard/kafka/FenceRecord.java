@@ -25,7 +25,7 @@ record FenceRecord(Fence fence, long version, List<Writer> writers) {
     /** A session, and the first version that it has committed. */
     record Writer(String session, long firstVersion) {}
 
-    /** What a record says of an earlier commit. */
+    /** The outcome of an earlier commit, as far as the latest fence record shows it. */
     enum Outcome {
         COMMITTED,
         /** Another session has written that version. */
@@ -52,7 +52,11 @@ record FenceRecord(Fence fence, long version, List<Writer> writers) {
         return writers.get(writers.size() - 1).session();
     }
 
-    /** @param sent the record of the transaction in question */
+    /**
+     * Determines from this record's version and writers whether an earlier transaction was committed.
+     *
+     * @param sent the fence record that the transaction tried to write
+     */
     Outcome outcomeOf(FenceRecord sent) {
         if (version < sent.version) {
             return Outcome.NOT_REACHED;
@@ -66,7 +70,7 @@ record FenceRecord(Fence fence, long version, List<Writer> writers) {
         return outcome;
     }
 
-    /** Five lines. The election is last, because its name may be any text. */
+    /** Encodes this record as five lines of text. The election comes last, because its name may contain any text. */
     String encode() {
         String sessions = writers.stream()
                 .map(writer -> writer.session() + "@" + writer.firstVersion())

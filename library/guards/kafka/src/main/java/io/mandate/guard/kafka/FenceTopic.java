@@ -31,10 +31,15 @@ final class FenceTopic {
 
     static final int COPIES_MIN = 2;
 
-    /** Under earlier versions, a delayed commit can end the producer's next transaction halfway (KIP-890). */
+    /**
+     * The lowest safe {@code transaction.version}. Under earlier versions, a delayed commit can end the producer's next
+     * transaction halfway (KIP-890).
+     */
     private static final int TRANSACTION_VERSION_MIN = 2;
 
-    /** A broker learns of a new topic a moment after it was created. After so long, the topic counts as missing. */
+    /**
+     * How long to wait before a topic counts as missing. A broker learns of a new topic a moment after its creation.
+     */
     private static final Duration PROPAGATION = Duration.ofSeconds(3);
 
     private static final Duration PAUSE = Duration.ofMillis(200);
@@ -69,7 +74,7 @@ final class FenceTopic {
      * @throws BlockedException if it is missing
      */
     String verifyOnceKnown(Admin admin, Deadline deadline) {
-        // Half of the time is left for the last answer, so that the error is not a mere timeout.
+        // Wait for half of the time at most, so that the last request can finish and the error is not a mere timeout.
         Deadline known = Deadline.after(deadline.remaining().dividedBy(2)).atMost(PROPAGATION);
         while (true) {
             try {
@@ -124,8 +129,8 @@ final class FenceTopic {
     }
 
     /**
-     * Checks a topic's settings. Some managed services neither show nor offer those of replication, and then these
-     * count as safe.
+     * Checks that a topic's settings are safe. Missing replication settings count as safe, because some managed
+     * services neither show nor offer them.
      *
      * @throws GuardException if a committed fence could be lost
      */
@@ -151,7 +156,11 @@ final class FenceTopic {
         return value == null ? COPIES_MIN : Integer.parseInt(value);
     }
 
-    /** @throws GuardException if a transaction could be torn */
+    /**
+     * Checks that the cluster's transaction version is safe.
+     *
+     * @throws GuardException if a delayed request could commit half a transaction
+     */
     static void checkTransactionVersion(int version) {
         if (version < TRANSACTION_VERSION_MIN) {
             throw new GuardException(

@@ -15,7 +15,7 @@ import org.apache.kafka.common.errors.InterruptException;
 final class Indexer {
     private static final int INTERVAL_OFFSETS_MIN = 64;
 
-    /** Large indexes are written less often, so that they stay below a tenth of the topic. */
+    /** Scales the interval between indexes with their size, so that they take less than a tenth of the topic. */
     private static final int INDEX_BYTES_PER_OFFSET = 12;
 
     /** The number of offsets until the next attempt, if the index was too large for a record. */
@@ -33,7 +33,8 @@ final class Indexer {
         this.log = log;
         this.resource = resource;
         this.index = reading.index();
-        // Short sessions must write indexes too, and sessions that begin together should not write theirs together.
+        // Count the unindexed offsets already read, so that short sessions write indexes too. Randomise the interval,
+        // so that sessions that start together do not write their indexes at the same time.
         int interval = intervalAfter(index.toRecord(log.partition()));
         offsetsUntilNext = ThreadLocalRandom.current().nextLong(interval / 2, interval + 1) - reading.unindexed();
     }
@@ -57,9 +58,10 @@ final class Indexer {
         } catch (InterruptException interrupted) {
             throw interrupted;
         } catch (KafkaException unread) {
-            // An index of fewer records is right too.
+            // Use the index as far as it got. It is still correct for the records that it covers.
         }
-        // If the index has records that the state lacks, another producer wrote them, and this one cannot commit.
+        // This is safe even if the index has records that the state lacks: another producer then wrote them, so this
+        // one cannot commit.
         index.dropOperationsBefore(resource, state.oldestOperationOffset());
         Optional<ProducerRecord<byte[], byte[]>> record = index.toRecord(log.partition());
         offsetsUntilNext = intervalAfter(record);

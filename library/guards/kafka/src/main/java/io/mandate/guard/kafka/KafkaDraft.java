@@ -60,7 +60,8 @@ public final class KafkaDraft<K, V> {
         if (topic.equals(fenceTopic.name())) {
             throw new IllegalArgumentException("the topic " + topic + " holds the fences: choose a different topic");
         }
-        // Serializers may add headers, and must find none of theirs if the work runs again with the same record.
+        // Copy the headers. Serializers may add to them, and must not find their own additions if the work is retried
+        // with the same record.
         Headers headers = new ProducerRecord<>(
                         topic, null, "", "", List.of(record.headers().toArray()))
                 .headers();
@@ -92,7 +93,7 @@ public final class KafkaDraft<K, V> {
         }
     }
 
-    /** A serializer may return the caller's own array, which the caller may fill again. */
+    /** Copies serialized bytes, because a serializer may return the caller's own array, which the caller may reuse. */
     private static byte @Nullable [] copy(byte @Nullable [] bytes) {
         return bytes == null ? null : bytes.clone();
     }

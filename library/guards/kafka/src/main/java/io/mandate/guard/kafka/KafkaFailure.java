@@ -24,7 +24,10 @@ final class KafkaFailure extends Exception {
     private static final long serialVersionUID = 1L;
     private static final int CAUSES_MAX = 16;
 
-    /** The producer has lost its id or its transaction: to another producer, to a timeout, or to the id's expiry. */
+    /**
+     * The exceptions that mean that the producer has lost its id or its transaction, because of another producer, a
+     * timeout, or the id's expiry.
+     */
     private static final List<Class<?>> LOST_SESSION = List.of(
             ProducerFencedException.class,
             InvalidProducerEpochException.class,
@@ -62,7 +65,7 @@ final class KafkaFailure extends Exception {
         });
     }
 
-    /** This failure of a commit, once the transaction is known to be aborted. */
+    /** Returns a copy of this commit failure that is marked as aborted, so that the write may be retried. */
     KafkaFailure provedAborted() {
         return new KafkaFailure(cause(), true);
     }

@@ -56,7 +56,10 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
     private final AtomicReference<WriteQueue> current;
     private volatile boolean closed;
 
-    /** A producer, and the lock at which writes wait for it. A later term replaces both if a write holds them. */
+    /**
+     * A producer, and the lock on which writes wait for it. If an earlier term's write holds the lock, a later term
+     * replaces the whole queue instead of waiting.
+     */
     private static final class WriteQueue {
         private final ReentrantLock lock = new ReentrantLock(true);
         private final Transactions transactions;
@@ -237,7 +240,7 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
         } finally {
             draft.end();
         }
-        // Slow work must not use up the time for its transaction.
+        // Give the transaction a new deadline, so that slow work does not use up its time.
         queue.transactions.commit(term, draft, prepared.operations(), Deadline.after(timeout));
         return prepared.result();
     }

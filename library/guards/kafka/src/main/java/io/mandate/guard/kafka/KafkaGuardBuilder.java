@@ -20,7 +20,7 @@ public final class KafkaGuardBuilder<K, V> {
     private static final Duration TIMEOUT_MIN = Duration.ofMillis(100);
     private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
 
-    /** The guard holds them in memory, and each new leader reads them. */
+    /** The limit of remembered operations. The guard holds them all in memory, and each new leader reads them. */
     private static final int OPERATIONS_MAX = 1_000_000;
 
     private final Map<String, Object> settings;

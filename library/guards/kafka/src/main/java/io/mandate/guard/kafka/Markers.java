@@ -44,7 +44,7 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
  * <p>Not thread-safe.
  */
 final class Markers {
-    /** A marker follows its commit within milliseconds. */
+    /** The pauses between checks. They start short, because a marker follows its commit within milliseconds. */
     private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(1), Duration.ofMillis(200));
 
     /** How long to wait for a marker or a response before querying the brokers for the cause of the delay. */
@@ -55,7 +55,7 @@ final class Markers {
 
     /** What is known of a partition that the session has asked or written to. */
     private static final class Known {
-        /** Where the session's last transaction begins, or -1. */
+        /** The first offset of the session's last transaction in this partition, or -1. */
         long start = -1;
 
         /** The id has no records from this offset on. */
@@ -63,7 +63,9 @@ final class Markers {
 
         boolean needsProof = true;
 
-        /** The leader's epoch as it was seen last, and as it was seen before the last proof; -1 if it is unknown. */
+        /**
+         * The partition leader's epoch as last seen, and, below, as seen before the last proof; -1 if it is unknown.
+         */
         int leaderEpoch = -1;
 
         int provedLeaderEpoch = -1;
@@ -118,7 +120,7 @@ final class Markers {
                 .forEach((partition, offsets) -> {
                     Known known = partitions.computeIfAbsent(partition, first -> new Known());
                     known.start = offsets.getMin();
-                    // A batch that was sent twice may be confirmed without an offset.
+                    // Treat the end as unknown if there is no offset, as can happen for a batch that was sent twice.
                     known.end = known.start < 0 ? Long.MAX_VALUE : offsets.getMax() + 1;
                     known.needsProof = true;
                 });
@@ -167,7 +169,10 @@ final class Markers {
         });
     }
 
-    /** Proof 1. Returns the partitions in which it failed for another reason than a marker on its way. */
+    /**
+     * Verifies the partitions whose last stable offset has passed the id's records (proof 1). Returns the others,
+     * except those that seem only to be waiting for a marker that is not yet overdue.
+     */
     private Set<TopicPartition> compareStableEnds(Set<TopicPartition> unverified, boolean overdue, Deadline deadline) {
         Set<TopicPartition> held = new HashSet<>();
         ask(unverified, deadline, limit -> log.consumer().endOffsets(unverified, limit.remaining()))
@@ -208,14 +213,14 @@ final class Markers {
         }
     }
 
-    /** Proof 2. */
+    /** Verifies the partitions that list no open transaction of this producer (proof 2). */
     private void askForProducers(Set<TopicPartition> held, Deadline deadline) {
         List<TopicPartition> asked = held.stream().filter(this::isReadable).toList();
         if (asked.isEmpty()) {
             return;
         }
-        // Any replica describes its producers, also one that lags. Only a leader tells its end, so this question makes
-        // the client forget a former leader.
+        // Ask for the end offsets first, which only a leader answers, so that the client forgets a former leader. Any
+        // replica would describe its producers, even one that lags.
         askForEnds(Set.copyOf(asked), deadline);
         var answers = log.admin().describeProducers(asked);
         for (TopicPartition partition : asked) {
@@ -243,7 +248,11 @@ final class Markers {
         }
     }
 
-    /** Proof 3. Without it, each write would wait for the open transactions of all other producers. */
+    /**
+     * Verifies the partitions in which the coordinator has ended the last transaction, and whose leader has not changed
+     * since the last proof (proof 3). Without this, each write would wait for the open transactions of all other
+     * producers.
+     */
     private void compareLeaders(Set<TopicPartition> held, Deadline deadline) {
         if (held.isEmpty()) {
             return;

@@ -27,7 +27,7 @@ final class OffsetMarkers {
     private final Admin admin;
     private final String transactionalId;
 
-    /** By group, the partitions whose offsets the session has sent last. */
+    /** The partitions whose offsets the session sent most recently, by consumer group. */
     private Map<String, Set<TopicPartition>> sent = Map.of();
 
     OffsetMarkers(Admin admin, String transactionalId) {
@@ -64,7 +64,7 @@ final class OffsetMarkers {
                 deadline.atMost(PAUSES.bound(round)).sleep();
             }
         } catch (AuthorizationException | UnsupportedVersionException refused) {
-            // The offsets themselves decide.
+            // Skip this wait. The check of the offsets that follows is sufficient.
         }
     }
 
@@ -77,7 +77,8 @@ final class OffsetMarkers {
         for (int round = 0; ; round++) {
             unverified.removeAll(listed(group, unverified, true, deadline));
             if (round == 0 && !unverified.isEmpty()) {
-                // What is withheld from every read has another fault, which the producer will name.
+                // Stop waiting for offsets that are missing even without requireStable. They have a problem other than
+                // an open transaction, which the producer will report.
                 unverified.retainAll(listed(group, unverified, false, deadline));
             }
             if (unverified.isEmpty()) {

@@ -46,7 +46,8 @@ record OpenTransaction(TopicPartition partition, Epoch epoch, long startOffset) 
     }
 
     /**
-     * Asks all coordinators for the transaction's id. An unknown producer proves nothing, because ACLs may hide its id.
+     * Looks up this producer's transactional id at all coordinators, and checks whether the transaction hangs. An
+     * unknown producer does not count as hanging, because ACLs may hide its id.
      *
      * @throws BlockedException if it is proved to hang
      */
@@ -67,9 +68,10 @@ record OpenTransaction(TopicPartition partition, Epoch epoch, long startOffset) 
     }
 
     /**
-     * A coordinator lists a partition from before the first record until after the marker. So a transaction hangs if it
-     * is open both before and after a moment without that entry. A former leader that lags may still list it, so the
-     * last stable offset must agree, which only the leader tells.
+     * Checks whether this transaction hangs, and if so returns how the coordinator ended it. A coordinator lists a
+     * partition from before the first record until after the marker. So a transaction hangs if it is open both before
+     * and after a moment at which the partition is not listed. A lagging former leader may still report it as open, so
+     * the last stable offset, which only the leader reports, must confirm it.
      *
      * @return empty unless it is proved to hang, and to belong to this id
      */

@@ -21,7 +21,11 @@ import org.jspecify.annotations.Nullable;
  * possible, so a leaderless partition blocks only the writes that go to it.
  */
 record Placement(List<ProducerRecord<byte[], byte[]>> records, Set<TopicPartition> partitions) {
-    /** @param builtIn whether the producer would use its own partitioner, and mind the keys */
+    /**
+     * Assigns the records to partitions where possible, and collects all partitions that they may go to.
+     *
+     * @param builtIn whether the producer uses Kafka's built-in partitioner, and does not ignore keys
+     */
     static Placement of(
             List<ProducerRecord<byte[], byte[]>> records,
             Function<String, List<PartitionInfo>> metadata,
@@ -53,7 +57,7 @@ record Placement(List<ProducerRecord<byte[], byte[]>> records, Set<TopicPartitio
     private static final class Topic {
         private final List<PartitionInfo> all;
 
-        /** Where the records without a key go while some partition has no leader. */
+        /** The partition for records without a key while some partitions have no leader; otherwise null. */
         private final @Nullable Integer refuge;
 
         Topic(List<PartitionInfo> all) {
@@ -65,7 +69,7 @@ record Placement(List<ProducerRecord<byte[], byte[]>> records, Set<TopicPartitio
                     : led.get(ThreadLocalRandom.current().nextInt(led.size())).partition();
         }
 
-        /** Null leaves the choice to the producer. */
+        /** Returns the partition for a key, or null to leave the choice to the producer. */
         @Nullable
         Integer choose(byte @Nullable [] key) {
             return key == null ? refuge : Integer.valueOf(KeyHash.partition(key, all.size()));

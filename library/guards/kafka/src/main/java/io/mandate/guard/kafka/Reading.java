@@ -45,7 +45,7 @@ final class Reading {
         return position;
     }
 
-    /** Takes in the next committed record. One that is not needed does no harm. */
+    /** Applies the next committed record to the state and the index. Adding a record that is not needed is harmless. */
     void add(ConsumerRecord<byte[], byte[]> record) {
         state.apply(record.key(), record.value(), record.headers(), record.offset());
         index.add(record);

@@ -53,7 +53,7 @@ final class ResourceState {
     /** The completed operations by id, oldest first. */
     private final Map<String, Operation> operations = new LinkedHashMap<>();
 
-    /** How many of them have each value of {@link #KEPT}. */
+    /** The number of completed operations for each value of the {@link #KEPT} header. */
     private final Map<Long, Integer> counts = new HashMap<>();
 
     private FenceRecord latest = FenceRecord.NONE;
@@ -71,7 +71,11 @@ final class ResourceState {
         return resource;
     }
 
-    /** @throws GuardException if it is not in a format of this version */
+    /**
+     * Returns the resource's latest fence record.
+     *
+     * @throws GuardException if that record is in a format that this release cannot read
+     */
     FenceRecord latest() {
         if (unreadable != null) {
             throw new GuardException(
@@ -92,14 +96,17 @@ final class ResourceState {
         return Optional.ofNullable(operations.get(operationId)).map(Operation::result);
     }
 
-    /** No operation is remembered whose record lies before this offset. */
+    /** Returns the offset of the oldest remembered operation, or {@link Long#MAX_VALUE} if there is none. */
     long oldestOperationOffset() {
         return operations.isEmpty()
                 ? Long.MAX_VALUE
                 : operations.values().iterator().next().offset();
     }
 
-    /** Empty unless the record is a fence of this resource that names its transaction. */
+    /**
+     * Returns the version and epoch of a fence record of this resource, or an empty optional for any other record, or
+     * one without an epoch.
+     */
     Optional<Commit> commitIn(ConsumerRecord<byte[], byte[]> record) {
         if (!Arrays.equals(record.key(), resource.getBytes(UTF_8)) || record.value() == null) {
             return Optional.empty();
@@ -113,9 +120,9 @@ final class ResourceState {
     }
 
     /**
-     * Takes in a committed record of the topic, which may be another resource's.
+     * Updates the state with a committed record of the topic. Records of other resources are ignored.
      *
-     * @param offset -1 if it is not known
+     * @param offset the record's offset, or -1 if it is unknown
      */
     void apply(byte @Nullable [] key, byte @Nullable [] value, Headers headers, long offset) {
         String name = key == null ? "" : new String(key, UTF_8);
@@ -162,7 +169,11 @@ final class ResourceState {
         return record;
     }
 
-    /** @param epoch of the transaction that will write it, if that is known */
+    /**
+     * Creates the Kafka record that stores a fence.
+     *
+     * @param epoch the epoch of the transaction that will write the record, or null if it is unknown
+     */
     ProducerRecord<byte[], byte[]> recordOf(FenceRecord fence, @Nullable Epoch epoch) {
         ProducerRecord<byte[], byte[]> record =
                 with(record(resource, fence.encode()), WRITER, fence.fence().writer());

@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
  * by itself even though another producer held the id in between, and would then commit on top of stale state.
  */
 final class Session implements AutoCloseable {
-    /** Closing aborts an open transaction. If that takes longer, the next session or the transaction's timeout does. */
+    /**
+     * How long closing may take to abort an open transaction. After that, the next session or the transaction's timeout
+     * aborts it.
+     */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     /** Limits the search for whether a hanging transaction was committed or aborted. */
@@ -51,7 +54,9 @@ final class Session implements AutoCloseable {
 
     private boolean exhausted;
 
-    /** A transaction that the brokers have, and the guard's records in it with their offsets. */
+    /**
+     * Checks a topic when a transaction's first record for it has passed the interceptors, which may change the topic.
+     */
     record Sent(List<ProducerRecord<byte[], byte[]>> own, List<RecordMetadata> offsets) {}
 
     /** Checks a topic when its first record of a transaction has passed the interceptors. */
@@ -107,7 +112,10 @@ final class Session implements AutoCloseable {
         }
     }
 
-    /** If another producer has taken the id meanwhile, this is its epoch, and the session will never commit. */
+    /**
+     * Asks the coordinator for the producer's epoch, and returns null if it refuses to tell. If another producer has
+     * taken the id meanwhile, the result is that producer's epoch, but this session will then never commit.
+     */
     private static @Nullable Epoch epochOf(String transactionalId, FenceLog log, Deadline deadline) {
         try {
             TransactionDescription known = deadline.await(
@@ -177,7 +185,7 @@ final class Session implements AutoCloseable {
     private Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Deadline deadline) {
         Future<RecordMetadata> sent = producer.send(record);
         if (sent.isDone() || deadline.hasPassed()) {
-            // Otherwise each further record for a missing topic would block for as long again.
+            // Fail at the first error. Otherwise each further record for a missing topic would block again.
             deadline.await(sent);
         }
         return sent;

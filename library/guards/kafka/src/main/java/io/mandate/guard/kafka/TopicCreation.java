@@ -51,7 +51,7 @@ final class TopicCreation {
     private final Admin admin;
     private final Deadline deadline;
 
-    /** What a topic would be like. */
+    /** The replication factor and settings that a topic would have if it were created. */
     private record Shape(int replicas, Map<String, String> settings) {}
 
     TopicCreation(FenceTopic topic, String transactionalId, Admin admin, Deadline deadline) {
@@ -61,7 +61,10 @@ final class TopicCreation {
         this.deadline = deadline;
     }
 
-    /** Checks for the topic first, so that a client that may not create topics can call it too. */
+    /**
+     * Creates the topic if it is missing. It checks first, so that a client without permission to create topics can
+     * call it too.
+     */
     void createUnlessPresent() {
         try {
             topic.verify(admin, deadline);
@@ -90,12 +93,15 @@ final class TopicCreation {
         }
     }
 
-    /** A cluster that starts for the first time has no coordinator until it has the brokers for its own topics. */
+    /**
+     * Waits for a transaction coordinator. A new cluster has none until enough brokers for its internal topics have
+     * started.
+     */
     private void awaitCoordinator() {
         try {
             deadline.await(admin.describeTransactions(List.of(transactionalId)).all());
         } catch (TransactionalIdNotFoundException | AuthorizationException | UnsupportedVersionException answered) {
-            // There is one, or the client may not ask.
+            // A coordinator has answered, or this client cannot ask for one.
         } catch (TimeoutException none) {
             throw new BlockedException(
                     "the cluster has fewer than " + REPLICAS + " brokers, and no coordinator of transactions",
@@ -140,20 +146,26 @@ final class TopicCreation {
         boolean refusal = failed instanceof PolicyViolationException
                 || failed instanceof InvalidRequestException
                 || failed instanceof InvalidReplicationFactorException
-                // Failures of authorization are a subclass in some clients.
+                // Compare the exact class, because authorization failures are a subclass in some clients.
                 || failed.getClass() == InvalidConfigurationException.class;
         if (!refusal) {
             throw failed;
         }
     }
 
-    /** Two, or the cluster's default if that is larger and leaves a replica to spare. */
+    /**
+     * Returns the value for {@code min.insync.replicas}: two, or more if the cluster's default is larger and a replica
+     * remains to spare. It never exceeds the number of replicas.
+     */
     private static int inSync(Map<String, String> defaults, int replicas) {
         int usual = Integer.parseInt(defaults.getOrDefault(MIN_IN_SYNC_REPLICAS_CONFIG, "1"));
         return Math.min(replicas, Math.max(FenceTopic.COPIES_MIN, Math.min(usual, replicas - 1)));
     }
 
-    /** The most explicit first, because a topic's own settings outlast a change of the brokers' defaults. */
+    /**
+     * Returns the combinations of topic settings to try. The most explicit comes first, because a topic's own settings
+     * outlast a change of the brokers' defaults.
+     */
     private static List<Map<String, String>> combinations(int inSync) {
         List<Map<String, String>> all = List.of(Map.of(CLEANUP_POLICY_CONFIG, CLEANUP_POLICY_COMPACT));
         all = withAndWithout(all, MIN_IN_SYNC_REPLICAS_CONFIG, List.of(String.valueOf(inSync)));

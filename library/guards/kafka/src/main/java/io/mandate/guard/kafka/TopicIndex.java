@@ -46,7 +46,7 @@ final class TopicIndex {
     private final Map<String, Entry> entries = new TreeMap<>();
     private long end;
 
-    /** An index of no records. Offsets mean nothing in a copy of the topic, so the index names the topic's id. */
+    /** Creates an empty index. It records the topic's id, because its offsets are invalid in a copy of the topic. */
     TopicIndex(String topicId) {
         this.topicId = topicId;
     }
@@ -60,7 +60,7 @@ final class TopicIndex {
         return end;
     }
 
-    /** Takes in the next committed record. One before the end is known already. */
+    /** Adds the next committed record to the index. A record before {@link #end} is already indexed, and is ignored. */
     void add(ConsumerRecord<byte[], byte[]> record) {
         if (record.offset() < end) {
             return;
@@ -84,7 +84,10 @@ final class TopicIndex {
         end = Math.max(end, offset);
     }
 
-    /** Only the resource's own writer knows which of its operations have been displaced. */
+    /**
+     * Forgets a resource's operations before an offset. Only the resource's own writer can call this, because only it
+     * knows which operations are no longer retained.
+     */
     void dropOperationsBefore(String resource, long offset) {
         Entry entry = entries.get(resource);
         if (entry != null) {
@@ -103,7 +106,10 @@ final class TopicIndex {
         return ranges;
     }
 
-    /** The format, the topic's id, the end, and a line for each resource. Empty if that is too long for a record. */
+    /**
+     * Encodes this index as a record with the format, the topic's id, the end offset, and a line for each resource.
+     * Returns an empty optional if the record would be too large.
+     */
     Optional<ProducerRecord<byte[], byte[]>> toRecord(TopicPartition partition) {
         int rangesMax = Math.max(1, RANGES_IN_ALL_MAX / Math.max(1, entries.size()));
         StringBuilder text = new StringBuilder(FORMAT + "\n" + topicId + "\n" + end);

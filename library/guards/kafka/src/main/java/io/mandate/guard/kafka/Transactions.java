@@ -41,12 +41,18 @@ final class Transactions {
 
     private @Nullable Session session;
 
-    /** A reading that has run out of time. The next attempt continues it, so that every topic is read in the end. */
+    /**
+     * A read of the fence topic that has timed out. The next attempt resumes it, so that even a long topic is
+     * eventually read to its end.
+     */
     private record Unfinished(Reading reading, Deadline expiry) {}
 
     private @Nullable Unfinished unfinished;
 
-    /** The session's copy of the fence has refused a term, and an operator may have changed the fence since. */
+    /**
+     * Whether the session's cached fence has refused a term. It must then be read again before another term writes,
+     * because an operator may have changed the fence since.
+     */
     private boolean fenceMayBeStale;
 
     Transactions(Clients clients, FenceTopic topic, String resource, Duration timeout) {
@@ -56,7 +62,7 @@ final class Transactions {
         this.timeout = timeout;
     }
 
-    /** Steps 1 to 3. The state is the one that the next {@link #commit} builds on. */
+    /** Performs steps 1 to 3 of the class comment, and returns the state on which the next {@link #commit} builds. */
     ResourceState admit(Term term, Deadline deadline) throws KafkaFailure {
         term.requireValid(Duration.ZERO);
         Session current = session;
@@ -73,13 +79,16 @@ final class Transactions {
             current.state().latest().fence().admit(resource, term);
             return current.state();
         } catch (GuardException refused) {
-            // The session stays, because the rightful leader may share this guard.
+            // Keep the session, because the current leader may be using this guard too.
             fenceMayBeStale = true;
             throw refused;
         }
     }
 
-    /** Step 1 alone. Unlike the other methods, it may run during a write. */
+    /**
+     * Checks the term against the fence without starting a session (step 1 of the class comment). Unlike the other
+     * methods, it may run during a write.
+     */
     void requireAdmitted(Term term, Deadline deadline) throws KafkaFailure {
         KafkaFailure.fromRunning(() -> {
             try (FenceLog log = FenceLog.open(clients, topic, deadline)) {
@@ -131,7 +140,10 @@ final class Transactions {
         return reading;
     }
 
-    /** The search for an index gets half of the time, so that a short timeout leaves some for the reading. */
+    /**
+     * Starts a read of the fence topic from the latest stored index. The search for that index gets half of the
+     * remaining time, so that a short timeout leaves some for the read.
+     */
     private Reading newReading(FenceLog log, long stableEnd, Deadline deadline) {
         TopicIndex index = new TopicIndex(log.topicId());
         try {
@@ -144,7 +156,7 @@ final class Transactions {
     }
 
     /**
-     * Step 4.
+     * Writes the draft and the fence in one transaction (step 4 of the class comment).
      *
      * @param operations records for the fence topic
      * @throws KafkaFailure if nothing was written
@@ -179,7 +191,10 @@ final class Transactions {
         resolve(next, commitFailure);
     }
 
-    /** Returns if the commit took effect after all. */
+    /**
+     * Finds out the outcome of a commit that reported a failure. Returns normally if it took effect, and otherwise
+     * throws.
+     */
     private void resolve(FenceRecord sent, KafkaFailure commitFailure) throws KafkaFailure {
         Deadline deadline = Deadline.after(timeout);
         Outcome outcome;

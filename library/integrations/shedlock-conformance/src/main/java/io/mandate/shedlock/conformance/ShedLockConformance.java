@@ -24,7 +24,10 @@ public abstract class ShedLockConformance extends AbstractExtensibleLockProvider
     /** Opens a connection to the store under test. The suite closes the connection after each test. */
     protected abstract LeaseStore connect() throws Exception;
 
-    /** Some tests count on a lock of two seconds, and the first requests to a server can take longer. */
+    /**
+     * Connects, and takes a lock once as a warm-up. Some tests rely on a lock of two seconds, and the first requests to
+     * a server can take longer.
+     */
     @BeforeEach
     void open() throws Exception {
         store = connect();

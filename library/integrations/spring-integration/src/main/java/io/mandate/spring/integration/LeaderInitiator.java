@@ -24,7 +24,10 @@ import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
  * This class is thread-safe.
  */
 public final class LeaderInitiator implements SmartLifecycle, ApplicationEventPublisherAware {
-    /** The interruption follows the end of a term at once. One that comes later would disturb the stop of endpoints. */
+    /**
+     * How long to wait for the interrupt that promptly follows the end of a term. If it arrived later, it would disturb
+     * the stopping of the endpoints.
+     */
     private static final long INTERRUPTION_MILLIS_MAX = 100;
 
     private final ElectionBuilder builder;
@@ -72,14 +75,14 @@ public final class LeaderInitiator implements SmartLifecycle, ApplicationEventPu
             if (context.isLeader()) {
                 resignRequested.get();
             } else {
-                // The interruption is on its way, unless the candidate has swallowed it.
+                // Wait for the interrupt, which is about to arrive unless the candidate has already swallowed it.
                 TimeUnit.MILLISECONDS.sleep(INTERRUPTION_MILLIS_MAX);
             }
         } catch (InterruptedException | CancellationException finished) {
             // The term is over, or the candidate must hand over.
         } finally {
             context.revoke();
-            // Endpoints wait while they stop.
+            // Clear the interrupt status, because stopping the endpoints involves blocking waits.
             Thread.interrupted();
             try {
                 events.publishOnRevoked(this, context, context.getRole());

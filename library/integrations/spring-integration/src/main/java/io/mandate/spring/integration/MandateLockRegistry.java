@@ -26,7 +26,7 @@ public final class MandateLockRegistry implements LockRegistry, AutoCloseable {
     private final String region;
     private final Map<TermLock.Owner, TermLock.Holding> holdings = new ConcurrentHashMap<>();
 
-    /** Keeps the lease between acquisitions. */
+    /** A lock that is never acquired. It stays open so that the lease is kept between acquisitions of other locks. */
     private final DistributedLock anchor;
 
     private volatile boolean closed;

@@ -32,7 +32,10 @@ public final class TermContext implements Context {
         return !isRevoked && !term.remaining().isZero();
     }
 
-    /** In a hand-over, the term stays valid until the endpoints have stopped, so that their last writes pass. */
+    /**
+     * Makes {@link #isLeader} return false. In a hand-over, the term itself stays valid until the endpoints have
+     * stopped, so that guards accept their last writes.
+     */
     void revoke() {
         isRevoked = true;
     }

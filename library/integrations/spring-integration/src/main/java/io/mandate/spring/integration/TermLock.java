@@ -107,7 +107,10 @@ public final class TermLock implements Lock {
         }
     }
 
-    /** The answer may take as long as a dead holder's lease lasts, so only a store that fails ends the wait. */
+    /**
+     * Waits for an attempt to acquire the lock, for as long as the store keeps answering. There is no fixed timeout,
+     * because the attempt may have to wait until a dead holder's lease expires.
+     */
     private LockHandle whileStoreAnswers(CompletableFuture<LockHandle> attempt) {
         boolean interrupted = false;
         try {

@@ -46,13 +46,16 @@ final class ApplicationConsole implements AutoCloseable {
         };
     }
 
-    /** The page's URLs are relative to its last segment, so they hold behind a proxy that adds a prefix. */
+    /**
+     * Returns the last segment of the request's path. The page's URLs are relative to it, so that they work behind a
+     * proxy that adds a prefix.
+     */
     private static String lastSegment(Exchange exchange) {
         String path = exchange.uri().getRawPath().replaceFirst("/$", "");
         return path.substring(path.lastIndexOf('/') + 1).replaceFirst(";.*", "");
     }
 
-    /** Serves a file of the page, and leads from a trailing slash to the page. */
+    /** Serves one of the page's static files, or redirects to the page if the path only has a trailing slash. */
     Answer part(Exchange exchange, String... segments) {
         String name = String.join("/", segments);
         if (name.isEmpty()) {
@@ -89,7 +92,10 @@ final class ApplicationConsole implements AutoCloseable {
         return new ConsoleFiles.Content(MimeTypeUtils.APPLICATION_JSON_VALUE, text);
     }
 
-    /** By the header {@code Mandate-Console}, the page tells these answers from those of a login or a proxy. */
+    /**
+     * Builds a response. The header {@code Mandate-Console} lets the page distinguish it from a response of a login
+     * page or a proxy.
+     */
     private static Answer respond(int status, ConsoleFiles.Content body) {
         Map<String, String> headers = new HashMap<>(ConsoleFiles.HEADERS);
         headers.put("Mandate-Console", "1");

@@ -30,7 +30,9 @@ record ApplicationStore(
         }
     }
 
-    /** Never returns an empty list, which would stand for all elections of the store. */
+    /**
+     * Returns the names to show. Throws if there are none, because an empty list would show all elections of the store.
+     */
     List<String> names() {
         Set<String> names = new LinkedHashSet<>(further);
         candidates.all().forEach(candidate -> names.add(candidate.name()));
@@ -47,11 +49,14 @@ record ApplicationStore(
         return store;
     }
 
-    /** The store is the application's, and stays open. */
+    /** Does nothing, because the store belongs to the application and must stay open. */
     @Override
     public void close(LeaseStore opened) {}
 
-    /** Only a name from the property can be misspelt. A lock has no keys while it is free. */
+    /**
+     * Reports a name without keys only if it comes from the property, because only those can be misspelt. Other names
+     * may rightly have no keys, as a free lock does.
+     */
     @Override
     public String absenceOf(LeaseStore opened, int group, String name) {
         return further.contains(name) ? ShownStore.super.absenceOf(opened, group, name) : "";

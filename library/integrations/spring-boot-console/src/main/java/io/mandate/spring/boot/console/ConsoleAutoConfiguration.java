@@ -57,7 +57,9 @@ public class ConsoleAutoConfiguration {
             return new ReactiveEndpoint(console);
         }
 
-        /** The actuator gives an operation no headers, so the exchange travels in Reactor's context. */
+        /**
+         * Puts the exchange into Reactor's context, because the actuator does not pass request headers to an operation.
+         */
         @Bean
         WebFilter mandateConsoleExchange() {
             return (exchange, chain) ->

@@ -16,7 +16,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 final class JoinedElections implements BeanPostProcessor, ElectionMonitor, InitializingBean, AutoCloseable {
     private final Set<String> names = new ConcurrentSkipListSet<>();
 
-    /** A builder that is given no runtime uses that of the process. */
+    /** Monitors the process-wide runtime, which every builder uses unless it is given another one. */
     @Override
     public void afterPropertiesSet() {
         ElectionRuntime.ofProcess().addMonitor(this);

@@ -68,7 +68,10 @@ class ReactiveEndpoint {
                 () -> csrf(present.getAttribute("org.springframework.security.web.server.csrf.CsrfToken")));
     }
 
-    /** Without Spring Security the attribute is null, and its class is not loaded. */
+    /**
+     * Returns the CSRF header name and token, if any. Without Spring Security the attribute is null, so the token's
+     * class is never loaded.
+     */
     private static Fields csrf(@Nullable Mono<?> attribute) {
         return attribute != null && attribute.block() instanceof CsrfToken token
                 ? new Fields().with("header", token.getHeaderName()).with("token", token.getToken())

@@ -69,7 +69,10 @@ class ServletEndpoint {
                 () -> csrf(request.getAttribute("org.springframework.security.web.csrf.CsrfToken")));
     }
 
-    /** Without Spring Security the attribute is null, and its class is not loaded. */
+    /**
+     * Returns the CSRF header name and token, if any. Without Spring Security the attribute is null, so the token's
+     * class is never loaded.
+     */
     private static Fields csrf(@Nullable Object attribute) {
         if (attribute == null) {
             return new Fields();

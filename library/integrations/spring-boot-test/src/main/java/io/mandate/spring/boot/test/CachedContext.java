@@ -19,7 +19,7 @@ import org.springframework.context.SmartLifecycle;
  * largest token. Thread-safe.
  */
 final class CachedContext implements SmartLifecycle {
-    /** The contexts that have started. Guards the fields of all. */
+    /** The contexts that have started. This list is also the lock that guards the fields of every instance. */
     private static final List<CachedContext> STARTED = new ArrayList<>();
 
     private final Supplier<ApplicationCandidates> provider;
@@ -29,7 +29,11 @@ final class CachedContext implements SmartLifecycle {
     /** The elections that it led when another context stopped it; null unless it is stopped for that reason. */
     private @Nullable List<String> led;
 
-    /** @param candidates no dependency of this bean, or Spring would start them first */
+    /**
+     * Creates the bean.
+     *
+     * @param candidates supplies the candidates lazily; if they were a dependency, Spring would start them first
+     */
     CachedContext(Supplier<ApplicationCandidates> candidates) {
         this.provider = candidates;
     }

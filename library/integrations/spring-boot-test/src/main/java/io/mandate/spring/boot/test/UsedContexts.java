@@ -40,7 +40,10 @@ final class UsedContexts extends AbstractTestExecutionListener {
         }
     }
 
-    /** Loads no context: the test may have to start its database first. */
+    /**
+     * Returns the test's {@link TestLeadership} if its context is already loaded. It does not load the context, because
+     * the test may have to start its database first.
+     */
     private static Optional<TestLeadership> leadership(TestContext test) {
         return test.hasApplicationContext()
                 ? Optional.ofNullable(test.getApplicationContext()
