@@ -72,7 +72,7 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
         }
     }
 
-    /** What one run of the work asks to commit, beside its draft. */
+    /** The result of one run of the work, and the operation records to commit together with its draft. */
     private record Prepared<T extends @Nullable Object>(T result, List<ProducerRecord<byte[], byte[]>> operations) {}
 
     private interface Preparation<K, V, T extends @Nullable Object> {
@@ -127,7 +127,7 @@ public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoClos
             Admin admin = KafkaFailure.from(clients::admin);
             try {
                 TopicCreation creation = new TopicCreation(topic, clients.transactionalId(), admin, deadline);
-                // A broker learns of a new topic a moment after it was created.
+                // Retry, because a broker learns of a new topic only a moment after it was created.
                 Retries.until(deadline, resource, () -> {
                     KafkaFailure.fromRunning(creation::createUnlessPresent);
                     return true;

@@ -54,12 +54,12 @@ final class Session implements AutoCloseable {
 
     private boolean exhausted;
 
+    /** The guard's own records, with their offsets, in a transaction that was sent but is not yet committed. */
+    record Sent(List<ProducerRecord<byte[], byte[]>> own, List<RecordMetadata> offsets) {}
+
     /**
      * Checks a topic when a transaction's first record for it has passed the interceptors, which may change the topic.
      */
-    record Sent(List<ProducerRecord<byte[], byte[]>> own, List<RecordMetadata> offsets) {}
-
-    /** Checks a topic when its first record of a transaction has passed the interceptors. */
     private static final class LateCheck implements Clients.BeforeRecord {
         private Clients.BeforeRecord step = topic -> {};
 
@@ -157,7 +157,7 @@ final class Session implements AutoCloseable {
     List<ProducerRecord<byte[], byte[]>> own(
             List<ProducerRecord<byte[], byte[]>> operations, FenceRecord fence, Deadline deadline) {
         List<ProducerRecord<byte[], byte[]>> own = new ArrayList<>(operations);
-        // The fence and the marker fill two offsets.
+        // Count two more offsets, for the fence record and the commit marker.
         indexer.next(operations.size() + 2, state, deadline).ifPresent(own::add);
         own.add(state.recordOf(fence, epoch));
         return own;

@@ -95,7 +95,9 @@ final class TopicIndex {
         }
     }
 
-    /** What a reader of this resource needs before the end, ordered by the first offsets. */
+    /**
+     * Returns the offset ranges before {@link #end} that hold a resource's fence and operations, in ascending order.
+     */
     List<Range> rangesOf(String resource) {
         Entry entry = entries.getOrDefault(resource, new Entry());
         List<Range> ranges = new ArrayList<>(entry.operations.ranges());
@@ -124,7 +126,7 @@ final class TopicIndex {
                 : Optional.of(new ProducerRecord<>(partition.topic(), partition.partition(), KEY.clone(), value));
     }
 
-    /** Empty unless the record is an index of this very topic, in the format of this version. */
+    /** Parses a record as an index. Returns an empty optional unless it is an index of this topic in a known format. */
     static Optional<TopicIndex> in(ConsumerRecord<byte[], byte[]> record, String topicId) {
         if (!Arrays.equals(record.key(), KEY) || record.value() == null) {
             return Optional.empty();

@@ -150,7 +150,7 @@ final class Transactions {
             index = log.latestIndex(
                     index, stableEnd, Deadline.after(deadline.remaining().dividedBy(2)));
         } catch (TimeoutException late) {
-            // The reading begins at the first offset.
+            // Without an index, the read starts at the topic's first offset.
         }
         return new Reading(topic, resource, index);
     }
@@ -216,7 +216,8 @@ final class Transactions {
 
     private Outcome outcomeOf(FenceRecord sent, Deadline deadline) {
         endSession();
-        // A commit that is not there may still be on its way. Only a new session makes sure that it never arrives.
+        // If the commit is not visible yet, start a new session. The commit may still be in flight, and only a new
+        // session ensures that it never takes effect.
         return beginSessionIf(deadline, seen -> seen.outcomeOf(sent) == Outcome.NOT_REACHED)
                 .outcomeOf(sent);
     }
