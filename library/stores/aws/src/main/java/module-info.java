@@ -1,5 +1,6 @@
 /** What the adapters of AWS' services share. */
-// The SDK has no module descriptors, but fixed names. The modules that use this one are built after it.
+// Warnings are suppressed because the SDK has no module descriptors (its automatic module names are stable), and
+// because the modules to which this one exports are built after it.
 @SuppressWarnings({"module", "requires-automatic", "requires-transitive-automatic"})
 module io.mandate.store.aws {
     requires transitive io.mandate.election;

@@ -1,5 +1,5 @@
 /** Elections on Amazon DynamoDB: {@link io.mandate.store.dynamodb.DynamoDbStore} is where to begin. */
-// The SDK has no module descriptors, but fixed names.
+// Warnings are suppressed because the SDK has no module descriptors. Its automatic module names are stable.
 @SuppressWarnings({"requires-automatic", "requires-transitive-automatic"})
 module io.mandate.store.dynamodb {
     requires transitive io.mandate.election;

@@ -1,5 +1,6 @@
 /** Elections on Mandate and on etcd: {@link io.mandate.store.etcd.EtcdStore} is where to begin. */
-// gRPC and protobuf have no module descriptors, but fixed names.
+// Warnings are suppressed because gRPC and protobuf have no module descriptors. Their automatic module names are
+// stable.
 @SuppressWarnings({"requires-automatic", "requires-transitive-automatic"})
 module io.mandate.store.etcd {
     requires transitive io.mandate.election;
@@ -15,7 +16,7 @@ module io.mandate.store.etcd {
     requires static transitive org.jspecify;
     requires org.slf4j;
 
-    // What gRPC needs at run time, and cannot require itself.
+    // gRPC needs these modules at run time, but as an automatic module it cannot require them itself.
     requires io.netty.codec.http2;
     requires io.netty.handler.proxy;
 

@@ -2,7 +2,7 @@
  * Elections on MongoDB, and guards for its data: {@link io.mandate.store.mongodb.MongoStore} and
  * {@link io.mandate.store.mongodb.MongoGuard} are where to begin.
  */
-// The driver has no module descriptors, but fixed names.
+// Warnings are suppressed because the driver has no module descriptors. Its automatic module names are stable.
 @SuppressWarnings({"requires-automatic", "requires-transitive-automatic"})
 module io.mandate.store.mongodb {
     requires transitive io.mandate.election;

@@ -1,5 +1,6 @@
 /** Elections on Amazon S3: {@link io.mandate.store.s3.S3Store} is where to begin. */
-// The SDK has no module descriptors, but fixed names. "module" is for the digit in the name.
+// Warnings are suppressed because the SDK has no module descriptors (its automatic module names are stable), and
+// because this module's name ends in a digit.
 @SuppressWarnings({"module", "requires-automatic", "requires-transitive-automatic"})
 module io.mandate.store.s3 {
     requires transitive io.mandate.election;

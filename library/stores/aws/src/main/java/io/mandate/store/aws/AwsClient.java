@@ -10,7 +10,7 @@ public interface AwsClient<C> extends AutoCloseable {
     /** The client; always the same one. May block for seconds. */
     C get();
 
-    /** The service has refused the credentials of a request. Any thread may call it. */
+    /** Reports that the service has refused a request's credentials. Any thread may call this method. */
     default void credentialsRefused() {}
 
     /** The source of credentials for which requests wait; empty if none is known. Any thread may call it. */

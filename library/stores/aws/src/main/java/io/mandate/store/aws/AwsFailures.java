@@ -17,7 +17,10 @@ import software.amazon.awssdk.awscore.exception.AwsServiceException;
  * @param remedy maps a service-specific error code to advice, or to an empty string
  */
 public record AwsFailures(String store, String service, Duration timeout, UnaryOperator<String> remedy) {
-    /** What follows the first sentence: advice, and all places where the SDK has looked for a region. */
+    /**
+     * Matches the parts of an SDK message to omit: all after the first sentence, such as advice and the places where
+     * the SDK has looked for a region.
+     */
     private static final Pattern DETAILS =
             Pattern.compile("(?s)\\.( .*|$)| from any of the providers.*| \\((SDK Attempt|Service:).*");
 
@@ -40,8 +43,8 @@ public record AwsFailures(String store, String service, Duration timeout, UnaryO
     /**
      * Returns the exception for a request that has timed out.
      *
-     * @param sent whether the SDK has taken it
-     * @param awaited the source of credentials that has not answered yet; or empty
+     * @param sent whether the request was handed to the SDK
+     * @param awaited the source of credentials that has not answered yet, or an empty string
      */
     StoreException late(String request, Duration limit, boolean sent, String awaited, Throwable failure) {
         String within = " within " + limit.toMillis() + " ms; ";
@@ -78,7 +81,8 @@ public record AwsFailures(String store, String service, Duration timeout, UnaryO
         if (gist.startsWith("Unable to load credentials")) {
             return gist + "; give the client a role or keys";
         }
-        // The SDK often reports a failed handshake as a closed connection, without its cause.
+        // Suggest TLS for any failure after connecting, because the SDK often reports a failed handshake as a closed
+        // connection, without its cause.
         boolean reached =
                 !(failure.getCause() instanceof ConnectException || failure.getCause() instanceof UnknownHostException);
         if (mayLackTls && reached) {

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * @param endpoint a URL, or an empty string for the region's default endpoint
  */
 public record AwsLocation(String region, String endpoint) {
-    /** Where the SDK finds it: in the environment, or in the files of the AWS command line. */
+    /** The location that the SDK finds by itself, in the environment or in the files of the AWS CLI. */
     public static final AwsLocation OF_THE_SDK = new AwsLocation("", "");
 
     private static final Pattern PARAMETER =
@@ -40,7 +40,7 @@ public record AwsLocation(String region, String endpoint) {
     private static Matcher match(String parameter) {
         Matcher matcher = PARAMETER.matcher(parameter);
         if (!matcher.matches()) {
-            // Without the value, which may contain a password.
+            // The message omits the parameter's value, which may contain a password.
             throw new IllegalArgumentException("the address of a store on AWS has a wrong parameter '"
                     + parameter.replaceFirst("=.*", "")
                     + "': write region=eu-central-1, or endpoint=http://127.0.0.1:8000 without a user and a path");

@@ -36,7 +36,10 @@ public final class AwsRequests<C> implements AutoCloseable {
     /** The limit of lease requests in flight, and of other requests. Both fit the SDK's pool of 50 connections. */
     private static final int UNDER_WAY_MAX = 24;
 
-    /** While the SDK blocks, requests time out and their slots go to the next ones. */
+    /**
+     * Limits the queue of the thread that calls the SDK. The slots do not bound that queue: while the SDK blocks,
+     * requests time out and pass their slots to the next ones.
+     */
     private static final int WAITING_MAX = 1_000;
 
     /** The minimum timeout of the first requests: five times what the SDK's startup takes on an idle host. */
@@ -52,10 +55,10 @@ public final class AwsRequests<C> implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * Sends nothing yet.
+     * Creates an instance with a fixed timeout, without sending a request.
      *
-     * @param threadName of the one that calls the SDK
-     * @param client closed with this
+     * @param threadName the name of the thread that calls the SDK
+     * @param client the client, which is closed when this object is closed
      */
     public AwsRequests(String threadName, AwsClient<C> client, AwsFailures failures) {
         this(threadName, client, failures, false);
@@ -94,11 +97,11 @@ public final class AwsRequests<C> implements AutoCloseable {
     }
 
     /**
-     * Sends a request that may take effect twice. Without an answer that the question accepts, the stage fails with a
-     * {@link StoreException}.
+     * Sends a request that is safe to repeat. If it gets no successful response, the stage fails with a {@link
+     * StoreException}.
      *
-     * @param forLease whether it goes before the requests for other records
-     * @param request in messages, such as "read an item"
+     * @param forLease whether the request has priority over requests for other records
+     * @param request what the request does, for messages, such as "read an item"
      */
     public <A> CompletableFuture<A> read(boolean forLease, String request, Function<C, CompletionStage<A>> question) {
         return ask(forLease, request, new Asked<>(question, Repeats::ofRead));
@@ -142,7 +145,10 @@ public final class AwsRequests<C> implements AutoCloseable {
         private final Predicate<Throwable> repeats;
         volatile boolean sent;
         volatile @Nullable Throwable earlierFailure;
-        /** One attempt begins after the other has ended. */
+        /**
+         * The number of attempts so far. It needs no lock, because an attempt begins only after the previous one has
+         * ended.
+         */
         private int attempts;
 
         Asked(Function<C, CompletionStage<A>> question, Predicate<Throwable> repeats) {
@@ -198,7 +204,7 @@ public final class AwsRequests<C> implements AutoCloseable {
         }
     }
 
-    /** Waits until the client is closed, for the time of a request at most. */
+    /** Fails all open requests and closes the client, waiting for at most one request timeout. */
     @Override
     public synchronized void close() {
         if (closed) {

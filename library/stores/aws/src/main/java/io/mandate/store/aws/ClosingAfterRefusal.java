@@ -23,7 +23,7 @@ import software.amazon.awssdk.utils.AttributeMap;
 record ClosingAfterRefusal(SdkAsyncHttpClient client) implements SdkAsyncHttpClient {
     private static final int PRECONDITION_FAILED = 412;
 
-    /** The SDK closes only the clients that it has built. */
+    /** Lets the SDK build the wrapper, because the SDK closes only the HTTP clients that it has built itself. */
     record Factory(SdkAsyncHttpClient.Builder<?> builder) implements SdkAsyncHttpClient.Builder<Factory> {
         @Override
         public SdkAsyncHttpClient buildWithDefaults(AttributeMap defaults) {
@@ -79,7 +79,7 @@ record ClosingAfterRefusal(SdkAsyncHttpClient client) implements SdkAsyncHttpCli
         }
     }
 
-    /** A body without a subscriber would keep Netty's buffers for ever. */
+    /** Discards a response body. Without a subscriber, the body would never release its Netty buffers. */
     private static final class Cancelling implements Subscriber<ByteBuffer> {
         @Override
         public void onSubscribe(Subscription subscription) {

@@ -39,7 +39,7 @@ record CredentialSource(String name, String remedy, Supplier<AwsCredentialsProvi
             ProfileProperty.SSO_ROLE_NAME,
             ProfileProperty.WEB_IDENTITY_TOKEN_FILE);
 
-    /** Reads settings and files, and asks no server. */
+    /** Returns the first configured source. It reads only settings and files, and contacts no server. */
     static CredentialSource ofThisProcess() {
         return keys().or(CredentialSource::webIdentity)
                 .or(CredentialSource::profile)
@@ -93,7 +93,7 @@ record CredentialSource(String name, String remedy, Supplier<AwsCredentialsProvi
                 (signsOn ? "run 'aws sso login" : "try it with 'aws sts get-caller-identity") + " --profile " + name
                         + "'",
                 () -> ProfileCredentialsProvider.builder()
-                        // Unlike the provider's default, it reads a file again that has changed.
+                        // This supplier reloads a profile file that has changed, which the provider's default does not.
                         .profileFile(ProfileFileSupplier.defaultSupplier())
                         .profileName(name)
                         .build()));

@@ -32,10 +32,12 @@ public final class OwnAwsClient<C extends SdkClient> implements AwsClient<C> {
     /** Idle connections are closed early, because each dead one in the pool would cost a request its timeout. */
     private static final Duration CONNECTION_IDLE_MAX = Duration.ofSeconds(5);
 
-    /** By default a connection that is in use is kept for ever, wherever the name of the endpoint leads by now. */
+    /**
+     * Limits the age of a connection, so that DNS changes take effect. By default, a busy connection is kept forever.
+     */
     private static final Duration CONNECTION_TTL = Duration.ofMinutes(1);
 
-    /** The SDK's default for a new connection. */
+    /** The minimum connect timeout, which is the SDK's default. */
     private static final Duration NETWORK_TIMEOUT_MIN = Duration.ofSeconds(2);
 
     /** The longest timeout of a request. */
@@ -60,11 +62,11 @@ public final class OwnAwsClient<C extends SdkClient> implements AwsClient<C> {
     }
 
     /**
-     * Makes no client yet.
+     * Returns an instance that creates its SDK client on first use.
      *
-     * @param threadName of the one that talks to the network
-     * @param timeout of a request, which no limit of the client is shorter than
-     * @param builder with what is special about the service
+     * @param threadName the name of the network thread
+     * @param timeout the timeout of one request; none of the client's network timeouts is shorter
+     * @param builder supplies a client builder with the settings that are specific to the service
      */
     public static <C extends SdkClient, B extends AwsAsyncClientBuilder<B, C> & AwsClientBuilder<B, C>>
             OwnAwsClient<C> of(String threadName, AwsLocation location, Duration timeout, Supplier<B> builder) {
@@ -78,7 +80,8 @@ public final class OwnAwsClient<C extends SdkClient> implements AwsClient<C> {
 
     private static <C extends SdkClient, B extends AwsAsyncClientBuilder<B, C> & AwsClientBuilder<B, C>> C build(
             B builder, AwsLocation location, Duration timeout, EventLoopGroup network) {
-        // An attempt to connect keeps its place in the pool after its request has ended, so its limit stays short.
+        // Keep the connect timeout short, because a connection attempt occupies a place in the pool even after its
+        // request has ended.
         Duration connecting = Collections.max(List.of(timeout, NETWORK_TIMEOUT_MIN));
         NettyNioAsyncHttpClient.Builder http = NettyNioAsyncHttpClient.builder()
                 .eventLoopGroup(SdkEventLoopGroup.create(network))
@@ -90,8 +93,9 @@ public final class OwnAwsClient<C extends SdkClient> implements AwsClient<C> {
                 .connectionMaxIdleTime(CONNECTION_IDLE_MAX)
                 .connectionTimeToLive(CONNECTION_TTL);
         builder.httpClientBuilder(location.endpoint().isEmpty() ? http : new ClosingAfterRefusal.Factory(http));
-        // Answers are handed on by the network's thread, but after its current task. The SDK aborts a request that
-        // fails before that task has ended, and would close a connection which the next request may already have.
+        // Complete the SDK's futures in a separate task on the network thread, so that they complete only after its
+        // current task. If a request failed before that task had ended, the SDK would abort it, and so close a
+        // connection that the next request may already be using.
         builder.asyncConfiguration(
                 settings -> settings.advancedOption(SdkAdvancedAsyncClientOption.FUTURE_COMPLETION_EXECUTOR, network));
         if (!location.region().isEmpty()) {
@@ -107,7 +111,8 @@ public final class OwnAwsClient<C extends SdkClient> implements AwsClient<C> {
     public C get() {
         C present = client;
         if (present == null) {
-            // The SDK's default event loop group has two threads for each core, and takes two seconds to shut down.
+            // Use our own event loop group, because the SDK's default one has two threads for each core and takes two
+            // seconds to shut down.
             if (network == null) {
                 network = new NioEventLoopGroup(1, new DefaultThreadFactory(threadName, true));
             }

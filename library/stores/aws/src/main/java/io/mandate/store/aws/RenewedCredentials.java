@@ -41,8 +41,9 @@ public final class RenewedCredentials implements AwsCredentialsProvider, AutoClo
     private final ThreadPoolExecutor thread = IdleThread.named("mandate-aws-credentials", 2);
 
     /**
-     * The source that has given credentials. It stays, so that a file which is empty while it is rewritten leads to no
-     * other identity. Confined to the thread, as are the next two fields.
+     * The source that has supplied credentials. It is never replaced, so that a file which is briefly empty while it is
+     * rewritten cannot cause a switch to another identity. This field and the next two are confined to the refresh
+     * thread.
      */
     private @Nullable CredentialSource source;
 
@@ -67,9 +68,10 @@ public final class RenewedCredentials implements AwsCredentialsProvider, AutoClo
     }
 
     /**
-     * Waits only if there are none, or if they have expired or were refused.
+     * Returns the current credentials. Waits for a refresh to finish only if there are no credentials yet, or if they
+     * have expired or were refused.
      *
-     * @throws StoreException if there are none to be had; it names the source
+     * @throws StoreException if no credentials can be obtained; the message names the source
      */
     @Override
     public AwsCredentials resolveCredentials() {
@@ -138,7 +140,7 @@ public final class RenewedCredentials implements AwsCredentialsProvider, AutoClo
             failing = false;
             return fetched;
         } catch (RuntimeException | LinkageError failed) {
-            // Providers remember some failures for ever, such as a missing file.
+            // Discard the provider, because providers cache some failures forever, such as a missing file.
             forgetProvider();
             String message = none() + " (" + AwsFailures.gist(failed) + "); " + remedy;
             if (present != null && !failing) {
@@ -172,7 +174,7 @@ public final class RenewedCredentials implements AwsCredentialsProvider, AutoClo
         }
     }
 
-    /** The source for which requests wait; empty if they do not. */
+    /** Returns the name of the source for which requests are waiting, or an empty string if they are not waiting. */
     synchronized String awaited() {
         AwsCredentials known = present;
         boolean needed = known == null || refused || hasExpired(known);

@@ -22,8 +22,8 @@ public final class Repeats {
     private static final int TOO_MANY_REQUESTS = 429;
 
     /**
-     * Cloudflare R2 answers 429 to a second write of an object within a second, so the pauses between all attempts add
-     * up to more than that. S3 and DynamoDB throttle with other statuses.
+     * The extra pause after status 429. Cloudflare R2 answers 429 to a second write of an object within a second, so
+     * the pauses between all attempts must add up to more than that. S3 and DynamoDB throttle with other statuses.
      */
     private static final long RATE_LIMIT_PAUSE_MILLIS = 1_050 / (ATTEMPTS_MAX - 1);
 

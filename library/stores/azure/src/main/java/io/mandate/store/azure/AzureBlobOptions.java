@@ -66,7 +66,7 @@ public record AzureBlobOptions(
                     + " with single slashes between them: choose one such as " + PREFIX_DEFAULT);
         }
         if (!ENDPOINT.matcher(endpoint.toString()).matches()) {
-            // Without its end, which may be a signature.
+            // The message omits the endpoint's query and user info, because the query may be a shared access signature.
             throw new IllegalArgumentException("the endpoint '"
                     + endpoint.toString().replaceFirst("(?s)[?#].*|//.*@", "…")
                     + "' is not in the form https://account.blob.core.windows.net: give what 'az storage account show"

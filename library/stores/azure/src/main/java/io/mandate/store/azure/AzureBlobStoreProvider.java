@@ -52,7 +52,7 @@ public final class AzureBlobStoreProvider implements StoreProvider {
     AzureBlobOptions options(String address) {
         Matcher parts = ADDRESS.matcher(address);
         if (!parts.matches()) {
-            // Without its end, which may be a signature.
+            // The message omits the address's query, which may be a shared access signature.
             throw new IllegalArgumentException("'" + address.replaceFirst("\\?.*", "?…")
                     + "' does not name a container of Azure: write azure-blob:account/container, and nothing more than"
                     + " a prefix and ?endpoint=https://…; " + KEY_VARIABLE + " or " + SIGNATURE_VARIABLE

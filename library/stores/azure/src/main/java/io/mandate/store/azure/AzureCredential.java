@@ -85,7 +85,7 @@ public final class AzureCredential {
                 return accountKey.strip();
             }
         } catch (IllegalArgumentException malformed) {
-            // Refused below without this cause, which quotes the key.
+            // Fall through to the exception below, which omits this cause because it quotes the key.
         }
         throw new IllegalArgumentException(
                 "the key of the storage account is not in Base64: copy it from 'az storage account keys list'");
@@ -124,9 +124,9 @@ public final class AzureCredential {
     }
 
     /**
-     * The secrets of one store, of which none is fetched yet.
+     * Returns a new, empty cache of this credential's secret, for one store.
      *
-     * @throws IllegalArgumentException if they are tokens, and would be sent in plain HTTP
+     * @throws IllegalArgumentException if the secret is a token, and would be sent over plain HTTP
      */
     RenewedCredential<String> secrets(AzureBlobOptions options) {
         if (kind == Kind.TOKEN && !"https".equals(options.endpoint().getScheme())) {
@@ -138,7 +138,7 @@ public final class AzureCredential {
         return new RenewedCredential<>("the " + kind.word + " for " + options.store(), source);
     }
 
-    /** Adds to a request what proves that it is allowed. */
+    /** Returns the request with the token, the shared-key signature or the shared access signature added. */
     BlobRequest authorize(BlobRequest request, String account, String secret) {
         return switch (kind) {
             case TOKEN -> request.withHeader("Authorization", "Bearer " + secret);

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * it is retried once within the same timeout if a newer credential is available. Thread-safe.
  */
 final class BlobClient implements AutoCloseable {
-    /** The protocol that the requests are written for. All later ones include it. */
+    /** The version of the Azure Storage API that the requests use. All later versions include its features. */
     private static final String PROTOCOL = "2021-12-02";
 
-    /** As Azure requires it, with two digits for the day. */
+    /** The date format that Azure requires, with two digits for the day. */
     private static final DateTimeFormatter DATE =
             DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ENGLISH);
 
@@ -37,7 +37,11 @@ final class BlobClient implements AutoCloseable {
     private final RequestTimeout timeout;
     private final HttpRequests requests;
 
-    /** @param tls whom to trust; null for the settings of the JVM */
+    /**
+     * Creates the client.
+     *
+     * @param tls the TLS context with the trusted CAs, or null for the JVM's defaults
+     */
     BlobClient(AzureBlobOptions options, @Nullable SSLContext tls) {
         this.options = options;
         this.timeout = new RequestTimeout(options.timeout(), options.timeoutFollowsTtl());
@@ -76,7 +80,10 @@ final class BlobClient implements AutoCloseable {
                 });
     }
 
-    /** A token is refused with 401, a key or a signature with 403 and this code. */
+    /**
+     * Whether Azure has refused the credential: a token with status 401, or a key or a signature with status 403 and
+     * the code AuthenticationFailed.
+     */
     private static boolean refusesCredential(HttpResponse<String> response) {
         return response.statusCode() == UNAUTHORIZED || Failures.code(response).equals("AuthenticationFailed");
     }
@@ -97,7 +104,7 @@ final class BlobClient implements AutoCloseable {
             this.request = request;
         }
 
-        /** The date is the moment at which the request leaves, because Azure refuses old ones. */
+        /** Builds the authorized request. It is dated now, just before it is sent, because Azure refuses old dates. */
         HttpRequest with(String secret) {
             used = secret;
             BlobRequest dated = request.withHeader("x-ms-version", PROTOCOL)

@@ -31,10 +31,15 @@ final class BlobRecords implements CasStore, RequestTimeout.Owner {
 
     private static final String MISSING = "BlobNotFound";
 
-    /** Errors that only say that the blob has another version. Others with the same status have other reasons. */
+    /**
+     * The error codes that mean only that the blob does not have the expected version. The HTTP status is not enough,
+     * because other errors share it.
+     */
     private static final Set<String> REFUSALS = Set.of("BlobAlreadyExists", "ConditionNotMet", MISSING);
 
-    /** The name of a record has no character that XML escapes. */
+    /**
+     * Extracts record names from a listing. They need no unescaping, because they have no character that XML escapes.
+     */
     private static final Pattern LISTED_NAME = Pattern.compile("/([a-z]+/\\d+)</Name>");
 
     private static final Pattern NEXT_MARKER = Pattern.compile("<NextMarker>([^<]+)</NextMarker>");
@@ -47,7 +52,11 @@ final class BlobRecords implements CasStore, RequestTimeout.Owner {
         this(options, null);
     }
 
-    /** @param tls whom to trust; null for the settings of the JVM */
+    /**
+     * Creates the store.
+     *
+     * @param tls the TLS context with the trusted CAs, or null for the JVM's defaults
+     */
     BlobRecords(AzureBlobOptions options, @Nullable SSLContext tls) {
         this.options = options;
         this.failures = new Failures(options);

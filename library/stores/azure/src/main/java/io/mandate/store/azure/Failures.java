@@ -36,7 +36,7 @@ final class Failures {
             Map.entry("LeaseIdMissing", "somebody has leased the blob: end it with 'az storage blob lease break'"),
             Map.entry("BlobImmutableDueToPolicy", "use a container without a policy of immutability"));
 
-    /** The first line of the message; the next ones number the request. */
+    /** Extracts the first line of an error message. The following lines only identify the request. */
     private static final Pattern MESSAGE = Pattern.compile("<Message>([^<\\n]{1,300})");
 
     private final AzureBlobOptions options;
@@ -51,7 +51,7 @@ final class Failures {
     }
 
     /**
-     * An answer that does not fit the request.
+     * Returns the exception for an unexpected response.
      *
      * @param request {@code "read"}, {@code "list"} or {@code "write"}
      */

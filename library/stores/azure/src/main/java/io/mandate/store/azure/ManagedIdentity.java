@@ -51,7 +51,10 @@ final class ManagedIdentity implements Supplier<Issued<String>> {
     private static final int OK = 200;
     private static final int SHOWN_CHARS_MAX = 200;
 
-    /** An identity may be withdrawn, or get another role, long before its token ends. */
+    /**
+     * How long a token is cached at most, because an identity may be removed or get another role long before its token
+     * expires.
+     */
     private static final Duration KEPT_MAX = Duration.ofHours(1);
 
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.[0-9]+){3}|\\[::1]");
@@ -82,7 +85,8 @@ final class ManagedIdentity implements Supplier<Issued<String>> {
             throw new IllegalStateException(request.uri().getHost()
                     + " answered without an access token: see whether this is the address of an identity service");
         }
-        // A service that keeps tokens counts expires_in from the time when it got this one, which may be hours ago.
+        // Use the earlier of the two expiry times. A service that caches tokens counts expires_in from when it obtained
+        // the token, which may be hours ago.
         return Stream.concat(
                         seconds(grant.text("expires_on")).map(Instant::ofEpochSecond),
                         seconds(grant.text("expires_in")).map(asked::plusSeconds))
@@ -95,7 +99,7 @@ final class ManagedIdentity implements Supplier<Issued<String>> {
     private static HttpResponse<String> send(HttpRequest request) {
         HttpClient.Builder client = HttpClient.newBuilder();
         if (request.method().equals("GET")) {
-            // It is on this host, where no proxy leads.
+            // Bypass any proxy, because a token service that is asked with GET is local to this host.
             client.proxy(HttpClient.Builder.NO_PROXY).connectTimeout(CONNECTION_MAX);
         }
         String host = request.uri().getHost();
@@ -117,7 +121,7 @@ final class ManagedIdentity implements Supplier<Issued<String>> {
                     silent);
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", closed);
+            throw new IllegalStateException("interrupted while waiting for an access token from " + host, closed);
         } finally {
             answer.cancel(true);
         }
@@ -131,7 +135,10 @@ final class ManagedIdentity implements Supplier<Issued<String>> {
         }
     }
 
-    /** The services write seconds as numbers or as strings; none for anything else. */
+    /**
+     * Parses a number of seconds, which services send as a JSON number or string. The stream is empty for anything
+     * else.
+     */
     private static Stream<Long> seconds(String text) {
         return text.matches("[0-9]{1,12}(\\.[0-9]*)?") ? Stream.of((long) Double.parseDouble(text)) : Stream.empty();
     }
@@ -155,7 +162,10 @@ final class ManagedIdentity implements Supplier<Issued<String>> {
                         .header("X-IDENTITY-HEADER", secret);
     }
 
-    /** Exchanges the token of the pod's service account for one of Azure. The kubelet replaces the file. */
+    /**
+     * Builds the request that exchanges the pod's service account token for an Azure token. It reads the file each
+     * time, because the kubelet replaces it.
+     */
     private HttpRequest.Builder ofPod(String client, String tokenFile) {
         String authority = environment.getOrDefault("AZURE_AUTHORITY_HOST", "https://login.microsoftonline.com/");
         String tenant = environment.getOrDefault("AZURE_TENANT_ID", "");

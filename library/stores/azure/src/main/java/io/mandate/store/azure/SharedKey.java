@@ -18,7 +18,10 @@ import javax.crypto.spec.SecretKeySpec;
 final class SharedKey implements UnaryOperator<BlobRequest> {
     private static final String ALGORITHM = "HmacSHA256";
 
-    /** Signed by their values, in this order, between the length of the body and the headers of Azure. */
+    /**
+     * The standard headers whose values are signed. In the string to sign they appear in this order, between the
+     * content length and the {@code x-ms-} headers.
+     */
     private static final List<String> SIGNED_HEADERS = List.of(
             "Content-MD5",
             "Content-Type",

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * the version, so a version never repeats, even after the row or the table was deleted. Thread-safe.
  */
 final class CassandraRecords implements CasStore, RequestTimeout.Owner {
-    /** A lease is renewed three times in this time, and a write that others contend with may take a second. */
+    /** The minimum TTL. A lease is renewed three times per TTL, and a contended write may take a second. */
     private static final long TTL_MILLIS_MIN = 2_000;
 
     /** The size limit of a batch read. Each record takes its own request, because Paxos runs per partition. */
@@ -28,7 +28,11 @@ final class CassandraRecords implements CasStore, RequestTimeout.Owner {
     private final CassandraOptions options;
     private final Requests requests;
 
-    /** @param sessions closed with this */
+    /**
+     * Creates the store.
+     *
+     * @param sessions the source of the session, which is closed when this object is closed
+     */
     CassandraRecords(SessionSource sessions, CassandraOptions options) {
         this.options = options;
         this.requests = new Requests(sessions, options);
@@ -93,7 +97,10 @@ final class CassandraRecords implements CasStore, RequestTimeout.Owner {
                         .thenApply(answer -> outcome(answer, version)));
     }
 
-    /** A refusal counts only if no other node can have written the record before, for the same request. */
+    /**
+     * Returns the new version, or empty if the write was refused. Throws instead of reporting a refusal if the request
+     * may have reached another node first, because that node may have applied it.
+     */
     static Optional<String> outcome(AsyncResultSet answer, UUID version) {
         if (answer.wasApplied()) {
             return Optional.of(version.toString());

@@ -51,7 +51,7 @@ public final class CassandraStoreProvider implements StoreProvider {
     public LeaseStore open(String address, Duration timeout) {
         Matcher matcher = ADDRESS.matcher(address);
         if (!matcher.matches()) {
-            // Without the address, which may contain a password.
+            // The message omits the address, which may contain a password.
             throw new IllegalArgumentException("the address of a Cassandra keyspace has another form than " + example()
                     + ", which ?consistency=LOCAL_SERIAL may follow; name the user in " + OwnSession.USER
                     + " and the password in " + OwnSession.PASSWORD);

@@ -36,9 +36,9 @@ final class Durability {
     private Durability() {}
 
     /**
-     * Fails with a {@link StoreException} that names the setting and the remedy.
+     * Checks the settings, and fails with a {@link StoreException} that names an unsafe setting and the remedy.
      *
-     * @param keyspace its row in {@code system_schema.keyspaces}
+     * @param keyspace the keyspace's row in {@code system_schema.keyspaces}
      */
     static CompletionStage<Void> require(CqlSession session, CassandraOptions options, Row keyspace) {
         if (!keyspace.getBoolean("durable_writes")) {
@@ -61,8 +61,8 @@ final class Durability {
     }
 
     /**
-     * Settings are a node's own. Only the node that answers first is waited for and can refuse the store, so that a
-     * frozen one delays nothing.
+     * Checks the settings of several nodes, because each node has its own. Only the first node that answers is awaited
+     * and can fail the check, so that a frozen node causes no delay. The others are checked in the background.
      */
     private static CompletionStage<Void> checkNodes(CqlSession session, CassandraOptions options) {
         return session.executeAsync(askSettings(options)).handle((found, failure) -> {
@@ -104,7 +104,10 @@ final class Durability {
         return settings;
     }
 
-    /** Elections need no right to see the settings, and not every server has the view. */
+    /**
+     * Warns that a node's settings could not be read. That is no error, because elections do not need the permission to
+     * read them, and not every server has the view.
+     */
     private static void unchecked(CassandraOptions options, Object node, Throwable failure) {
         Throwable cause = Causes.unwrap(failure);
         LOG.warn(
@@ -130,7 +133,7 @@ final class Durability {
 
     private static void warnIfUnsafe(CassandraOptions options, Node node, Map<String, String> settings) {
         String name = LogText.word(node.getEndPoint());
-        // It is the default, and loses writes only if replicas lose their power together.
+        // Only warn of periodic sync, because it is the default and loses writes only if replicas lose power together.
         if (settings.getOrDefault("commitlog_sync", "").equals("periodic")) {
             LOG.warn(
                     "store-may-lose-writes store=\"{}\" node={} cause=\"commitlog_sync: periodic\" remedy=\"set it to"

@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
  * Translates the Cassandra driver's exceptions into a {@link StoreException} with a cause and a remedy. Thread-safe.
  */
 final class Failures {
-    /** Cassandra's own words, as in "User app has no MODIFY permission on …". */
+    /** Extracts the role from Cassandra's error message, such as "User app has no MODIFY permission on …". */
     private static final Pattern ROLE = Pattern.compile("User (\\S+) has no ");
 
     private final CassandraOptions options;

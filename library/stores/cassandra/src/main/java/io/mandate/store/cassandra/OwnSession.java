@@ -27,10 +27,10 @@ final class OwnSession implements SessionSource {
     static final String PASSWORD = "MANDATE_CASSANDRA_PASSWORD";
     static final String PASSWORD_FILE = "MANDATE_CASSANDRA_PASSWORD_FILE";
 
-    /** By default the driver takes up to a minute between two attempts. */
+    /** The longest pause between reconnection attempts. The driver's default is up to a minute. */
     private static final Duration RECONNECT_PAUSE_MAX = Duration.ofSeconds(2);
 
-    /** By default the driver notices a frozen node after half a minute. */
+    /** The interval of heartbeats. With its default, the driver notices a frozen node only after half a minute. */
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
 
     /** The heartbeat's timeout, which is shorter than its interval. */
@@ -51,7 +51,11 @@ final class OwnSession implements SessionSource {
         this(nodes, environment, CassandraOptions.TIMEOUT_DEFAULT);
     }
 
-    /** @param nodes some of the cluster, all in the data center of this process; host names are resolved later */
+    /**
+     * Creates an instance without connecting.
+     *
+     * @param nodes some nodes of the cluster, all in this process's data center; host names are resolved later
+     */
     OwnSession(List<InetSocketAddress> nodes, Map<String, String> environment, Duration timeout) {
         this.nodes = nodes;
         this.timeout = timeout;
@@ -62,7 +66,7 @@ final class OwnSession implements SessionSource {
     public synchronized CompletableFuture<CqlSession> open() {
         CompletableFuture<CqlSession> present = session;
         if (present == null || (present.isCompletedExceptionally() && !closed)) {
-            // The driver blocks for a moment before it connects.
+            // Build the session on another thread, because even buildAsync() blocks briefly before it connects.
             present = CompletableFuture.supplyAsync(() -> builder().buildAsync(), OwnSession::start)
                     .thenCompose(Function.identity());
             session = present;
@@ -89,7 +93,10 @@ final class OwnSession implements SessionSource {
                 : builder.withAuthCredentials(user, password);
     }
 
-    /** No limit of the driver ends a request before a long timeout does. */
+    /**
+     * Returns the driver's configuration. With a long request timeout, the heartbeat and connection timeouts are raised
+     * to match, so that they do not end a request before its own timeout.
+     */
     private DriverConfigLoader settings() {
         ProgrammaticDriverConfigLoaderBuilder settings = DriverConfigLoader.programmaticBuilder()
                 .withBoolean(DefaultDriverOption.RESOLVE_CONTACT_POINTS, false)
@@ -130,7 +137,7 @@ final class OwnSession implements SessionSource {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException neverOpenOrSlow) {
-            // There is nothing more to close, or it is closed when it has opened.
+            // Either the session never opened, or it is slow and will be closed once it has opened.
         }
     }
 }

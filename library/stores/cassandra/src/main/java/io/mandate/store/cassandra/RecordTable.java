@@ -52,7 +52,7 @@ record RecordTable(CqlSession session, String prefix, PreparedStatement select, 
         });
     }
 
-    /** The data center of the node that has answered: the session sends all requests to it. */
+    /** Returns the data center of the node that has answered, to which the session sends all its requests. */
     private static String datacenterOf(AsyncResultSet answer) {
         Node node = Objects.requireNonNull(answer.getExecutionInfo().getCoordinator());
         return Objects.requireNonNull(node.getDatacenter());
@@ -60,7 +60,7 @@ record RecordTable(CqlSession session, String prefix, PreparedStatement select, 
 
     private static CompletionStage<RecordTable> prepare(CqlSession session, CassandraOptions options, String prefix) {
         boolean local = options.perDatacenter();
-        // The preparation takes its timeout from the profile, and not from the statement.
+        // Set the timeout in a profile, because preparing a statement ignores the statement's own timeout.
         DriverExecutionProfile profile = session.getContext()
                 .getConfig()
                 .getDefaultProfile()
@@ -77,10 +77,11 @@ record RecordTable(CqlSession session, String prefix, PreparedStatement select, 
                         + " SET version = ?, content = ?, summary = ? WHERE name = ? IF version = ?")
                 .setSerialConsistencyLevel(
                         local ? DefaultConsistencyLevel.LOCAL_SERIAL : DefaultConsistencyLevel.SERIAL)
-                // The replicas that have the record before the write is acknowledged. Cassandra forgets the state of
-                // a consensus after some days, and what it has decided with it, if too few have the record.
+                // A quorum of replicas must store the record before the write is acknowledged. Cassandra discards Paxos
+                // state after some days, and loses the decided value with it if too few replicas have stored the
+                // record.
                 .setConsistencyLevel(local ? DefaultConsistencyLevel.LOCAL_QUORUM : DefaultConsistencyLevel.QUORUM)
-                // So the driver does not repeat it.
+                // Mark the write as not idempotent, so that the driver does not retry it.
                 .setIdempotent(false)
                 .setExecutionProfile(profile);
         return session.prepareAsync(select)
@@ -104,7 +105,10 @@ record RecordTable(CqlSession session, String prefix, PreparedStatement select, 
         return session.executeAsync(select.bind(prefix + name).setTimeout(timeout));
     }
 
-    /** A range cannot be read serially. A quorum suffices, because a write is acknowledged when a quorum has it. */
+    /**
+     * Lists the names of the records of one kind. It reads at quorum, because a range cannot be read with serial
+     * consistency. That suffices, because a write is acknowledged only when a quorum has it.
+     */
     CompletionStage<Set<String>> names(String kind, CassandraOptions options, Duration timeout) {
         SimpleStatement all = SimpleStatement.newInstance("SELECT name FROM " + options.tableCql())
                 .setConsistencyLevel(
@@ -126,7 +130,11 @@ record RecordTable(CqlSession session, String prefix, PreparedStatement select, 
                 : CompletableFuture.completedFuture(found);
     }
 
-    /** @param expected null if there must be no such record */
+    /**
+     * Writes a record if it has the expected version.
+     *
+     * @param expected the expected version, or null if the record must not exist
+     */
     CompletionStage<AsyncResultSet> write(
             String name, @Nullable UUID expected, UUID version, String content, String summary, Duration timeout) {
         return session.executeAsync(

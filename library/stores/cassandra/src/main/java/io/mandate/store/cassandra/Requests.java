@@ -40,7 +40,11 @@ final class Requests implements AutoCloseable {
     private @Nullable CompletableFuture<RecordTable> table;
     private volatile boolean closed;
 
-    /** @param sessions closed with this */
+    /**
+     * Creates an instance without sending a request.
+     *
+     * @param sessions the source of the session, which is closed when this object is closed
+     */
     Requests(SessionSource sessions, CassandraOptions options) {
         this.options = options;
         this.timeout = new RequestTimeout(options.timeout(), options.timeoutFollowsTtl());
@@ -53,7 +57,7 @@ final class Requests implements AutoCloseable {
         return timeout;
     }
 
-    /** The table is examined again after a failure only. */
+    /** Returns the checked table. The result is cached, and the check is repeated only after it has failed. */
     private synchronized CompletableFuture<RecordTable> table() {
         if (table == null || table.isCompletedExceptionally()) {
             table = sessions.open()
@@ -62,7 +66,11 @@ final class Requests implements AutoCloseable {
         return table;
     }
 
-    /** @param request in messages, such as "write a record" */
+    /**
+     * Sends a request once the table has been checked.
+     *
+     * @param request what the request does, for messages, such as "write a record"
+     */
     <A> CompletableFuture<A> ask(boolean forLease, String request, Function<RecordTable, CompletionStage<A>> question) {
         Asked<A> asked = new Asked<>();
         unanswered.add(asked);
@@ -85,7 +93,7 @@ final class Requests implements AutoCloseable {
 
     private <A> CompletableFuture<A> enqueue(boolean forLease, Asked<A> asked, Supplier<CompletionStage<A>> send) {
         CompletableFuture<A> sent = new CompletableFuture<>();
-        // A request that has failed by closing is not sent any more.
+        // Cancel a queued request if closing has already failed it, so that it is never sent.
         asked.answer.whenComplete((value, failure) -> sent.cancel(false));
         slots.send(
                 forLease,

@@ -28,7 +28,10 @@ final class RoleReplicas {
 
     private RoleReplicas() {}
 
-    /** A server that keeps its roles elsewhere has no such keyspace, and gets no warning. */
+    /**
+     * Checks the replication of {@code system_auth}. A server that keeps its roles elsewhere has no such keyspace, and
+     * causes no warning.
+     */
     static CompletionStage<Void> check(CqlSession session, CassandraOptions options) {
         if (session.getContext().getAuthProvider().isEmpty()
                 || session.getMetadata().getNodes().size() < REPLICAS_MIN) {
@@ -50,7 +53,10 @@ final class RoleReplicas {
                 LogText.escaped(Causes.unwrap(failure).getMessage()));
     }
 
-    /** The options of a strategy are its class, and either one factor or a factor for each data center. */
+    /**
+     * Returns the sum of the replication factors. The map holds the strategy's class, and either one factor or one for
+     * each data center.
+     */
     private static int replicas(Row keyspace) {
         Map<String, String> replication = keyspace.getMap(0, String.class, String.class);
         return Objects.requireNonNull(replication).values().stream()
@@ -59,7 +65,10 @@ final class RoleReplicas {
                 .sum();
     }
 
-    /** A strategy without a factor, which counts as 0, puts the roles on every node. */
+    /**
+     * Warns if there are too few replicas. A count of 0 causes no warning, because a strategy without a replication
+     * factor puts the roles on every node.
+     */
     private static void warnIfFew(CassandraOptions options, int replicas) {
         if (replicas > 0 && replicas < REPLICAS_MIN) {
             LOG.warn(

@@ -5,7 +5,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** Supplies a store with its Cassandra session, which is either the application's or the store's own. Thread-safe. */
 interface SessionSource extends AutoCloseable {
-    /** The session. Opens one, which may take seconds, if there is none and the last attempt has failed. */
+    /**
+     * Returns the session. A source that owns its session opens one, which may take seconds, on the first call and
+     * after a failed attempt.
+     */
     CompletableFuture<CqlSession> open();
 
     /** Closes the session if it was opened for the store. */

@@ -20,12 +20,16 @@ final class ConsulClient implements AutoCloseable {
     private final ConsulOptions options;
     private final RequestTimeout timeout;
     private final HttpRequests requests;
-    /** Parameters of all requests. */
+    /** The URL parameter that selects the datacenter in every request, or an empty string. */
     private final String datacenter;
 
     private final @Nullable SecretFile tokenFile;
 
-    /** @param store its name in messages */
+    /**
+     * Creates the client.
+     *
+     * @param store the store's name in messages
+     */
     ConsulClient(String store, ConsulOptions options) {
         this.options = options;
         this.timeout = new RequestTimeout(options.timeout(), options.timeoutFollowsTtl());
@@ -54,7 +58,10 @@ final class ConsulClient implements AutoCloseable {
                 : "see whether an agent listens there";
     }
 
-    /** Runs a task on a thread of this client, which closing interrupts. After closing it runs here, and fails. */
+    /**
+     * Runs a task on a thread of this client; closing the client interrupts it. After closing, the task runs on the
+     * calling thread, and its requests fail.
+     */
     void start(Runnable task) {
         requests.start(task);
     }

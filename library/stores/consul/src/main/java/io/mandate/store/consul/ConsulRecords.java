@@ -102,7 +102,7 @@ final class ConsulRecords implements CasStore, RequestTimeout.Owner {
                         transactions.write(CasStore.isLease(name), scope.operation("cas", keyOf(name), change)));
     }
 
-    /** Records are watched by kind: all that have the same name up to the slash. */
+    /** Watches a record. All records of one kind, which is the part of the name before the slash, share one watch. */
     @Override
     public Watch watch(String name, Runnable changed) {
         String kind = name.substring(0, name.indexOf('/'));

@@ -17,7 +17,10 @@ final class KindWatch {
     private static final int BAD_REQUEST = 400;
     private static final long WAIT_SECONDS = 30;
 
-    /** Consul adds up to a sixteenth, so that not all clients come back at once. */
+    /**
+     * The timeout of a blocking query. It allows for the jitter of up to a sixteenth of the wait time, which Consul
+     * adds so that clients do not all return at once.
+     */
     private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(WAIT_SECONDS + WAIT_SECONDS / 16 + 2);
 
     /** Changes during this pause are reported together. */
@@ -34,15 +37,19 @@ final class KindWatch {
     /** Whether the server lacks namespaces. It then ignores them in transactions, but rejects them in this query. */
     private volatile boolean refusesScope;
 
-    /** @param prefix what the keys begin with, up to the slash before the record's number */
+    /**
+     * Creates the watch without starting it.
+     *
+     * @param prefix the common prefix of the keys, without the slash before the record's number
+     */
     KindWatch(ConsulClient client, RecordsPlace place, String prefix) {
         this.client = client;
         this.place = place;
-        // With a separator the answer does not list the keys.
+        // The separator keeps Consul from listing every key in the response.
         this.path = "/v1/kv/" + prefix + "?keys&separator=/&wait=" + WAIT_SECONDS + "s&index=";
     }
 
-    /** Calls back at once, when a record may have changed, and after an interruption. */
+    /** Adds a callback. It is called immediately, whenever a record may have changed, and after a query has failed. */
     Watch add(Runnable changed) {
         synchronized (this) {
             callbacks.add(changed);
@@ -76,7 +83,8 @@ final class KindWatch {
                 if (next != index) {
                     callbacks().forEach(Runnable::run);
                 }
-                // An index that goes back belongs to other data, such as a restored snapshot.
+                // Start over if the index has decreased, because it then belongs to other data, such as a restored
+                // snapshot.
                 index = next < index ? 0 : next;
                 TimeUnit.MILLISECONDS.sleep(next == 0 ? PAUSE_MILLIS_AFTER_FAILURE : PAUSE_MILLIS);
             }
@@ -93,7 +101,7 @@ final class KindWatch {
             if (answer.statusCode() == BAD_REQUEST && answer.body().contains("Enterprise feature")) {
                 refusesScope = true;
             }
-            // There is an index also if there is no key yet, which is the status 404.
+            // Consul also sends the index with status 404, which means that there is no key yet.
             return answer.headers().firstValueAsLong("X-Consul-Index").orElse(0);
         } catch (StoreException | ExecutionException failed) {
             return 0;

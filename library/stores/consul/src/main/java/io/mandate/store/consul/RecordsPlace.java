@@ -25,12 +25,19 @@ final class RecordsPlace {
     private final Scope named;
     private final String mark;
 
-    /** The first request of each client writes one of these few, short records. */
+    /**
+     * The key prefix of the probe records, which show whether a scope has been used. Each client writes one at its
+     * first request, and they are few and short, so reading them all is cheap.
+     */
     private final String probes;
 
     private @Nullable CompletableFuture<Scope> scope;
 
-    /** @param store its name in messages */
+    /**
+     * Creates an instance without sending a request.
+     *
+     * @param store the store's name in messages
+     */
     RecordsPlace(String store, ConsulOptions options, Transactions transactions) {
         this.store = store;
         this.transactions = transactions;
@@ -58,7 +65,10 @@ final class RecordsPlace {
                 });
     }
 
-    /** The scopes are one if the token is of the named one, or if this edition has no others. */
+    /**
+     * Chooses the token's scope, which has records, unless it turns out to be the configured scope. The two are the
+     * same if the token belongs to the configured scope, or if this edition of Consul has only one scope.
+     */
     private CompletableFuture<Scope> stayUnlessSame(List<KvEntry> ofToken) {
         return transactions.readVisible(List.of(named.getTree(probes))).thenCompose(ofNamed -> {
             if (!Collections.disjoint(ofToken, ofNamed)) {

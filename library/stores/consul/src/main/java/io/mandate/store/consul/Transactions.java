@@ -22,14 +22,20 @@ final class Transactions {
     private final String root;
     private final ConsulClient client;
 
-    /** @param store its name in messages */
+    /**
+     * Creates an instance without sending a request.
+     *
+     * @param store the store's name in messages
+     */
     Transactions(String store, String root, ConsulClient client) {
         this.store = store;
         this.root = root;
         this.client = client;
     }
 
-    /** Fails if Consul says that it has hidden keys: a lease that is held would seem free. */
+    /**
+     * Reads keys, and fails if Consul reports that ACLs have hidden some, because a held lease would then seem free.
+     */
     CompletableFuture<List<KvEntry>> read(boolean forLease, List<String> operations) {
         return current(forLease, operations).thenApply(answer -> {
             if (answer.headers().allValues("X-Consul-Results-Filtered-By-ACLs").contains("true")) {

@@ -40,7 +40,10 @@ final class DynamoDbRecords implements CasStore, RequestTimeout.Owner {
     private static final String CONTENT = "content";
     private static final String SUMMARY = "summary";
 
-    /** Global tables of version 2017.11.29 add it to each item. Their description names no replicas. */
+    /**
+     * An attribute that global tables of version 2017.11.29 add to each item. It is used to detect such tables, because
+     * their description lists no replicas.
+     */
     private static final String REPLICATED_FROM = "aws:rep:updateregion";
 
     private static final long TTL_MILLIS_MIN = 2_000;
@@ -49,7 +52,11 @@ final class DynamoDbRecords implements CasStore, RequestTimeout.Owner {
     private final AwsRequests<DynamoDbAsyncClient> requests;
     private final Table table;
 
-    /** @param client closed with this, if it was made for it */
+    /**
+     * Creates the store.
+     *
+     * @param client the client, which is closed with this object if it was created for it
+     */
     DynamoDbRecords(AwsClient<DynamoDbAsyncClient> client, DynamoDbOptions options) {
         this.options = options;
         this.requests = new AwsRequests<>(
@@ -102,8 +109,9 @@ final class DynamoDbRecords implements CasStore, RequestTimeout.Owner {
     }
 
     /**
-     * DynamoDB leaves out what exceeds 16 MB, 1 MB of a partition or the capacity of the table, but never everything.
-     * It wants a growing pause before the rest is asked for (API reference, BatchGetItem).
+     * Reads the keys, and then requests those that DynamoDB has left unprocessed. DynamoDB omits what exceeds 16 MB, 1
+     * MB of a partition or the table's capacity, but never everything. It requires a growing pause before the rest is
+     * requested (API reference, BatchGetItem).
      */
     private CompletableFuture<Map<String, VersionedRecord>> readAll(
             List<Map<String, AttributeValue>> keys, Map<String, VersionedRecord> found, int round) {
@@ -163,7 +171,10 @@ final class DynamoDbRecords implements CasStore, RequestTimeout.Owner {
         return new VersionedRecord(content.s(), version.s());
     }
 
-    /** A scan costs one unit for each 4 KB of items, and a read costs one for each name, also of a missing item. */
+    /**
+     * Lists the records with a scan, which is cheaper than reading each possible name. A scan costs one unit per 4 KB
+     * of items, whereas a read costs one per name, even if the item is missing.
+     */
     @Override
     public CompletionStage<Set<String>> existing(String prefix) {
         return table.ready().thenCompose(ready -> scanFrom(null, prefix, new HashSet<>()));

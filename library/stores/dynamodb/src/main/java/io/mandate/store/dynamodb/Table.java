@@ -46,7 +46,7 @@ final class Table {
             .attributeType(ScalarAttributeType.S)
             .build();
 
-    /** A table whose key of KMS is disabled cannot be read, and is archived after a week. */
+    /** The statuses of a table whose KMS key is disabled. Such a table cannot be read, and is archived after a week. */
     private static final Set<TableStatus> OUT_OF_SERVICE =
             EnumSet.of(TableStatus.INACCESSIBLE_ENCRYPTION_CREDENTIALS, TableStatus.ARCHIVING, TableStatus.ARCHIVED);
 
@@ -82,7 +82,8 @@ final class Table {
             describedNanos = nowNanos;
         } else if (nowNanos - describedNanos >= RECHECK_NANOS) {
             describedNanos = nowNanos;
-            // Renewals do not wait for it, and go on if it fails: only a description can disprove the last one.
+            // Check again in the background. Renewals do not wait for this request and continue if it fails, because
+            // only a new description of the table can overturn the last result.
             describe().thenAccept(found -> found.map(this::check).ifPresent(this::remember));
         }
         return known;
@@ -99,7 +100,8 @@ final class Table {
                 .overrideConfiguration(requests.limits())
                 .build();
         return requests.read(
-                true, // Leases wait for it, too.
+                // Give this request the priority of lease requests, because they wait for it too.
+                true,
                 "describe the table",
                 client -> client.describeTable(request).handle((answer, failure) -> {
                     if (failure == null) {

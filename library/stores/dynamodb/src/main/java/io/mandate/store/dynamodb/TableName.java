@@ -13,7 +13,11 @@ record TableName(String text, String region, String account, String name) {
     private static final Pattern FORM =
             Pattern.compile("(?:arn:aws[a-z-]*:dynamodb:([a-z0-9-]+):(\\d{12}):table/)?([A-Za-z0-9_.-]{3,255})");
 
-    /** @throws IllegalArgumentException if it is neither */
+    /**
+     * Parses a table name or an ARN.
+     *
+     * @throws IllegalArgumentException if the text is neither
+     */
     static TableName of(String text) {
         Matcher parts = FORM.matcher(text);
         if (!parts.matches()) {
@@ -30,16 +34,16 @@ record TableName(String text, String region, String account, String name) {
         return !region.isEmpty();
     }
 
-    /** What an IAM policy names. */
+    /** Returns the table's ARN as it is written in an IAM policy. */
     String resource() {
         return isArn() ? text : "arn:aws:dynamodb:*:*:table/" + name;
     }
 
     /**
-     * Returns the region for requests; empty if the SDK must find it.
+     * Returns the region for requests, or an empty string if the SDK must find it.
      *
-     * @param named by the address or the client; empty for none
-     * @throws IllegalArgumentException if the ARN has another one
+     * @param named the region of the address or the client, or an empty string for none
+     * @throws IllegalArgumentException if the ARN names another region
      */
     String regionWith(String named) {
         if (isArn() && !named.isEmpty() && !named.equals(region)) {

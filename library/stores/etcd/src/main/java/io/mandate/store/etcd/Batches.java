@@ -14,7 +14,11 @@ import java.util.stream.Stream;
 final class Batches {
     private Batches() {}
 
-    /** @param send one request for some items, which can be repeated without harm; its answers are in their order */
+    /**
+     * Sends the items, and returns the results in the same order.
+     *
+     * @param send sends one request for some items, which must be safe to repeat, and returns their results in order
+     */
     static <I, A> CompletableFuture<List<A>> ask(List<I> items, Function<List<I>, CompletableFuture<List<A>>> send) {
         List<I> all = List.copyOf(items);
         return send.apply(all).exceptionallyCompose(failure -> {

@@ -46,7 +46,10 @@ final class BoundStreams implements KeepAlives.Streams {
         answered = true;
     }
 
-    /** A stream that never had an answer fails its renewal, which the holder repeats at its own pace. */
+    /**
+     * Tells the holder to renew at once, but only if the broken stream has had a response. Otherwise the stream's
+     * renewal simply fails, and the holder retries at its own pace.
+     */
     @Override
     public void broken() {
         if (answered) {

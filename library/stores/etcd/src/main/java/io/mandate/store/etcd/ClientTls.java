@@ -35,7 +35,11 @@ import org.slf4j.LoggerFactory;
 final class ClientTls extends SslContext {
     private static final Logger LOG = LoggerFactory.getLogger(ClientTls.class);
 
-    /** @param certificateAndKey two files, or none */
+    /**
+     * The TLS settings of a client.
+     *
+     * @param certificateAndKey the certificate file and the key file, or an empty list
+     */
     record Settings(
             @Nullable Path caFile,
             List<Path> certificateAndKey,

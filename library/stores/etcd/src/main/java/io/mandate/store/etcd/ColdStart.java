@@ -12,7 +12,10 @@ import java.util.function.Supplier;
 final class ColdStart {
     private static final Duration AGE_MAX = Duration.ofMinutes(1);
 
-    /** A process that only waits for an answer uses less. */
+    /**
+     * The CPU time between two checks from which the process counts as busy. One that only waits for a response uses
+     * less.
+     */
     private static final Duration WORK_MIN = Duration.ofMillis(100);
 
     private final Supplier<Duration> age;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public record Endpoint(String host, int port, boolean encrypted) {
     private static final int PORT_MAX = 65_535;
 
-    /** The longest name of the domain name system (RFC 1035 §2.3.4) is shorter. */
+    /** The maximum length of an endpoint, which exceeds that of the longest DNS name (RFC 1035 §2.3.4). */
     private static final int LENGTH_MAX = 300;
 
     private static final String EXAMPLE = "write host:port, for instance 127.0.0.1:2379";
@@ -39,8 +39,8 @@ public record Endpoint(String host, int port, boolean encrypted) {
     private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[[^\\]]*\\]|[^:\\[\\]]*):(.*)");
 
     /**
-     * The least that gRPC allows; it raises a shorter time in silence. etcd closes connections that ping more often
-     * than every 5 seconds, or while no call is under way.
+     * The interval of keepalive pings. This is the shortest that gRPC allows; it silently raises a shorter one. etcd
+     * closes connections that ping more often than every 5 seconds, or while no call is in flight.
      */
     private static final int PING_SECONDS = 10;
 
@@ -60,7 +60,7 @@ public record Endpoint(String host, int port, boolean encrypted) {
             throw new IllegalArgumentException("port " + port + " is not between 1 and " + PORT_MAX);
         }
         int zone = host.indexOf('%');
-        // Names of interfaces do differ by case.
+        // Keep the case of an IPv6 zone, because interface names are case-sensitive.
         host = zone < 0
                 ? host.toLowerCase(Locale.ROOT)
                 : host.substring(0, zone).toLowerCase(Locale.ROOT) + host.substring(zone);
@@ -75,7 +75,8 @@ public record Endpoint(String host, int port, boolean encrypted) {
      *     {@value EtcdOptions#ENDPOINTS_MAX}, or if an endpoint is malformed
      */
     public static List<Endpoint> parseAll(List<String> texts) {
-        // By URL: the first hashCode of a record in a JVM generates classes, which a short command would wait for.
+        // Remove duplicates by URL rather than by Endpoint. The first hashCode call on a record in a JVM generates
+        // classes, which would delay a short-lived command.
         Map<String, Endpoint> endpoints = new LinkedHashMap<>();
         for (String text : texts) {
             boolean encrypted = false;
@@ -164,8 +165,8 @@ public record Endpoint(String host, int port, boolean encrypted) {
     }
 
     /**
-     * Without brackets, and with the zone as Java has it: in a URL the percent sign before it is written %25 (RFC
-     * 6874).
+     * Removes the brackets from an IPv6 address, and decodes the percent sign before its zone, which a URL writes as
+     * %25 (RFC 6874).
      */
     private static String unbracketed(String host) {
         return host.startsWith("[") ? host.substring(1, host.length() - 1).replace("%25", "%") : host;
@@ -180,7 +181,7 @@ public record Endpoint(String host, int port, boolean encrypted) {
             return "has an IPv6 zone that is none";
         }
         try {
-            // An address in brackets is not looked up in the DNS.
+            // This only validates the syntax, because an address in brackets is not looked up in the DNS.
             InetAddress.getByName("[" + (zone < 0 ? host : host.substring(0, zone)) + "]");
             return null;
         } catch (UnknownHostException none) {
@@ -210,7 +211,7 @@ public record Endpoint(String host, int port, boolean encrypted) {
                 .disableRetry();
         int zone = host.indexOf('%');
         if (zone >= 0) {
-            // A zone has a meaning on this machine only (RFC 6874 §4).
+            // Omit the IPv6 zone from the authority, because it has a meaning only on this machine (RFC 6874 §4).
             builder.overrideAuthority("[" + host.substring(0, zone) + "]:" + port);
         } else if (host.endsWith(".")) {
             // The dot of an absolute name is for the DNS only: SNI and certificates have none (RFC 6066 §3).

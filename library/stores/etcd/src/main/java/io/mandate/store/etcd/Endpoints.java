@@ -27,11 +27,11 @@ final class Endpoints implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * Takes over the channels.
+     * Creates an instance that owns the channels and closes them.
      *
      * @param forKeys a channel to each endpoint
      * @param forLeases a channel to each endpoint, in the same order
-     * @param group that every call goes to
+     * @param group the Raft group to which every call goes
      */
     Endpoints(List<ManagedChannel> forKeys, List<ManagedChannel> forLeases, String name, int group) {
         this.keys = links(forKeys, group);

@@ -29,16 +29,20 @@ final class Greeting {
     private final Endpoints endpoints;
     private final long timeoutMillis;
 
-    /** @param timeoutMillis of the store's requests */
+    /**
+     * Creates an instance without sending a request.
+     *
+     * @param timeoutMillis the store's request timeout
+     */
     Greeting(Endpoints endpoints, long timeoutMillis) {
         this.endpoints = endpoints;
         this.timeoutMillis = timeoutMillis;
     }
 
     /**
-     * How many groups a Mandate has, by its answer to the greeting; 0 for an etcd, which ignores the greeting.
+     * Returns the number of Raft groups that a Mandate server reports, or 0 for etcd, which ignores the greeting.
      *
-     * @param group to use
+     * @param group the group that the store will use
      */
     int askGroups(int group) {
         long beginNanos = System.nanoTime();
@@ -70,7 +74,8 @@ final class Greeting {
                 endpoints.leave(link);
                 long waitedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
                 refusalsInARow = why == Status.Code.DEADLINE_EXCEEDED ? 0 : refusalsInARow + 1;
-                // An endpoint that has not refused gets more time: this process, too, may just have started.
+                // Wait longer unless all endpoints have refused the connection, because this process may itself be slow
+                // after just starting.
                 boolean allRefuse = refusalsInARow >= endpoints.count();
                 long waitMillis = allRefuse ? timeoutMillis : Math.max(timeoutMillis, CONNECT_TIMEOUT_MILLIS);
                 if (!allRefuse && coldStart.goesOn()) {
@@ -85,7 +90,7 @@ final class Greeting {
                 }
                 attemptMillis = asked % endpoints.count() == 0 ? 2 * attemptMillis : attemptMillis;
                 attemptMillis = Math.min(attemptMillis, Math.max(1, waitMillis - waitedMillis));
-                // Refused connections fail at once.
+                // Pause to avoid a busy loop, because refused connections fail immediately.
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Unary.RETRY_PAUSE_MILLIS));
             }
         }
@@ -99,7 +104,7 @@ final class Greeting {
                         channel,
                         MetadataUtils.newAttachHeadersInterceptor(StoreMetadata.hello()),
                         MetadataUtils.newCaptureMetadataInterceptor(headers, trailers)),
-                // In etcd 3.5, the status is for root only.
+                // Ask for the member list, because etcd 3.5 allows only root to ask for the status.
                 ClusterGrpc.getMemberListMethod(),
                 CallOptions.DEFAULT.withDeadlineAfter(attemptMillis, TimeUnit.MILLISECONDS),
                 MemberListRequest.getDefaultInstance());

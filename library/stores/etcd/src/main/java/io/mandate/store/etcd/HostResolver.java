@@ -32,8 +32,9 @@ final class HostResolver extends NameResolver {
         this.channel = channel;
     }
 
-    /** A channel to an endpoint, with gRPC's own resolver if that takes the name. */
-    @SuppressWarnings("deprecation") // The other way is a registry that the whole JVM shares.
+    /** Returns a channel builder for an endpoint. It uses gRPC's own resolver if that accepts the host name. */
+    // The only alternative to the deprecated nameResolverFactory is a registry that the whole JVM shares.
+    @SuppressWarnings("deprecation")
     static NettyChannelBuilder channelTo(Endpoint endpoint) {
         if (endpoint.host().contains(":") || URI.create(endpoint.toString()).getHost() != null) {
             return NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port());

@@ -15,7 +15,7 @@ final class KeyValues {
         return ByteString.copyFromUtf8(key);
     }
 
-    /** The first key after all with this prefix. */
+    /** Returns the end of a prefix's range: the first key that sorts after all keys with this prefix. */
     static ByteString endOf(ByteString prefix) {
         byte[] end = prefix.toByteArray();
         for (int last = end.length - 1; last >= 0; last--) {

@@ -71,7 +71,7 @@ final class KeyWrites {
                 leaseId);
     }
 
-    /** Throws the failure if it has another reason. */
+    /** Throws the failure, unless it says that the lease does not exist. */
     private void requireNoSuchLease(long leaseId, Throwable failure) {
         if (leaseId == 0 || !Refusals.isNoSuchLease(failure)) {
             throw failures.translate(failure);
@@ -116,10 +116,10 @@ final class KeyWrites {
     }
 
     /**
-     * A transaction that can be repeated without harm.
+     * Sends a transaction that is safe to repeat.
      *
-     * @param leaseId the session by which Mandate recognizes repetitions
-     * @param attempts gets the number of each attempt, from 1
+     * @param leaseId the lease whose request ids let Mandate recognize a retry
+     * @param attempts receives the number of each attempt, starting at 1
      */
     CompletableFuture<TxnResponse> transact(TxnRequest txn, long leaseId, IntConsumer attempts) {
         Unary.OfAttempt<TxnRequest> request = attempt -> {

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * requests or watches. Thread-safe.
  */
 final class Leases {
-    /** Users set the level by the name of the public class. */
+    /** Logs under the name of the public class, because users set the log level by that name. */
     private static final Logger LOG = LoggerFactory.getLogger("io.mandate.store.etcd.EtcdStore");
 
     private final Endpoints endpoints;
@@ -35,8 +35,8 @@ final class Leases {
     private final Map<Long, KeepAlives> bound = new ConcurrentHashMap<>();
 
     /**
-     * The TTLs granted here: answers to renewals have whole seconds, rounded up, which would promise too much. Leases
-     * are renewed by the connection that granted them.
+     * The exact TTL of each lease that was granted here. A renewal's response rounds the TTL up to whole seconds, which
+     * would promise too much. A lease is renewed through the store connection that granted it.
      */
     private final Map<Long, Long> ttlMillisByLease = new ConcurrentHashMap<>();
 
@@ -65,7 +65,10 @@ final class Leases {
                 });
     }
 
-    /** etcd grants no less than one and a half of its election timeouts. That is safe, and delays a failover. */
+    /**
+     * Warns once that the store has granted a longer TTL than requested. etcd grants at least one and a half election
+     * timeouts, which is safe but delays a failover.
+     */
     private void tellRaisedTtl(long askedMillis, long grantedMillis) {
         if (!raisedTtlTold.getAndSet(true)) {
             LOG.warn(

@@ -40,10 +40,10 @@ final class Link {
     private int reconnectsInARow;
 
     /**
-     * Does not connect yet.
+     * Creates a link without connecting.
      *
-     * @param endpoint its position among the store's endpoints
-     * @param group that every call goes to; group 0 is not named, because an etcd does not know groups
+     * @param endpoint the endpoint's index among the store's endpoints
+     * @param group the Raft group to which every call goes; group 0 is not named in calls, because etcd has no groups
      */
     Link(int endpoint, ManagedChannel channel, int group, LongSupplier nanoTime) {
         this.endpoint = endpoint;
@@ -105,7 +105,7 @@ final class Link {
         return oneNanos - otherNanos > 0 ? oneNanos : otherNanos;
     }
 
-    /** A channel by itself waits up to two minutes before it connects again to a server that was away for long. */
+    /** Resets the channel's reconnect backoff, which grows to two minutes while a server is down for a long time. */
     void connectSoon() {
         synchronized (this) {
             long nowNanos = nanoTime.getAsLong();

@@ -37,7 +37,10 @@ final class Login {
     /** A login gets this time, or the timeout of the call that waits for it if that is longer. */
     private static final long LOGIN_SECONDS = 10;
 
-    /** A simple token lasts while it is used, but on the other members only for their TTL: 5 minutes by default. */
+    /**
+     * When to refresh a token whose expiry is unknown. Using one of etcd's simple tokens keeps it alive on that member,
+     * but on the other members it expires after their token TTL, 5 minutes by default.
+     */
     private static final long RENEW_MILLIS_MAX = 120_000;
 
     /** The minimum pause between background logins, and after a refused login. */
@@ -45,7 +48,11 @@ final class Login {
 
     private static final String SUPPLIER_FAILED = "the supplier of credentials has failed: ";
 
-    /** @param text empty while the store has authentication disabled */
+    /**
+     * An auth token, and the time at which to refresh it.
+     *
+     * @param text the token, or an empty string while the store has authentication disabled
+     */
     private record Token(String text, long renewNanos) {}
 
     private final Supplier<EtcdCredentials> credentials;
@@ -55,7 +62,10 @@ final class Login {
         this.credentials = credentials;
     }
 
-    /** Each channel logs in for itself, so that no call waits for another member, which may hang. */
+    /**
+     * Returns the interceptor for one member's channel. Each channel logs in by itself, so that no call waits for
+     * another member, which may hang.
+     */
     ClientInterceptor forOneMember() {
         return new MemberLogin();
     }
@@ -64,7 +74,7 @@ final class Login {
         return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     }
 
-    /** Half of the time that a JWT has left. */
+    /** Returns the time until a token should be refreshed: half of a JWT's remaining lifetime, or else a fixed time. */
     static long renewMillis(String token, long nowMillis) {
         String[] parts = token.split("\\.", -1);
         if (parts.length != 3) {
@@ -184,7 +194,10 @@ final class Login {
                     : "; the password has decomposed accents";
         }
 
-        /** gRPC does not let credentials fail with the store's own code, INVALID_ARGUMENT. */
+        /**
+         * Returns the exception for a failed login, and delays the next one. The code is UNAUTHENTICATED, because gRPC
+         * does not let call credentials fail with the store's own code, INVALID_ARGUMENT.
+         */
         private StatusRuntimeException refusal(String text, @Nullable Throwable cause) {
             pauseEndNanos = after(PAUSE_MILLIS);
             return Status.UNAUTHENTICATED.withDescription(text).withCause(cause).asRuntimeException();

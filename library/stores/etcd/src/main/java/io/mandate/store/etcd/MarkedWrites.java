@@ -69,7 +69,7 @@ final class MarkedWrites {
         this.resource = resource;
     }
 
-    /** Sends a write. If the fence has changed, it is a conflict, unless {@code admitAgain} fails. */
+    /** Sends a write. If the fence has changed, the result is a conflict, or the failure of {@code admitAgain}. */
     CompletableFuture<GuardedWrite<Long>> send(
             Term term, Holder holder, StoreChanges changes, Supplier<CompletableFuture<Holder>> admitAgain) {
         ByteString mark = ByteString.copyFromUtf8(resource + MARK + id + "/" + UUID.randomUUID());
@@ -110,7 +110,7 @@ final class MarkedWrites {
 
     private CompletableFuture<GuardedWrite<Long>> failed(Term term, Throwable failure, int attempts) {
         if (Refusals.isNoSuchLease(failure)) {
-            // Without its lease the leader has no key either.
+            // The term is over, because the leader's key was deleted with its lease.
             return superseded(term, attempts > 1);
         }
         Throwable cause = Causes.unwrap(failure);
@@ -167,7 +167,12 @@ final class MarkedWrites {
         });
     }
 
-    /** @param repeated whether an earlier copy may have taken effect, whose mark ended with the lease */
+    /**
+     * Fails the write of a term whose key is gone.
+     *
+     * @param repeated whether the request was retried. An earlier attempt may then have taken effect, and its mark was
+     *     deleted with the lease
+     */
     private CompletableFuture<GuardedWrite<Long>> superseded(Term term, boolean repeated) {
         return StoredElections.leader(store, term.election())
                 // The successor only improves the message: a failure to read it must not replace the outcome.

@@ -29,7 +29,10 @@ final class Refusals {
 
     private Refusals() {}
 
-    /** Whether the store found the request malformed or too large, and so did nothing. For short answers. */
+    /**
+     * Whether the store rejected the request as malformed or too large, and so did nothing. Use it only for requests
+     * with short responses, because an oversized response also counts as too large.
+     */
     static boolean isRefused(Throwable failure) {
         Status status = Status.fromThrowable(failure);
         return status.getCode() == Status.Code.INVALID_ARGUMENT || isTooLarge(status);
@@ -44,8 +47,8 @@ final class Refusals {
         if (says(status, NO_SPACE) || isTooLarge(status)) {
             return false;
         }
-        // A member that was removed and added again is a learner at the same address. One that has just joined is not
-        // capable until it knows the version of the cluster.
+        // Also retry two errors of new members. A member that was removed and added again is a learner at the same
+        // address. One that has just joined reports "not capable" until it knows the cluster's version.
         return WORTH_REPEATING.contains(status.getCode())
                 || says(status, "etcdserver: rpc not supported for learner", "etcdserver: not capable");
     }

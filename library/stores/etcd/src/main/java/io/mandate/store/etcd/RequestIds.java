@@ -25,9 +25,9 @@ final class RequestIds {
     }
 
     /**
-     * The metadata of one request's attempts.
+     * Returns the metadata for each attempt of one request.
      *
-     * @param leaseId of any lease; 0 for none
+     * @param leaseId the id of any lease, or 0 for none
      */
     Unary.OfAttempt<Metadata> of(long leaseId) {
         AtomicLong ownLease = sequences.get(leaseId);

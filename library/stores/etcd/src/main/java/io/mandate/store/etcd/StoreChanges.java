@@ -94,7 +94,10 @@ public final class StoreChanges {
         return ByteString.copyFromUtf8(key);
     }
 
-    /** etcd refuses such a transaction, without the key. */
+    /**
+     * Returns the exception for a key that is changed twice. etcd would refuse the transaction too, but without naming
+     * the key.
+     */
     private static IllegalArgumentException changedTwice(String key) {
         return new IllegalArgumentException("the key '" + key + "' is changed twice in one write, whose changes take"
                 + " effect together: make only the last change");
@@ -115,7 +118,7 @@ public final class StoreChanges {
         }
     }
 
-    /** Ends the loan. */
+    /** Marks the changes as submitted, so that no more can be added. */
     void take() {
         taken = true;
     }

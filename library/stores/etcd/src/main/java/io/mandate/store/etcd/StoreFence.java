@@ -39,12 +39,15 @@ final class StoreFence {
         return electionKey;
     }
 
-    /** Makes the fence the term's, and returns its version. Fails as {@link Fence#admit} does. */
+    /** Writes the term into the fence, and returns the fence's version. Fails as {@link Fence#admit} does. */
     CompletableFuture<Long> take(Term term) {
         return take(term, 0);
     }
 
-    /** Each further round follows a write of another term, or of this one with a lost answer. */
+    /**
+     * Writes the fence if it has this version, and otherwise reads it and tries again if needed. A retry happens only
+     * after a write by another term, or after a write by this term whose response was lost.
+     */
     private CompletableFuture<Long> take(Term term, long version) {
         Fence own = Fence.of(term);
         TxnRequest txn = TxnRequest.newBuilder()

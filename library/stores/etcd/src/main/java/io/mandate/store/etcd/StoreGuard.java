@@ -66,15 +66,18 @@ public final class StoreGuard implements Guard<StoreChanges> {
     public static final Duration OPERATION_AGE_MAX = Duration.ofDays(7);
 
     /**
-     * The latest operations are kept whatever their age, which is a difference of two leaders' clocks: a successor
-     * repeats what its predecessor did last.
+     * How many of the latest operations are kept regardless of age. A successor repeats its predecessor's last
+     * operations, and their age is unreliable because it is the difference between two leaders' clocks.
      */
     private static final int OPERATIONS_MIN = 16;
 
-    /** Each costs a list of all operations. */
+    /** The number of operations between two cleanups. Cleanups are rare, because each one lists all operations. */
     private static final int OPERATIONS_BETWEEN_CLEANINGS = 200;
 
-    /** Of several writers one succeeds each time, so that chance alone does not lead to so many conflicts. */
+    /**
+     * The limit of consecutive conflicts. One of the competing writers succeeds in each round, so chance alone does not
+     * cause this many.
+     */
     private static final int CONFLICTS_MAX = 1_000;
 
     private static final String OPERATIONS = "/mandate/operation/";
@@ -236,7 +239,7 @@ public final class StoreGuard implements Guard<StoreChanges> {
         return result;
     }
 
-    /** Finds the term's key, and makes the fence the term's. */
+    /** Finds the term's election key, and writes the term into the fence. */
     private CompletableFuture<Holder> admit(Term term) {
         return StoredElections.leader(store, term.election())
                 .thenCompose(first -> first.filter(leader -> isKeyOf(term, leader))
@@ -255,7 +258,10 @@ public final class StoreGuard implements Guard<StoreChanges> {
                 .toCompletableFuture();
     }
 
-    /** Another store can give a key the same creation. The name keeps its term from taking a new resource here. */
+    /**
+     * Whether the leader's key belongs to the term. It also compares the candidate's name, because a term of another
+     * store can have the same create revision, and must not be able to claim a new resource here.
+     */
     private static boolean isKeyOf(Term term, Entry leader) {
         return leader.creation() == StoredElections.creationOf(term)
                 && leader.value().equals(term.candidate());

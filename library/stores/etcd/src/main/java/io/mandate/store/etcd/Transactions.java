@@ -38,7 +38,11 @@ final class Transactions {
         return all.build();
     }
 
-    /** @param version 0 for no such key */
+    /**
+     * Returns a comparison of a key's version.
+     *
+     * @param version the expected version, or 0 if the key must not exist
+     */
     static Compare isAt(ByteString key, long version) {
         return Compare.newBuilder()
                 .setKey(key)

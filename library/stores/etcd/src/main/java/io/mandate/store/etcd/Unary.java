@@ -33,13 +33,13 @@ final class Unary {
     /** The initial pause between attempts, so that a cluster without a leader is not flooded. */
     static final long RETRY_PAUSE_MILLIS = 25;
 
-    /** Longer pauses than 200 ms would add to the time that a failover takes. */
+    /** The pauses between attempts. They stay within 200 ms, because longer ones would delay a failover. */
     private static final Backoff RETRIES =
             Backoff.between(Duration.ofMillis(RETRY_PAUSE_MILLIS), Duration.ofMillis(200));
 
     /** How many auth tokens a request may try: the cached one, a newer one, and one from its own login. */
     static final int TOKENS_MAX = 3;
-    /** After so many attempts without an answer, the whole store may be slow. */
+    /** After this many attempts have timed out, the whole store is assumed to be slow, not just one member. */
     private static final int SILENCES_WHEN_SLOW = 2;
 
     private final Endpoints endpoints;
@@ -53,7 +53,7 @@ final class Unary {
         this.timeout = timeout;
     }
 
-    /** A request that can be repeated without harm. */
+    /** Sends a request that is safe to repeat. */
     <Q, A> CompletableFuture<A> ask(MethodDescriptor<Q, A> method, Q request, Metadata metadata) {
         return ask(method, attempt -> request, attempt -> metadata);
     }
@@ -135,7 +135,10 @@ final class Unary {
             });
         }
 
-        /** A single endpoint gets the whole time. One of several gets a part, so that a frozen member is left soon. */
+        /**
+         * Returns the timeout of the next attempt. With several endpoints it is normally a part of the request timeout,
+         * so that a frozen member is left soon. A single endpoint gets the whole timeout.
+         */
         private long attemptNanos() {
             return endpoints.count() == 1 || isSlow()
                     ? limit.toNanos()
@@ -182,7 +185,7 @@ final class Unary {
     }
 
     private StoreException unreachable(Status status, Duration limit) {
-        // The description of an exceeded deadline is gRPC's account of where the time went.
+        // Omit the description of an exceeded deadline, which is only gRPC's breakdown of where the time went.
         String reason = status.getCode() == Status.Code.DEADLINE_EXCEEDED
                 ? ""
                 : " (" + status.getCode()

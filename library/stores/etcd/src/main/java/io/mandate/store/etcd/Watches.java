@@ -61,7 +61,11 @@ final class Watches implements AutoCloseable {
     private int failuresInARow;
     private boolean closed;
 
-    /** @param changed gets the keys that changed; none if any key may have */
+    /**
+     * A watched range of keys.
+     *
+     * @param changed receives the keys that changed, or an empty set if any key may have changed
+     */
     private record Watched(ByteString prefix, ByteString end, Consumer<Set<String>> changed) {}
 
     Watches(Endpoints endpoints) {
@@ -118,7 +122,10 @@ final class Watches implements AutoCloseable {
         private final Link link;
         private final Set<Long> unsent = new LinkedHashSet<>();
 
-        /** A refusal does not name its watch: what is left here when all answers have come was refused. */
+        /**
+         * The watches whose creation is not confirmed yet. A refusal does not name its watch, so those that remain here
+         * after all responses have arrived are the refused ones.
+         */
         private final Set<Long> unconfirmed = new HashSet<>();
 
         private int creating;

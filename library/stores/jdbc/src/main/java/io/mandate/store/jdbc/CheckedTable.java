@@ -40,7 +40,7 @@ final class CheckedTable {
 
     /** What the names of barriers begin with. */
     static final String BARRIERS = "barrier/";
-    /** Barriers of many processes would wait for one another on a single row. */
+    /** The number of rows over which barriers are spread, so that many processes do not wait for one row's lock. */
     private static final int BARRIER_ROWS = 64;
 
     private static final int BARRIER_TRIES_MAX = 10;
@@ -88,7 +88,7 @@ final class CheckedTable {
                                 RecordVersion.parse(found.get(0).version()).timeline());
                     } catch (StoreException failure) {
                         if (failure.getCause() instanceof SQLException refusal && SqlFailures.isOfDefinition(refusal)) {
-                            // A user who may only read has no key to lead with.
+                            // Skip the barrier for a read-only user, who cannot have written a key with which to lead.
                             return found;
                         }
                         throw failure;
@@ -121,8 +121,8 @@ final class CheckedTable {
     }
 
     /**
-     * Leases do not matter: a holder counts only on acknowledged renewals, so its term is over when an observer ends
-     * its lease, whether or not that write survives.
+     * Whether all records that were read are known to be replicated. Lease records are skipped: a holder relies only on
+     * acknowledged renewals, so its term is over when an observer ends its lease, whether or not that write survives.
      */
     private boolean areReplicated(List<String> names, List<VersionedRecord> found) {
         for (int i = 0; i < names.size(); i++) {
@@ -141,7 +141,8 @@ final class CheckedTable {
             String name = BARRIERS + ThreadLocalRandom.current().nextInt(BARRIER_ROWS);
             String version =
                     table.read(connection, List.of(name)).records().get(0).version();
-            // Behind a pooler, two statements on one connection may reach two servers.
+            // Check the timeline again, because behind a pooler two statements on one connection may reach different
+            // servers.
             if (!RecordVersion.parse(version).timeline().equals(timeline)) {
                 throw new StoreException(
                         "the database of table " + discovery.table() + " has failed over during a read: ask again");
@@ -200,7 +201,7 @@ final class CheckedTable {
         return clock.getAsLong() - startNanos < limit.toNanos();
     }
 
-    /** Whether the caller should {@link #check}. Only one caller is told so. */
+    /** Whether a {@link #check} is due. Only one caller gets true, and that caller must run the check. */
     boolean takeDueCheck() {
         Known database = known;
         return database != null

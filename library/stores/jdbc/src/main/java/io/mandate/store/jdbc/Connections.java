@@ -22,7 +22,7 @@ interface Connections extends AutoCloseable {
     /** Closes a connection that is broken or leads to the wrong server. Call it instead of {@link #giveBack}. */
     void discard(Connection connection) throws SQLException;
 
-    /** Whether the application may lack a connection for each one that the store keeps. */
+    /** Whether connections are scarce, so that each one that the store keeps may be one that the application lacks. */
     default boolean areScarce() {
         return false;
     }
@@ -32,7 +32,7 @@ interface Connections extends AutoCloseable {
         return false;
     }
 
-    /** Whether all its connections come from a data source, which may have no more than one. */
+    /** Whether all connections are borrowed from a data source, which may have only a single connection. */
     default boolean isBorrowed() {
         return false;
     }
@@ -58,8 +58,8 @@ interface Connections extends AutoCloseable {
             }
 
             /**
-             * An abort is all that JDBC has to make a pool drop a connection. HikariCP would lend it out once more
-             * unless it has seen a statement fail on it.
+             * Aborts the connection, which is JDBC's only way to make a pool drop it. It then runs a statement that
+             * must fail, because HikariCP would otherwise lend the connection out once more.
              */
             @Override
             public void discard(Connection connection) throws SQLException {
@@ -67,7 +67,7 @@ interface Connections extends AutoCloseable {
                     connection.abort(Runnable::run);
                     Queries.execute(connection, "SELECT 1");
                 } catch (SQLException expected) {
-                    // The pool knows now.
+                    // The failure has shown the pool that the connection is broken.
                 }
             }
 

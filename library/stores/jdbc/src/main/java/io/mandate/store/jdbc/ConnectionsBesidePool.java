@@ -86,7 +86,8 @@ final class ConnectionsBesidePool implements Connections {
             scarceUntilNanos = System.nanoTime() + SCARCE_NANOS;
             Connection borrowed = pool.take();
             nextLoginNanos = System.nanoTime() + LOGIN_PAUSE_NANOS;
-            // A pool waits until an outage is over, and the next login beside it then succeeds too.
+            // Do not warn after an outage. The pool then succeeded only because it waited for the outage to end, and
+            // the next dedicated login will succeed too.
             if (!SqlFailures.isOutage(refused) && !warned.getAndSet(true)) {
                 warn("a login beside the pool has failed: " + refused.getMessage());
             }

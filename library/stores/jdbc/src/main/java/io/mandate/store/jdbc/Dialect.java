@@ -97,7 +97,10 @@ public enum Dialect {
         return this != H2 && this != COCKROACHDB && !isSpanner();
     }
 
-    /** Spanner's driver counts truly with auto-commit. */
+    /**
+     * Returns how to count the rows that a statement changed. Spanner needs no special handling, because its driver
+     * reports the true count in auto-commit mode.
+     */
     RowCount rowCount() {
         return this == SQL_SERVER ? RowCount.SQL_SERVER : RowCount.REPORTED;
     }

@@ -30,7 +30,10 @@ final class Discovery {
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
     private volatile String table;
-    /** Null once the table is known. */
+    /**
+     * Finds the table that the application's pool uses. It is null if there is no such pool, or once the table is
+     * known.
+     */
     private volatile @Nullable TableOfPool ofPool;
 
     Discovery(JdbcOptions options, @Nullable TableOfPool ofPool) {
@@ -82,7 +85,10 @@ final class Discovery {
         }
     }
 
-    /** A readable secondary refuses writes by itself, but answers reads with what it has. */
+    /**
+     * Rejects a read-only SQL Server, and checks for delayed durability. A readable secondary refuses writes by itself,
+     * but would answer reads with stale data.
+     */
     private Safeguards.Session beginOnSqlServer(Connection connection) throws SQLException {
         String state = Queries.text(
                 connection,
@@ -97,17 +103,23 @@ final class Discovery {
         return Safeguards.Session.PLAIN;
     }
 
-    /** A standby of Active Data Guard answers reads, and a snapshot standby even takes writes, to discard them. */
+    /**
+     * Rejects any Oracle server but a primary. An Active Data Guard standby answers reads, and a snapshot standby even
+     * accepts writes, which it later discards.
+     */
     private Safeguards.Session beginOnOracle(Connection connection) throws SQLException {
         String role = Queries.text(connection, "SELECT SYS_CONTEXT('USERENV', 'DATABASE_ROLE') FROM dual");
         if (!role.equals("PRIMARY")) {
             throw UnsuitableServerException.standby(table(), " (DATABASE_ROLE is " + role + ")");
         }
-        // Other sessions can read a commit before its redo is written, here or on a standby.
+        // Always require a barrier, because other sessions can read a commit before its redo is written, here or on a
+        // standby.
         return () -> true;
     }
 
-    /** Follower reads are some seconds old, and a read-only session may be one on a standby cluster. */
+    /**
+     * Rejects follower reads, which are some seconds old, and read-only sessions, which may be on a standby cluster.
+     */
     private Safeguards.Session beginOnCockroach(Connection connection) throws SQLException {
         List<String> settings = Queries.rows(
                         connection,
@@ -121,7 +133,10 @@ final class Discovery {
         return Safeguards.Session.PLAIN;
     }
 
-    /** The driver answers these itself. Partitioned DML may run twice, and reports only a lower bound of its rows. */
+    /**
+     * Rejects stale reads and partitioned DML, which may run twice and reports only a lower bound of the changed rows.
+     * Spanner's driver answers these queries itself, without a round trip.
+     */
     private Safeguards.Session beginOnSpanner(Connection connection, String prefix) throws SQLException {
         String show = "SHOW VARIABLE " + prefix;
         requireSetting("read_only_staleness", Queries.text(connection, show + "READ_ONLY_STALENESS"), "STRONG");
@@ -168,7 +183,10 @@ final class Discovery {
         }
     }
 
-    /** A setting by which a crash loses commits: refused if it contradicts the declaration, and otherwise logged. */
+    /**
+     * Handles a setting with which a crash loses commits: fails if synchronous replication is declared, and otherwise
+     * warns.
+     */
     void losesCommits(String setting, String remedy) {
         if (isDeclaredSynchronous()) {
             throw new StoreException("Replication.SYNCHRONOUS is declared for table " + table() + ", but " + setting
@@ -177,7 +195,7 @@ final class Discovery {
         mayLoseCommits(setting, remedy);
     }
 
-    /** Logs once what is unsafe or not depending on facts that the server does not have. */
+    /** Warns once of a setting that may lose commits, where the server lacks the facts to tell whether it does. */
     void mayLoseCommits(String cause, String remedy) {
         if (warned.add(cause)) {
             LOG.warn(

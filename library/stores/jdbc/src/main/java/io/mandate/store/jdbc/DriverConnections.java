@@ -29,13 +29,16 @@ final class DriverConnections implements Connections {
     /** How long a spare connection may be idle. This limit does not apply to the most recently used one. */
     static final long IDLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
-    /** An address can move to another server while the former one goes on answering. */
+    /**
+     * The age at which a connection is replaced, because an address can move to another server while the former one
+     * still answers.
+     */
     static final long AGE_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
     private static final long REPLACEMENT_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long CLOSE_MILLIS_MAX = 1_000;
 
-    /** Compared by identity. */
+    /** An idle connection. It is a class rather than a record, so that instances are compared by identity. */
     private static final class Idle {
         private final Connection connection;
         private final long loginNanos;
@@ -54,13 +57,13 @@ final class DriverConnections implements Connections {
 
     private final Login login;
     private final LongSupplier clock;
-    /** The one that was used last is the first. */
+    /** The idle connections, with the most recently used one first. */
     private final ConcurrentLinkedDeque<Idle> idle = new ConcurrentLinkedDeque<>();
 
     private final Map<Connection, Taken> lent = Collections.synchronizedMap(new IdentityHashMap<>());
     private final AtomicBoolean replacing = new AtomicBoolean();
     private volatile long nextReplacementNanos;
-    /** Connections that had logged in by then have been replaced. */
+    /** Connections that were opened up to this time have been replaced, and are closed when they are idle. */
     private volatile long retiredUntilNanos;
 
     private volatile boolean closed;
@@ -200,7 +203,7 @@ final class DriverConnections implements Connections {
         try {
             connection.close();
         } catch (SQLException | RuntimeException broken) {
-            // It is closed then.
+            // Ignore the failure, because the connection is not used again anyway.
         }
     }
 }

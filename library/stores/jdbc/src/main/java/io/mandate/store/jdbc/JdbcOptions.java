@@ -29,11 +29,14 @@ public record JdbcOptions(
     private static final Duration TIMEOUT_MIN = Duration.ofMillis(50);
     private static final Duration TIMEOUT_MAX = Duration.ofMinutes(1);
 
-    /** A word, or anything in double quotes but the quotes of other databases and control characters. */
+    /**
+     * Matches one identifier: a plain word, or a double-quoted text without control characters and without the quote
+     * characters of other databases.
+     */
     private static final String NAME =
             "(?:[\\p{L}_][\\p{L}\\p{N}_$#]{0,127}|\"(?:[^\"`\\[\\]\\p{Cntrl}]|\"\"){1,128}\")";
 
-    /** Catalog, schema and table on some databases. */
+    /** Matches a table name of up to three parts, because some databases allow catalog, schema and table. */
     private static final Pattern TABLE = Pattern.compile(NAME + "(?:\\." + NAME + "){0,2}");
 
     /**

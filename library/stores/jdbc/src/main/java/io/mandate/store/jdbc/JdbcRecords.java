@@ -23,16 +23,16 @@ import org.jspecify.annotations.Nullable;
 final class JdbcRecords implements CasStore, RequestTimeout.Owner {
     static final int RECORD_BYTES_MAX = 250_000;
 
-    /** A renewal then has a third of a second, which is enough for a commit and a short pause of the JVM. */
+    /** The minimum TTL. It leaves a renewal a third of a second, which is enough for a commit and a short JVM pause. */
     private static final long TTL_MILLIS_MIN = 500;
 
     /** The connection on which the store listens for PostgreSQL's notifications. */
     enum Hears {
         NOWHERE,
-        /** On a direct connection that does nothing else. */
+        /** The store listens on a dedicated, direct connection. */
         APART,
         BETWEEN_REQUESTS,
-        /** If the requests reach PostgreSQL without a pooler. */
+        /** The store listens between requests, but only if its connections reach PostgreSQL without a pooler. */
         BETWEEN_DIRECT_REQUESTS
     }
 
@@ -51,10 +51,10 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
     private volatile String timeline = "";
 
     /**
-     * Does not connect.
+     * Creates the store without connecting.
      *
-     * @param connections closed with this
-     * @param listening where to hear of changes; null for nowhere
+     * @param connections the source of connections, which is closed when this object is closed
+     * @param listening the source of the connection that listens for notifications, or null to poll only
      */
     JdbcRecords(Connections connections, @Nullable Connections listening, JdbcOptions options) {
         this(
@@ -74,7 +74,8 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
         this.connections = connections;
         this.direct = direct;
         this.table = new CheckedTable(options, ofPool, hears != Hears.NOWHERE, System::nanoTime);
-        // A database whose failovers could lose commits unnoticed is refused when it is known: by each request.
+        // The guarantees are declared before the database is known. If its failovers turn out to be able to lose
+        // commits unnoticed, each request fails instead.
         this.guarantees = CasGuarantees.of("database table " + options.table(), true)
                 .withRecordBytesMax(RECORD_BYTES_MAX)
                 .withTtlMillisMin(TTL_MILLIS_MIN);
@@ -167,13 +168,19 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
         Duration limit = timeout.present();
         return ask(write.name(), limit, connection -> table.write(connection, write, limit))
                 .exceptionallyCompose(failure ->
-                        // It is known that nothing was written, and the read that follows a refusal says why.
+                        // Report a refusal if a standby was detected before the write, because nothing was written. The
+                        // read that follows a refusal then reports the cause.
                         UnsuitableServerException.hasPreventedWrite(failure)
                                 ? CompletableFuture.completedFuture(Optional.empty())
                                 : CompletableFuture.failedFuture(failure));
     }
 
-    /** @param limit also limits the statements, so that a timely answer is never from a cancelled statement */
+    /**
+     * Sends a request for a record, with priority if the record is a lease.
+     *
+     * @param limit the request's timeout. It also limits the statements, so that a timely answer never comes from a
+     *     cancelled statement
+     */
     private <A> CompletableFuture<A> ask(String name, Duration limit, Requests.Request<A> request) {
         CompletableFuture<A> answer =
                 CasStore.isLease(name) ? requests.askForLease(limit, request) : requests.ask(limit, request);

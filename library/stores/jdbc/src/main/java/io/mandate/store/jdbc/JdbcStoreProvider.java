@@ -74,7 +74,10 @@ public final class JdbcStoreProvider implements StoreProvider {
                 ofPool));
     }
 
-    /** A login that is the pool's own follows the pool's when that is rotated. */
+    /**
+     * Returns the login for the URL. If its user and password are the same as the pool's, each new connection uses the
+     * pool's current ones, so that they can be rotated.
+     */
     private static Login withFixedOrPoolsLogin(
             String address, Properties login, Duration timeout, @Nullable TableOfPool ofPool) {
         if (ofPool == null || !login.containsKey("user")) {

@@ -42,13 +42,13 @@ final class KeptConnection implements LeaseBinding {
             "SELECT set_config(name, CASE name WHEN 'tcp_keepalives_idle' THEN ? ELSE '0' END, false) FROM pg_settings"
                     + " WHERE name IN ('idle_session_timeout', 'tcp_user_timeout', 'tcp_keepalives_idle')";
 
-    /** The most that Linux takes. */
+    /** The largest TCP keepalive idle time that Linux accepts. */
     private static final long KEEPALIVE_SECONDS_MAX = 32_767;
 
-    /** How long the connection may outlive {@link #close}. */
+    /** The length of one wait on the connection, which is also how long the connection may outlive {@link #close}. */
     private static final int WAIT_MILLIS = 250;
 
-    /** A statement after so many waits keeps proxies from taking the connection for idle. */
+    /** A statement is sent after this many waits, so that proxies do not consider the connection idle. */
     private static final int WAITS_PER_TEST = 20;
 
     private static final Duration PAUSE_MAX = Duration.ofMillis(3_200);
@@ -150,7 +150,7 @@ final class KeptConnection implements LeaseBinding {
         CompletableFuture<Boolean> stillSeen = CompletableFuture.completedFuture(true);
         try {
             while (!isClosed()) {
-                // An administrator who resets the statistics changes the name.
+                // Compute the name again in each round, because it changes when an administrator resets the statistics.
                 String name = key + "@" + incarnation(connection);
                 if (!name.equals(named)) {
                     requireSeenByStore(key);
@@ -164,7 +164,7 @@ final class KeptConnection implements LeaseBinding {
                         throw new SQLException("the store's other connections have moved to another server");
                     }
                 }
-                // Not waited for: the end of this connection must be noticed at once.
+                // Do not wait for this check, because the loss of this connection must be noticed immediately.
                 stillSeen = isSeenByStore.apply(key).exceptionally(unanswered -> true);
             }
             return "";

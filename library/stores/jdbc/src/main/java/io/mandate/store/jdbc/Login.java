@@ -10,7 +10,10 @@ import java.util.Properties;
 
 /** Opens a new physical database connection, outside any pool. Thread-safe. */
 interface Login {
-    /** A login may take much longer than a request: it has several round trips, and may wake a server. */
+    /**
+     * The minimum timeout of a login. A login may take much longer than a request, because it has several round trips
+     * and may have to wake a server.
+     */
     Duration TIMEOUT_MIN = Duration.ofSeconds(10);
 
     Connection open() throws SQLException;

@@ -72,7 +72,8 @@ final class MySqlSafeguards implements Safeguards {
                 try {
                     set(connection, usual);
                 } catch (SQLException failure) {
-                    // So that the connection is discarded, and the application never gets it with these settings.
+                    // Throw this type so that the connection is discarded, and the application never gets it with these
+                    // settings.
                     throw new UnsuitableServerException("the session was not reset: " + failure.getMessage());
                 }
             }
@@ -109,7 +110,8 @@ final class MySqlSafeguards implements Safeguards {
                     "of the engine " + engine,
                     "ALTER TABLE " + Dialect.MYSQL.inSql(discovery.table()) + " ENGINE=InnoDB");
         }
-        // Not refused: such a replica may serve reports, while a failover goes to a copy of the disk.
+        // Only warn of asynchronous replicas, because they may just serve reports while a failover uses a copy of the
+        // disk.
         if (!server.isReplicated()
                 && server.isOn("log_bin")
                 && MySqlVariables.shown(connection, "SHOW GLOBAL STATUS LIKE 'Slaves_connected'")
@@ -145,7 +147,10 @@ final class MySqlSafeguards implements Safeguards {
                 + " off while no replica can be promoted");
     }
 
-    /** A member of a cluster may have certified a write that it has not applied yet. */
+    /**
+     * Collects the session settings that prevent stale reads in {@code needed}, and those that undo them in {@code
+     * usual}. A cluster member may have certified a write that it has not applied yet.
+     */
     private static void settingsAgainstStaleReads(MySqlVariables server, List<String> needed, List<String> usual)
             throws UnsuitableServerException {
         if (server.isGalera()) {

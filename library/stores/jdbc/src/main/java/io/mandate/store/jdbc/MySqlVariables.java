@@ -31,7 +31,7 @@ record MySqlVariables(Map<String, String> values) {
             "group_replication_group_name",
             "group_replication_consistency");
 
-    /** Finds those that the server has, which takes it milliseconds. */
+    /** Reads those of the wanted variables that the server has. This takes the server some milliseconds. */
     static MySqlVariables find(Connection connection) throws SQLException {
         return shown(connection, "SHOW VARIABLES WHERE Variable_name IN ('" + String.join("', '", WANTED) + "')");
     }
@@ -43,7 +43,7 @@ record MySqlVariables(Map<String, String> values) {
         return new MySqlVariables(values);
     }
 
-    /** The present values of the same variables, which is quick. */
+    /** Reads the current values of the same variables, which is faster than {@link #find}. */
     MySqlVariables readAgain(Connection connection) throws SQLException {
         List<String> names = WANTED.stream().filter(values::containsKey).toList();
         String sql = names.stream().map(name -> "@@" + name).collect(Collectors.joining(", ", "SELECT ", ""));

@@ -61,8 +61,8 @@ final class Notifications implements Listening {
     }
 
     /**
-     * What is added to the statement that writes a record. The statement then returns a row if it has written. Nobody
-     * watches leases and barriers, and commits that notify wait for one another.
+     * Returns the clause that makes a write send a notification, and return a row if it has written. It is empty for
+     * leases and barriers, because nobody watches them, and commits that notify wait for one another.
      */
     static String clause(String record) {
         return CasStore.isLease(record) || record.startsWith(CheckedTable.BARRIERS)
@@ -117,7 +117,10 @@ final class Notifications implements Listening {
         connections.close();
     }
 
-    /** Never calls the driver, so that it can replace a listener that hangs there. */
+    /**
+     * Starts listeners and replaces them. It never calls the driver, so that it can replace a listener that hangs
+     * there.
+     */
     private void supervise() {
         List<Thread> threads = new ArrayList<>();
         try {
@@ -190,17 +193,22 @@ final class Notifications implements Listening {
             }
         }
 
-        /** Returns when the connection is old, so that its owner can replace it. */
+        /**
+         * Listens on the connection. It returns once the connection is old, so that the connection's source can replace
+         * it.
+         */
         private boolean hear(Connection connection) throws SQLException {
             if (Dialect.of(connection) == Dialect.COCKROACHDB) {
-                // It has no LISTEN, and each failure here would close the store's idle connections.
+                // Stop listening for good. CockroachDB has no LISTEN, and each failure here would close the store's
+                // idle connections.
                 logThatCockroachHasNone();
                 closed.countDown();
                 return true;
             }
             long startNanos = System.nanoTime();
             while (isWanted() && System.nanoTime() - startNanos < DriverConnections.AGE_NANOS_MAX) {
-                // The server may have disappeared without a reset, or have changed its role.
+                // Test the connection, because the server may have disappeared without a TCP reset, or have become a
+                // standby.
                 if ("on".equals(Queries.text(connection, "SHOW transaction_read_only"))) {
                     throw new SQLException("the server is a standby, or read-only");
                 }
@@ -209,7 +217,7 @@ final class Notifications implements Listening {
                 if (!hears) {
                     hears = true;
                     failing = false;
-                    // What has changed until now was not heard.
+                    // Trigger all watches, because changes before the LISTEN were not notified.
                     watches.changed(record -> true);
                 }
                 long testNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(intervalMillis);

@@ -37,18 +37,27 @@ final class NotificationsBetweenRequests implements Listening {
     private static final long PAUSE_MILLIS_MAX = 50;
     /** The pause of an idle store that has no urgent watch. */
     private static final long IDLE_PAUSE_MILLIS = 300;
-    /** All watches count as urgent for so long after a change, because a queue that moves can move twice at once. */
+    /**
+     * All watches count as urgent for this long after a change, because one change in a queue of candidates is often
+     * followed by another.
+     */
     private static final long URGENT_MILLIS = 10_000;
-    /** The pause before a poll, as a part of the time since a watch began or was told of a change. */
+    /** The pause before a poll is the time since a watch began or was notified of a change, divided by this number. */
     private static final int POLLS_SINCE_CHANGE = 8;
-    /** The server may have disappeared without a reset. Requests find that out, unless there are none for so long. */
+    /**
+     * The connection is tested after this long without requests. The server may have disappeared without a TCP reset,
+     * which only a statement reveals.
+     */
     private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     /** The longest use of a connection for polls. Old and spare connections are closed only between two uses. */
     private static final long STAY_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(100), Duration.ofSeconds(5));
-    /** One failure is the end of a connection, and the next one listens again. */
+    /**
+     * The number of consecutive failures that causes a warning. A single one only means that a connection has ended,
+     * and the next connection listens again.
+     */
     private static final int FAILURES_BEFORE_WARNING = 3;
 
     private final Requests requests;
@@ -66,10 +75,11 @@ final class NotificationsBetweenRequests implements Listening {
     private volatile boolean closed;
 
     /**
-     * Does not listen yet.
+     * Creates an instance that does not listen yet.
      *
-     * @param onlyIfDirect for a user who has not asked for notifications: a pooler may pass a session that listens on
-     *     to the application, whose driver would collect the notifications for ever
+     * @param onlyIfDirect whether to listen only on connections without a pooler, for a user who has not asked for
+     *     notifications. A pooler may pass a listening session on to the application, whose driver would accumulate the
+     *     notifications forever
      */
     NotificationsBetweenRequests(
             Requests requests,
@@ -118,7 +128,8 @@ final class NotificationsBetweenRequests implements Listening {
             pollAfter(nextPollNanos(true) - System.nanoTime(), 0);
             return;
         }
-        // A watch that begins now is not called back, so the next poll must listen anew and tell all.
+        // Forget which connections listen, so that the next poll runs LISTEN again and triggers all watches. A watch
+        // that begins now gets no initial callback.
         listening.clear();
         int failures = failuresBefore + 1;
         if (failures == FAILURES_BEFORE_WARNING && !closed) {
@@ -140,7 +151,7 @@ final class NotificationsBetweenRequests implements Listening {
             listen(connection);
             listening.add(connection);
             hears = true;
-            // What has changed until now was not heard.
+            // Trigger all watches, because changes before the LISTEN were not notified.
             watches.changed(record -> true);
         } else if (System.nanoTime() - askedNanos > SILENCE_NANOS_MAX) {
             listen(connection);

@@ -37,8 +37,9 @@ final class PoolLogins {
     private PoolLogins() {}
 
     /**
-     * Empty for another data source. That includes a wrapper and a subclass with its own {@code getConnection}: either
-     * may choose another server or schema, where the store would find another table, and another leader.
+     * Returns a login with the pool's settings, or empty if the data source is not a supported pool. It is also empty
+     * for a wrapper, and for a subclass with its own {@code getConnection}: either may choose another server or schema,
+     * where the store would find another table and another leader.
      */
     static Optional<Login> of(DataSource dataSource) {
         DataSource pool = WatchedDataSource.targetOf(dataSource);
@@ -56,8 +57,9 @@ final class PoolLogins {
     }
 
     /**
-     * Whether the application has all connections of the pool, and the pool may grow. HikariCP makes a caller wait for
-     * the login. The others fail the caller if it is refused, so there it counts before anybody asks.
+     * Whether the pool needs a new connection: all of its connections are in use, and it may grow. HikariCP makes a
+     * caller wait for the login, so it counts only while a caller waits. The other pools fail the caller if the login
+     * is refused, so they count even before anybody asks.
      */
     static boolean needsLogin(DataSource dataSource) {
         DataSource pool = WatchedDataSource.targetOf(dataSource);
@@ -70,7 +72,7 @@ final class PoolLogins {
                             && number(running, "getIdleConnections") == 0
                             && number(running, "getTotalConnections") < number(pool, "getMaximumPoolSize");
                 }
-                // Its other getters would start a pool that was closed.
+                // Check the size first, because Tomcat's other getters would restart a closed pool.
                 case TOMCAT -> number(pool, "getPoolSize") > 0 && needsLogin(pool, "getMaxActive");
                 case DBCP -> needsLogin(pool, "getMaxTotal");
                 default -> false;
@@ -105,7 +107,7 @@ final class PoolLogins {
 
     private static Connection hikari(DataSource pool) throws SQLException, ReflectiveOperationException {
         if (Boolean.TRUE.equals(get(pool, "isClosed"))) {
-            // Fails in the pool's words.
+            // The pool is closed, so this call throws the pool's own exception.
             pool.getConnection().close();
         } else if (get(pool, "getHikariPoolMXBean") == null) {
             startHikari(pool);
@@ -152,8 +154,8 @@ final class PoolLogins {
     }
 
     /**
-     * Only a request for a connection starts the pool. That request is not waited for once the pool runs: the
-     * application may have taken all connections meanwhile.
+     * Starts the pool by requesting a connection, which is the only way to do so. It stops waiting for that request
+     * once the pool runs, because the application may have taken all connections meanwhile.
      */
     private static void startHikari(DataSource pool) throws SQLException, ReflectiveOperationException {
         FutureTask<Boolean> request = new FutureTask<>(() -> {
@@ -192,7 +194,7 @@ final class PoolLogins {
     }
 
     private static Connection dbcp(DataSource pool) throws SQLException, ReflectiveOperationException {
-        // The properties for the driver have no public getter.
+        // Call the pool's non-public factory method, because the driver's properties have no public getter.
         Method factory = pool.getClass()
                 .getMethod("getConnection")
                 .getDeclaringClass()
@@ -244,7 +246,9 @@ final class PoolLogins {
         }
     }
 
-    /** The method may belong to a subclass that is not public. */
+    /**
+     * Calls a method without arguments. It is made accessible first, because it may belong to a non-public subclass.
+     */
     private static @Nullable Object get(Object of, String name) throws ReflectiveOperationException {
         Method method = of.getClass().getMethod(name);
         method.trySetAccessible();

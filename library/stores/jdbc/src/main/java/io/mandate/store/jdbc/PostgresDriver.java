@@ -33,7 +33,10 @@ final class PostgresDriver {
             }
         }
 
-        /** The payloads of other sessions that arrive within a time. Fails at once when the connection is closed. */
+        /**
+         * Waits up to the given time for notifications, and returns the payloads that other sessions have sent. Fails
+         * at once when the connection is closed.
+         */
         Set<String> await(int millis) throws SQLException {
             try {
                 Object[] heard = (Object[]) notifications.invoke(unwrapped, millis);
@@ -58,7 +61,10 @@ final class PostgresDriver {
         }
     }
 
-    /** Whether the login was answered by the process that runs the statements. A pooler makes up an id. */
+    /**
+     * Whether the connection reaches PostgreSQL without a pooler. It compares the process id from the login with that
+     * of the process which runs the statements, because a pooler makes up the former.
+     */
     static boolean isDirect(Connection connection) throws SQLException {
         try {
             Class<?> driver = type(connection, "PGConnection");

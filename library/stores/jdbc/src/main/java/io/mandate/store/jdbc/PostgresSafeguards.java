@@ -33,7 +33,7 @@ final class PostgresSafeguards {
         String table = discovery.table();
         String timeline = onPrimary(discovery.isDeclaredSynchronous() ? REPLICATED_COMMIT : LOCAL_COMMIT, TIMELINE);
         Safeguards safeguards = PostgresSafeguards::begin;
-        // Before the checks, so that a change during them is a change afterwards.
+        // Read the settings before the checks, so that a change during the checks is noticed by a later read.
         String settings = ask(connection, "SELECT " + SETTINGS, table).orElse("");
         if (!evaluates(connection, table, timeline)) {
             settings = "";
@@ -53,7 +53,7 @@ final class PostgresSafeguards {
             throw discovery.volatileTable("TEMPORARY", "DROP TABLE " + table + ", and name a schema that lasts");
         }
         if (ask(connection, "SELECT current_setting('fsync')").equals(Optional.of("off"))) {
-            // Not refused: Amazon Aurora and Neon have it off, and keep commits in their storage.
+            // Only warn, because Amazon Aurora and Neon run with fsync off and keep commits durable in their storage.
             discovery.mayLoseCommits("fsync is off", "set fsync = on, unless the storage is durable without it");
         }
         return new Discovery.Found(
@@ -105,7 +105,9 @@ final class PostgresSafeguards {
         return () -> !Queries.text(connection, STANDBYS).isEmpty();
     }
 
-    /** Empty if the server cannot tell, or does not tell this user. */
+    /**
+     * Returns a query's first value, or empty if the server lacks the function or table, or denies this user access.
+     */
     private static Optional<String> ask(Connection connection, String sql, String... parameters) throws SQLException {
         try {
             return Optional.of(Queries.text(connection, sql, parameters));

@@ -34,7 +34,10 @@ record RecordSql(Dialect dialect, String table, String timeline, String settings
         return dialect.inSql(table);
     }
 
-    /** Returns timeline, name, version, content and any settings; at least one row if there is a timeline. */
+    /**
+     * Returns the query for the timeline, name, version, content and any settings. If there is a timeline, the query
+     * yields at least one row.
+     */
     String select(int names) {
         String where = " name IN (?" + ", ?".repeat(names - 1) + ")";
         String more = settings.isEmpty() ? "" : ", " + settings;
@@ -74,7 +77,7 @@ record RecordSql(Dialect dialect, String table, String timeline, String settings
      * transaction.
      */
     private String lockTimeout(Duration limit) {
-        // A server that only has PostgreSQL's protocol may lack the function.
+        // Set the timeout only if set_config is known to work, because a PostgreSQL-compatible server may lack it.
         return timeline.contains("set_config(")
                 ? " AND set_config('lock_timeout', '" + seconds(limit) + "s', true) <> ''"
                 : "";
@@ -88,7 +91,7 @@ record RecordSql(Dialect dialect, String table, String timeline, String settings
     /** What an administrator has to run if the user may not create the table. */
     String setup(String user) {
         if (dialect.isSpanner()) {
-            // Its users have roles of IAM.
+            // Omit the GRANT, because Spanner's users get their rights from IAM roles.
             return dialect.tableDefinition(table);
         }
         return dialect.tableDefinition(table) + "; " + grant(user);
@@ -99,7 +102,9 @@ record RecordSql(Dialect dialect, String table, String timeline, String settings
         return "GRANT SELECT, INSERT, UPDATE ON " + name() + " TO " + user;
     }
 
-    /** Rounded up, so that a request is overdue before the database ends its statement. */
+    /**
+     * Returns the timeout in seconds, rounded up so that a request times out before the database ends its statement.
+     */
     static int seconds(Duration timeout) {
         return Math.toIntExact(timeout.plusMillis(999).toSeconds());
     }

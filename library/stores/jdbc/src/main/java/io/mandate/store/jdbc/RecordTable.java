@@ -54,7 +54,8 @@ final class RecordTable {
     }
 
     private Read select(Connection connection, List<String> names) throws SQLException {
-        // Powers of two, because databases and drivers keep a plan for each text of a statement.
+        // Round the number of parameters up to a power of two, because databases and drivers cache a plan for each
+        // statement text.
         int places = Integer.highestOneBit(2 * names.size() - 1);
         Map<String, VersionedRecord> found = new HashMap<>();
         String timeline = "";
@@ -119,7 +120,8 @@ final class RecordTable {
             try (PreparedStatement statement = prepare(connection, text(creates, write))) {
                 statement.setString(1, next.stored());
                 statement.setBytes(2, write.content.getBytes(StandardCharsets.UTF_8));
-                // Any character set has these characters, and a summary is for people only.
+                // Reduce the summary to printable ASCII, which every character set has. The loss is harmless, because
+                // only people read it.
                 statement.setString(3, NOT_PRINTABLE.matcher(write.summary).replaceAll("?"));
                 statement.setString(4, name);
                 int place = 5;
@@ -171,11 +173,13 @@ final class RecordTable {
         return prepare(connection, sql.dialect(), text, timeout);
     }
 
-    /** With a timeout, the database ends the statement by itself, and keeps no session that waits for a row. */
+    /**
+     * Prepares a statement with a timeout, so that the database ends it and keeps no session waiting for a row lock.
+     */
     static PreparedStatement prepare(Connection connection, Dialect dialect, String text, Duration timeout)
             throws SQLException {
         PreparedStatement statement = connection.prepareStatement(text);
-        // H2 would keep the limit for the whole connection. It has a limit of its own for waits.
+        // Set no timeout on H2, which would apply it to the whole connection, and has its own limit for waits.
         if (dialect != Dialect.H2) {
             statement.setQueryTimeout(RecordSql.seconds(timeout));
         }

@@ -15,7 +15,7 @@ import java.util.UUID;
  * @param timeline its number in 8 hexadecimal digits, and the id of the cluster; empty if the database has none
  */
 record RecordVersion(String stored, String timeline) {
-    /** What a server answers that only replicates another one. */
+    /** The value that a standby server returns in place of a timeline. */
     static final String STANDBY = "standby";
 
     private static final int NUMBER_CHARS = 8;

@@ -29,7 +29,7 @@ final class RecordWatches {
         }
     }
 
-    /** Compared by identity. */
+    /** All open watches, which are compared by identity. */
     private final Set<RecordWatch> all = ConcurrentHashMap.newKeySet();
 
     Watch add(String record, Runnable changed, BooleanSupplier urgent) {

@@ -36,7 +36,10 @@ import org.slf4j.LoggerFactory;
 final class Requests {
     private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
 
-    /** A request takes a few round trips at most, so this many connections carry thousands in a second. */
+    /**
+     * The limit of connections in use. A request takes at most a few round trips, so these suffice for thousands of
+     * requests per second.
+     */
     private static final int CONNECTIONS_MAX = 4;
 
     private static final int CONNECTIONS_FOR_KEYS_MAX = CONNECTIONS_MAX - 1;
@@ -46,14 +49,18 @@ final class Requests {
     /** The delay from a request's timeout to the abort. Statement timeouts start later, and have whole seconds. */
     static final long ABORT_MILLIS = 1_500;
     /**
-     * The first request checks the database, in about so many statements. Where the timeout has grown with the TTL,
-     * each may be slow, and an abort would make every later request begin the checks anew.
+     * The approximate number of statements with which the first request checks the database. Where the timeout has
+     * grown with the TTL, each may be slow, so the abort is delayed by that growth for each one. Otherwise an abort
+     * would make every later request begin the checks anew.
      */
     private static final int STATEMENTS_MAX = 10;
 
     /** While requests wait, workers are checked for being overdue this many times in each request timeout. */
     private static final int CHECKS_PER_TIMEOUT = 4;
-    /** A request does not wait for a worker that has been busy for so long: about the time of a login. */
+    /**
+     * A waiting request gets another worker once the current one has been busy for this long, which is about the time
+     * of a login.
+     */
     private static final long SLOW_MILLIS = 50;
     /** This many concurrent requests count as load. Two overlap occasionally even in an idle store. */
     private static final int LOAD_REQUESTS = 3;
@@ -87,8 +94,10 @@ final class Requests {
     private volatile int testSeconds = 1;
 
     /**
-     * @param store for messages
-     * @param timeoutMillis the shortest limit of a request, after which a login is overdue
+     * Creates an instance without connecting.
+     *
+     * @param store the store's name in messages
+     * @param timeoutMillis the shortest request timeout, after which a login is overdue
      */
     Requests(Connections connections, String store, long timeoutMillis) {
         this.connections = connections;
@@ -116,7 +125,8 @@ final class Requests {
     }
 
     /**
-     * As {@link #ask}, for one task at a time that is worth no second connection, and may not reach the server at all.
+     * Runs a background task like {@link #ask}. There is only one such task at a time. It does not justify a second
+     * connection, and its success does not show that the server answers, because it may send nothing.
      */
     synchronized <A> CompletableFuture<A> askInBackground(Duration limit, Request<A> request) {
         Asked<A> asked = new Asked<>(request, others, limit);
@@ -194,7 +204,12 @@ final class Requests {
         });
     }
 
-    /** @param connectionIsFree then no request should wait for a login that is under way */
+    /**
+     * Registers the workers that the waiting requests need, and returns them for the caller to start.
+     *
+     * @param connectionIsFree whether a connection has just been returned, so that no request should wait for a login
+     *     that is in progress
+     */
     private List<Workers.Worker> newWorkers(boolean connectionIsFree) {
         List<Workers.Worker> added = new ArrayList<>();
         if (closed) {
@@ -314,7 +329,8 @@ final class Requests {
         }
         asked = roomForKeys(now) > 0 ? poll(others, now) : null;
         if (asked != null) {
-            // Replacing it sooner would add connections to a database that is slow already.
+            // Count the worker as overdue only at the time of the abort. Replacing it sooner would add connections to a
+            // database that is already slow.
             worker.begin(Workers.Task.KEYS, asked.deadlineNanos + TimeUnit.MILLISECONDS.toNanos(ABORT_MILLIS));
         } else {
             worker.begin(Workers.Task.GIVE_BACK, now + timeoutNanos);
@@ -354,7 +370,10 @@ final class Requests {
         return new StoreException("the connection to " + store + " has been closed here: open another one");
     }
 
-    /** Threads end when the pool and the database let go of them, and are never interrupted: H2 would lose its file. */
+    /**
+     * Fails all open requests. Threads end when their calls to the pool and the database return. They are never
+     * interrupted, because H2 would then lose access to its file.
+     */
     void close() {
         List<Asked<?>> failing;
         synchronized (this) {
@@ -379,7 +398,10 @@ final class Requests {
         private final CompletableFuture<A> answer = new CompletableFuture<>();
         private volatile boolean sent;
         private volatile @Nullable Connection used;
-        /** Guarded by this, which only the worker and the thread that aborts take: an abort can hang. */
+        /**
+         * Whether the connection was aborted. It is guarded by this request's own lock, which only the worker and the
+         * aborting thread take, because an abort can hang.
+         */
         private boolean aborted;
 
         Asked(Request<A> request, Set<Asked<?>> queue, Duration limit) {
@@ -397,8 +419,8 @@ final class Requests {
             try {
                 A value = transactions.run(connection, request);
                 noteAnswer(this);
-                // A commit that is cancelled while it waits for a replica reports success, so a late one proves
-                // nothing.
+                // Ignore a success after the deadline, because a commit that is cancelled while it waits for a replica
+                // also reports success.
                 if (deadlineNanos - System.nanoTime() > 0) {
                     answer.complete(value);
                 }
@@ -454,7 +476,7 @@ final class Requests {
                 try {
                     connection.abort(Runnable::run);
                 } catch (SQLFeatureNotSupportedException asOnSpanner) {
-                    // Its driver ends a statement at the timeout by itself.
+                    // Spanner's driver cannot abort, but ends a statement at its timeout by itself.
                 } catch (SQLException | RuntimeException notAborted) {
                     LOG.warn(
                             "connection-not-aborted store=\"{}\" cause=\"{}\"",

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
  */
 final class SqlFailures {
     /**
-     * Serialization failure; PostgreSQL's deadlock; H2's update of a row that has just changed. CockroachDB's ambiguous
-     * result (40003) is not among them, because that statement may have taken effect.
+     * The SQLStates of conflicts: a serialization failure, PostgreSQL's deadlock, and H2's update of a row that has
+     * just changed. CockroachDB's ambiguous result (40003) is excluded, because that statement may have taken effect.
      */
     private static final Set<String> CONFLICTS = Set.of("40001", "40P01", "90131");
 
@@ -29,30 +29,45 @@ final class SqlFailures {
     /** A duplicate key in MySQL, and from drivers for SQL Server and Oracle that are not recognized. */
     private static final Set<Integer> DUPLICATE_CODES = Set.of(1062, 2627, 1);
 
-    /** No such table: PostgreSQL; most others; H2 if it finds similar names, or none. */
+    /**
+     * The SQLStates of a missing table: PostgreSQL's, that of most other databases, and H2's two, for when it finds
+     * similar names and when it finds none.
+     */
     private static final Set<String> MISSING_TABLES = Set.of("42P01", "42S02", "42S03", "42S04");
 
-    /** No such function, not permitted, not supported; Amazon Aurora without logical replication; no such setting. */
+    /**
+     * The SQLStates of an unavailable function, in this order: no such function, not permitted, not supported, Amazon
+     * Aurora without logical replication, and no such setting.
+     */
     private static final Set<String> MISSING_FUNCTIONS = Set.of("42883", "42501", "0A000", "55000", "42704");
 
     /** PostgreSQL: the session has such a prepared statement already, or has none. */
     private static final Set<String> PREPARED_ELSEWHERE = Set.of("42P05", "26000");
 
-    /** Class 42 nearly everywhere; PostgreSQL's missing schema; H2's own states. */
+    /**
+     * The SQLStates of a wrong table, schema or privilege: class 42 in nearly all databases, PostgreSQL's missing
+     * schema, and H2's own states.
+     */
     private static final Pattern DEFINITIONS = Pattern.compile("42.*|3F000|90079|90096");
 
-    /** The class of a user who is not accepted. */
+    /** The SQLState class of a rejected user. */
     private static final String AUTHORIZATION = "28";
-    /** A broken connection; a read-only transaction; a server that shuts down; H2's broken connection. */
+    /**
+     * The SQLStates after which a connection is discarded: a broken connection, a read-only transaction, a server that
+     * shuts down, and H2's states for a broken connection.
+     */
     private static final Pattern UNSOUND = Pattern.compile("08.*|25006|57P.*|90067|90098|90121");
 
-    /** A server of MySQL that is read-only (3). A node of Galera that has left its cluster. */
+    /** MySQL's three error codes for a read-only server, and the code for a Galera node that has left its cluster. */
     private static final Set<Integer> UNSOUND_CODES = Set.of(1290, 1792, 1836, 1047);
 
-    /** A server that is up rejects one more login: in general, as PgBouncer, and as a PostgreSQL that is full. */
+    /**
+     * The SQLStates with which a running server rejects one more login: the general one, PgBouncer's, and that of a
+     * PostgreSQL server at its connection limit.
+     */
     private static final Set<String> REJECTIONS = Set.of("08004", "08P01", "53300");
 
-    /** At a login: PostgreSQL keeps the database closed. */
+    /** The SQLState of a login to a PostgreSQL database that does not accept connections. */
     private static final String CLOSED_DATABASE = "55000";
 
     private SqlFailures() {}
@@ -70,8 +85,8 @@ final class SqlFailures {
     }
 
     /**
-     * Whether a new login may not have this failure. The session of a user who was dropped stays open, and sees no
-     * table or has no rights.
+     * Whether the failure may be specific to this session, so that a new login could succeed. The session of a dropped
+     * user stays open, but sees no table or has no rights.
      */
     static boolean mayBeOfSession(Throwable thrown) {
         if (thrown instanceof StoreException) {
@@ -85,7 +100,7 @@ final class SqlFailures {
         return SqlStates.of(failure);
     }
 
-    /** Whether nothing was written in favour of another transaction, so that the statement may be repeated. */
+    /** Whether the statement lost a conflict with another transaction and wrote nothing, so that it may be retried. */
     static boolean isConflict(SQLException failure) {
         return CONFLICTS.contains(state(failure));
     }
@@ -95,7 +110,10 @@ final class SqlFailures {
         return failure.getCause() instanceof IOException;
     }
 
-    /** Whether a login has failed as anybody's would have at that moment. A pool may have wrapped the failure. */
+    /**
+     * Whether a login has failed because of an outage, in which any login would fail. A pool may have wrapped the
+     * failure.
+     */
     static boolean isOutage(Throwable thrown) {
         return hasCause(thrown, IOException.class::isInstance)
                 || hasState(thrown, CLOSED_DATABASE::equals)

@@ -41,9 +41,10 @@ final class TableOfPool {
             Pattern.compile("(?i)(?<=[?&;])((current)?schema|database(name)?|options(?==[^&;]*search_path))=[^&;]*");
 
     /**
-     * What a connection of the pool has found.
+     * What a query through the pool has found.
      *
-     * @param versions of some records; empty if it has none, or if the URL is meant to lead elsewhere
+     * @param versions the versions of some records; empty if the pool's table has none, or if the URL is meant to lead
+     *     elsewhere
      */
     private record Seen(Set<String> versions, String schema, String user) {
         static final Seen NOTHING = new Seen(Set.of(), "", "");
@@ -111,7 +112,10 @@ final class TableOfPool {
         return table;
     }
 
-    /** Either table may be the one that the other instances use, so only the user can tell. */
+    /**
+     * Warns if the pool leads to another table that also has records. Either table may be the one that the other
+     * instances use, so only the user can decide.
+     */
     private void warnIfPoolHasOtherRecords(Dialect dialect, Set<String> ofUrl) {
         try {
             Seen seen = askPool(dialect);
@@ -134,14 +138,15 @@ final class TableOfPool {
             if (leadsElsewhere(url, Objects.requireNonNullElse(server.getURL(), url))) {
                 return Seen.NOTHING;
             }
-            // Not every pool rolls back, and the application must not get a snapshot or a failed transaction.
+            // Query in auto-commit mode. Not every pool rolls back, and the application must not inherit a snapshot or
+            // a failed transaction.
             return new Transactions().run(connection, committing -> {
                 String schema = dialect == Dialect.MYSQL ? committing.getCatalog() : committing.getSchema();
                 String user = String.valueOf(server.getUserName());
                 return new Seen(versions(committing, dialect, table), String.valueOf(schema), user);
             });
         } catch (IllegalStateException noTarget) {
-            // A data source that routes by the caller's thread has none for a store.
+            // A data source that routes by the calling thread has no target for the store's threads.
             return Seen.NOTHING;
         }
     }
@@ -173,7 +178,8 @@ final class TableOfPool {
             name = name.toLowerCase(Locale.ROOT);
         }
         List<String> schemas = new ArrayList<>();
-        // The name is taken for a pattern, in which an underscore matches any character.
+        // Compare the names again below, because getTables takes a pattern, in which an underscore matches any
+        // character.
         try (ResultSet tables = server.getTables(null, null, name, null)) {
             while (tables.next()) {
                 String catalog = tables.getString("TABLE_CAT");
@@ -187,7 +193,7 @@ final class TableOfPool {
         return schemas;
     }
 
-    /** Empty also if there is no such table for this user. */
+    /** Returns the versions of some records. The result is also empty if this user sees no such table. */
     private static Set<String> versions(Connection connection, Dialect dialect, String table) throws SQLException {
         Set<String> versions = new HashSet<>();
         try (Statement statement = connection.createStatement()) {

@@ -52,7 +52,8 @@ final class TableSetup {
         if (sql.dialect() != Dialect.MYSQL) {
             return connection.getMetaData().getUserName();
         }
-        // The metadata has where the user comes from, and not the account that it uses there.
+        // Ask the server for the account, because the metadata has the client's host instead of the account's host
+        // pattern.
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("SELECT replace(current_user(), '@', '`@`')")) {
             row.next();
@@ -82,7 +83,10 @@ final class TableSetup {
         }
     }
 
-    /** Returns the refusal: another process may have created the table at the same time. */
+    /**
+     * Tries to create the table. A failure is returned instead of thrown, because another process may have created the
+     * table at the same time.
+     */
     private @Nullable SQLException create(Connection connection) {
         try (Statement statement = connection.createStatement()) {
             statement.execute(sql.dialect().tableDefinition(sql.table()));

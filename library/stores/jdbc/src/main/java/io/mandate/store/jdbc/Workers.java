@@ -60,10 +60,14 @@ final class Workers {
 
     private final int activeMax;
     private final long timeoutNanos;
-    /** The oldest first. */
+    /** All workers, with the oldest first. */
     private final List<Worker> all = new ArrayList<>();
 
-    /** @param activeMax workers that are not overdue */
+    /**
+     * Creates an instance without workers.
+     *
+     * @param activeMax the limit of workers that are not overdue
+     */
     Workers(int activeMax, long timeoutNanos) {
         this.activeMax = activeMax;
         this.timeoutNanos = timeoutNanos;
@@ -109,7 +113,10 @@ final class Workers {
         return worker;
     }
 
-    /** The database has answered one worker, so those that hang say nothing about it any more. */
+    /**
+     * Records that the database has answered a worker, so that the workers that still hang no longer count as signs of
+     * an outage.
+     */
     void answered() {
         all.forEach(worker -> worker.unansweredSinceStart = false);
     }
@@ -118,7 +125,7 @@ final class Workers {
         all.remove(worker);
     }
 
-    /** Null unless there is exactly one. */
+    /** Returns the only worker, or null unless there is exactly one. */
     @Nullable
     Worker sole() {
         return all.size() == 1 ? all.get(0) : null;

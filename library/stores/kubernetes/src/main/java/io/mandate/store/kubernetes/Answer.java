@@ -49,15 +49,15 @@ final class Answer {
     }
 
     /**
-     * Whether the server refuses a request about a Lease for this reason. A status would not tell: a proxy can answer
-     * 404, and a server does so too if the namespace is missing.
+     * Whether the server has refused a request about a Lease for this reason. The HTTP status is not enough, because a
+     * proxy can answer 404, and so does the server if the namespace is missing.
      */
     boolean refuses(String reason) {
         return object.text("reason").equals(reason)
                 && object.text("details", "kind").equals("leases");
     }
 
-    /** When this was sent, by the server's clock; long ago if it does not say. */
+    /** Returns when the response was sent, by the server's clock, or {@link Instant#EPOCH} if it has no valid date. */
     Instant date() {
         try {
             return response.headers()

@@ -43,7 +43,7 @@ final class ApiClient implements AutoCloseable {
     private final Credentials credentials;
     private final Set<Call> owed = ConcurrentHashMap.newKeySet();
     private final AtomicInteger threads = new AtomicInteger();
-    /** Discards tasks after closing: their answers have failed already. */
+    /** Runs the requests. It discards tasks after closing, because their futures have already failed. */
     private final ExecutorService executor = new ThreadPoolExecutor(
             0,
             Integer.MAX_VALUE,
@@ -110,10 +110,10 @@ final class ApiClient implements AutoCloseable {
     }
 
     /**
-     * Sends a request whose answer comes line by line, and completes the stage at its end.
+     * Sends a request whose response is streamed line by line, and completes the stage at the end of the stream.
      *
-     * @param limit after which the server should have ended it; a request timeout later it is taken for silent
-     * @param line gets each line of an answer with status 200
+     * @param limit the time by which the server should have ended the stream; one request timeout later, it fails
+     * @param line receives each line of a response with status 200
      */
     CompletableFuture<Void> stream(String path, Duration limit, Consumer<String> line) {
         Call call = new Call(false, "GET", path, "", new LineHandler(line), limit.plus(timeout.present()));
@@ -286,7 +286,7 @@ final class ApiClient implements AutoCloseable {
                     try {
                         credentials.reloadCertificates(shown);
                     } catch (StoreException unusable) {
-                        // The last certificates stay, and the request has said why they fail.
+                        // Keep the last certificates. The request has already reported why they fail.
                     }
                 });
             }

@@ -33,7 +33,9 @@ final class ClusterTls extends SSLContext {
         return new ClusterTls(new Forwarding(() -> login.access().get().tls(), ""), login);
     }
 
-    /** Its engines ask for a server's name and verify it, whichever host they reach. */
+    /**
+     * Returns a context whose engines send the given server name in SNI and verify it, whichever host they connect to.
+     */
     static SSLContext expecting(String serverName, SSLContext context) {
         return new ClusterTls(new Forwarding(() -> context, serverName), null);
     }

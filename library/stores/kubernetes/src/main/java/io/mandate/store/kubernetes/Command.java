@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * Runs an external program, such as kubectl or a credential plugin, with a time limit, and parses its output as JSON.
  */
 final class Command {
-    /** A program that asks a cloud may take some seconds. */
+    /** The time limit of a program, which may need some seconds to call a cloud service. */
     private static final Duration TIME_MAX = Duration.ofSeconds(30);
 
     /** The output limit, which suffices for a kubeconfig with some thousand clusters. */
@@ -22,7 +22,10 @@ final class Command {
 
     private static final int ERROR_BYTES_MAX = 2_000;
 
-    /** A child of the program, such as a browser, may keep its pipes open. */
+    /**
+     * How long to wait for a pipe's end after the program has exited, because a child process, such as a browser, may
+     * keep it open.
+     */
     private static final long PIPE_MILLIS_MAX = 5_000;
 
     private Command() {}
@@ -106,7 +109,7 @@ final class Command {
                     kept.write(part, 0, Math.min(count, bytesMax - kept.size()));
                 }
             } catch (IOException ended) {
-                // What was read is judged.
+                // Stop reading; the caller uses the output that was read so far.
             }
         }
 

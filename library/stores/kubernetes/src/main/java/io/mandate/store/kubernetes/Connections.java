@@ -29,7 +29,10 @@ final class Connections implements AutoCloseable {
         this.open = open;
     }
 
-    /** A connection keeps the certificate that it began with, so another certificate replaces the client too. */
+    /**
+     * Returns the client for these settings. Changed certificates or another proxy replace the client, because a
+     * connection keeps the certificate with which it was opened.
+     */
     synchronized HttpClient present(Access access) {
         if (closed) {
             throw new IllegalStateException("the connections have been closed");
@@ -47,7 +50,7 @@ final class Connections implements AutoCloseable {
         return client;
     }
 
-    /** @param stream an answer without an end, which is cancelled when its connection may be dead */
+    /** Registers a long-running response, so that it can be cancelled when its connection may be dead. */
     synchronized void add(CompletableFuture<?> stream) {
         streams.removeIf(CompletableFuture::isDone);
         streams.add(stream);
@@ -62,7 +65,8 @@ final class Connections implements AutoCloseable {
     }
 
     private synchronized List<CompletableFuture<?>> leave(HttpClient used) {
-        // Without any answer, no connection is old: the server is away, and another client would not help.
+        // Keep a client that has never had a response. It has no stale connections, so the server is down and another
+        // client would not help.
         if (used != present || !hasAnswered) {
             return List.of();
         }
@@ -70,7 +74,10 @@ final class Connections implements AutoCloseable {
         return List.copyOf(streams);
     }
 
-    /** Before Java 21 a client cannot be closed: its connections and its thread end when it is garbage. */
+    /**
+     * Shuts the client down. Before Java 21 that is impossible, and its connections and thread end when it is garbage
+     * collected.
+     */
     @Override
     public synchronized void close() {
         HttpClient client = present;

@@ -26,7 +26,11 @@ final class Credentials {
     private final @Nullable RenewedCredential<Access> certificates;
     private final Access fixed;
 
-    /** @param server in messages */
+    /**
+     * Creates the credentials from the options.
+     *
+     * @param server the server's name in messages
+     */
     Credentials(String server, KubernetesOptions options) {
         this.fixed = new Access("", options.tls());
         this.tokens = options.token() instanceof Login login
@@ -38,7 +42,7 @@ final class Credentials {
         this.certificates = ClusterTls.loginOf(options.tls()).map(Login::access).orElse(null);
     }
 
-    /** May wait for a source. */
+    /** Returns the current credentials, and may block while their source is asked. */
     Shown present() {
         Access token = tokens.get();
         if (certificates == null) {

@@ -26,7 +26,7 @@ final class Deadline {
         }
     }
 
-    /** Completing it stops it. */
+    /** Starts a timer that fails the answer at the given time. Completing the returned future stops the timer. */
     private static CompletableFuture<Boolean> timer(CompletableFuture<?> answer, long endNanos) {
         CompletableFuture<Boolean> timer = new CompletableFuture<>();
         timer.orTimeout(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)

@@ -39,7 +39,10 @@ final class Impersonation {
         return List.copyOf(headers);
     }
 
-    /** Java's client would send a question mark for any other character, and so name another user. */
+    /**
+     * Returns a header, and rejects a value outside printable ASCII. Java's client would send a question mark for such
+     * a character, and so name another user.
+     */
     private static Map.Entry<String, String> header(String name, String setting, Json value) {
         if (!value.text().matches("[ -~]*")) {
             throw new IllegalStateException("the kubeconfig's " + setting + " '" + value.text()

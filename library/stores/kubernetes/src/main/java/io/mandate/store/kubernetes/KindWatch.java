@@ -26,7 +26,9 @@ final class KindWatch {
     private static final Logger LOG = LoggerFactory.getLogger(KindWatch.class);
     private static final int ANSWER_SECONDS = 50;
 
-    /** An answer that goes on for so much longer has lost its connection without a reset. */
+    /**
+     * A response that lasts this much longer than requested is assumed to have lost its connection without a TCP reset.
+     */
     private static final int LATE_SECONDS_MAX = 5;
 
     /** Makes the server begin with all objects that exist. */
@@ -101,7 +103,7 @@ final class KindWatch {
                 resourceVersion = BEGINNING;
                 callbacks.values().forEach(unseen::addAll);
             }
-            // The first failure may only be the restart of one server among several.
+            // Warn only at the second failure, because the first may just be the restart of one of several servers.
             if (failure != null && failures == 2) {
                 Throwable cause = failure.getCause() == null ? failure : failure.getCause();
                 LOG.warn(

@@ -85,7 +85,7 @@ final class Kubeconfig {
         }
     }
 
-    /** The address is not quoted, because it may have a password. */
+    /** Parses a proxy's URL. Error messages do not quote it, because it may contain a password. */
     private static InetSocketAddress proxy(String address) {
         String fault;
         try {

@@ -19,7 +19,9 @@ final class KubeconfigEntry {
     private @Nullable Path directory;
 
     /**
-     * @param view with one entry of the kind at most
+     * Selects the entry from a view of the kubeconfig.
+     *
+     * @param view a view with at most one entry of this kind
      * @param kind {@code cluster} or {@code user}
      */
     KubeconfigEntry(Kubectl kubectl, Json view, String kind) {
@@ -42,7 +44,7 @@ final class KubeconfigEntry {
         return has(setting) || has(setting + "-data");
     }
 
-    /** A relative path begins at the kubeconfig that has this entry. */
+    /** Resolves a path. A relative one is relative to the directory of the kubeconfig file that has this entry. */
     Path file(String path) {
         Path file = Path.of(path);
         if (file.isAbsolute()) {

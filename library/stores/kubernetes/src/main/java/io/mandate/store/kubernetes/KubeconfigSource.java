@@ -28,10 +28,10 @@ final class KubeconfigSource implements Supplier<Issued<Access>> {
     }
 
     /**
-     * Waits for kubectl, and for the plugin if there is one.
+     * Returns the options for a context. It waits for kubectl, and for the plugin if there is one.
      *
-     * @param context empty for the present one
-     * @param pod has the namespace if the context has none
+     * @param context the context's name, or an empty string for the current context
+     * @param pod supplies the namespace if the context has none
      * @throws IllegalStateException if the kubeconfig cannot be used
      */
     static KubernetesOptions options(Kubectl kubectl, String context, Pod pod) {
@@ -45,7 +45,7 @@ final class KubeconfigSource implements Supplier<Issued<Access>> {
     private KubernetesOptions open(Pod pod) {
         String namespace = config.namespace().isEmpty() ? pod.namespace().orElse("default") : config.namespace();
         KubernetesOptions plain = KubernetesOptions.of(config.server(), namespace);
-        // What is wrong in the files is said at once.
+        // Load the files now, so that a mistake in them is reported immediately.
         if (config.runsPlugin()) {
             Certificates.of(config.ca(), "", "");
         } else {
@@ -57,7 +57,8 @@ final class KubeconfigSource implements Supplier<Issued<Access>> {
     @Override
     public synchronized Issued<Access> get() {
         List<String> present = kubectl.contents();
-        // A file that was only meant for the start may have been removed.
+        // Keep the last configuration if the files are gone, because one that was needed only at startup may have been
+        // removed.
         if (!present.isEmpty() && !present.equals(contents)) {
             try {
                 config = reread();

@@ -45,7 +45,7 @@ record Kubectl(String program, Map<String, String> environment) {
         return files().stream().filter(Files::exists).toList();
     }
 
-    /** Shows whether a file has changed, which is far cheaper than to ask kubectl. */
+    /** Returns the contents of the files. Comparing them detects a change far more cheaply than running kubectl. */
     List<String> contents() {
         return existingFiles().stream()
                 .filter(Files::isRegularFile)

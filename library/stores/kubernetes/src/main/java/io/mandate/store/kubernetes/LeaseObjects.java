@@ -42,7 +42,10 @@ final class LeaseObjects implements CasStore, RequestTimeout.Owner {
     private static final String ABSENT = "";
     private static final char VERSION_SEPARATOR = '/';
 
-    /** The reasons why a condition does not hold. A Lease that is to be replaced may have been deleted. */
+    /**
+     * The reasons with which the server refuses a conditional write. NotFound is one of them, because the Lease to be
+     * replaced may have been deleted.
+     */
     private static final List<String> WRITE_REFUSED = List.of("AlreadyExists", "Conflict", "NotFound");
 
     /** All annotations of an object have at most 262,144 bytes, with their names. */
@@ -54,13 +57,13 @@ final class LeaseObjects implements CasStore, RequestTimeout.Owner {
     /** The size of a list's pages, as in kubectl. */
     private static final int PAGE_OBJECTS = 500;
 
-    /** Busy API servers sometimes need a second for a write. */
+    /** The minimum TTL, which allows for busy API servers that sometimes need a second for a write. */
     private static final long TTL_MILLIS_MIN = 2_000;
 
-    /** 2026-01-01. */
+    /** The start of epoch 0, which is 2026-01-01 in Unix time. */
     private static final long EPOCHS_BEGIN_SECONDS = 1_767_225_600;
 
-    /** An epoch has 256 seconds, so that they suffice for 68 years. */
+    /** An epoch lasts 2^8 = 256 seconds, so that the range of epochs suffices for 68 years. */
     private static final int EPOCH_BITS = 8;
 
     /** The server refuses a time without exactly six digits after the point. */

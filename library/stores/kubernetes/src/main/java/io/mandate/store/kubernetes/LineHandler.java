@@ -39,7 +39,7 @@ final class LineHandler implements BodyHandler<String>, Flow.Subscriber<String> 
         line.accept(next);
     }
 
-    /** The answer's stage fails too. */
+    /** Does nothing, because the response's future reports the same failure. */
     @Override
     public void onError(Throwable failure) {}
 

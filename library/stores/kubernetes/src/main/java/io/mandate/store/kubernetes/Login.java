@@ -32,7 +32,8 @@ final class Login implements Supplier<String> {
             try {
                 login.access.get();
             } catch (StoreException failed) {
-                // A plugin may fail for a while, as a server may. Each request runs it again, and says why it fails.
+                // Ignore the failure, because a plugin may fail temporarily, as a server may. Each request runs it
+                // again, and reports why it fails.
             }
         }
         return login;

@@ -35,7 +35,8 @@ record Pod(Map<String, String> environment, Path account) {
                     + " KUBERNETES_SERVICE_PORT are not set; use KubernetesOptions.kubeconfig(), or of(…)");
         }
         TlsContexts contexts = new TlsContexts();
-        access(contexts); // A pod without its files is told so at once.
+        // Read the files now, so that a pod that lacks them fails immediately.
+        access(contexts);
         KubernetesOptions plain = KubernetesOptions.of(
                 "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port,
                 read(account.resolve("namespace")));

@@ -39,7 +39,10 @@ final class Address {
     private static final Logger LOG = LoggerFactory.getLogger(Address.class);
     private static final int FILE_BYTES_MAX = 4_096;
 
-    /** By default the driver takes 20 s to notice a silent server, and half a second to ask one again. */
+    /**
+     * The interval of heartbeats, and below it the minimum pause between two. By default the driver takes 20 s to
+     * notice a silent server, and waits half a second before it asks a server again.
+     */
     private static final long HEARTBEAT_MILLIS = 2_000;
 
     private static final long HEARTBEAT_MILLIS_MIN = 100;
@@ -50,7 +53,10 @@ final class Address {
     private static final Pattern SECRET_OPTION =
             Pattern.compile("(?i)([?&;](?:\\w*password|authMechanismProperties)=)[^&]*");
 
-    /** The driver refuses these mechanisms without a user, so a stand-in takes the place of the environment's. */
+    /**
+     * Matches the mechanisms that the driver refuses without a user. For them, the address gets a placeholder login,
+     * which is later replaced by the login from the environment.
+     */
     private static final Pattern NEEDS_USER =
             Pattern.compile("(?i)[?&;]authMechanism=(SCRAM-SHA-1|SCRAM-SHA-256|PLAIN|GSSAPI)(?=[&;]|$)");
 
@@ -68,7 +74,11 @@ final class Address {
         this.environment = environment;
     }
 
-    /** @param dns null for the system's, which is asked at once for the options of {@code mongodb+srv} */
+    /**
+     * Parses a connection string. For {@code mongodb+srv}, it immediately looks up further options in the DNS.
+     *
+     * @param dns the DNS client, or null for the system's
+     */
     static Address parse(String address, Duration timeout, Map<String, String> environment, @Nullable DnsClient dns) {
         ConnectionString parsed = connectionString(address, dns);
         String database = parsed.getDatabase();
@@ -100,7 +110,10 @@ final class Address {
         }
     }
 
-    /** The driver quotes what it refuses, so it is asked again without the secrets. */
+    /**
+     * Returns what is wrong with an address. It parses the address again without its secrets, because the driver's
+     * message quotes what it refuses.
+     */
     private static String faultOf(String withoutSecrets, @Nullable DnsClient dns) {
         try {
             new ConnectionString(withoutSecrets, dns).getHosts();
@@ -152,7 +165,7 @@ final class Address {
                         .minHeartbeatFrequency(HEARTBEAT_MILLIS_MIN, TimeUnit.MILLISECONDS))
                 .applyToSocketSettings(socket -> socket.connectTimeout(connectMillis, TimeUnit.MILLISECONDS))
                 .applyConnectionString(parsed)
-                // The library repeats what is worth it, and renewals first.
+                // Disable the driver's retries, because the library decides what to retry, and gives renewals priority.
                 .retryWrites(false);
         String user = variable(USER);
         String password = variable(PASSWORD);
@@ -169,7 +182,10 @@ final class Address {
         return settings.build();
     }
 
-    /** The driver reads the mechanism's options only from an address; one without real hosts needs no DNS. */
+    /**
+     * Returns the credential for the address's mechanism with the real login. It builds a second address, because only
+     * there does the driver read the mechanism's options. That address has a dummy host, so that it needs no DNS.
+     */
     private MongoCredential withMechanism(MongoCredential standIn, String user, String password) {
         String mechanism = String.valueOf(standIn.getMechanism());
         if (user.isEmpty() || (password.isEmpty() && !mechanism.equals("GSSAPI"))) {
@@ -193,7 +209,10 @@ final class Address {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
-    /** The driver keeps {@code authSource} only with a user. Atlas' value is in a DNS record, and is {@code admin}. */
+    /**
+     * Returns the database in which the user is defined. It parses {@code authSource} itself, because the driver drops
+     * that option if the address has no user. Atlas puts the option in a DNS record, with the value {@code admin}.
+     */
     private String loginDatabase() {
         Matcher source = Pattern.compile("(?i)[?&;]authSource=([^&;]+)").matcher(parsed.getConnectionString());
         if (source.find()) {

@@ -24,7 +24,10 @@ import org.slf4j.LoggerFactory;
 final class CollectionTraits {
     private static final Logger LOG = LoggerFactory.getLogger(CollectionTraits.class);
 
-    /** Applications make a guard for each document, so the process remembers which collections it has examined. */
+    /**
+     * The collections that this process has examined. The set is static, because applications create a guard for each
+     * document.
+     */
     private static final Set<MongoNamespace> EXAMINED = ConcurrentHashMap.newKeySet();
 
     private static final int EXAMINED_MAX = 1_000;
@@ -46,7 +49,7 @@ final class CollectionTraits {
                 .findFirst();
     }
 
-    /** The filter of a partial index matches a missing field only by a comparison with null. */
+    /** Whether a partial index's filter contains null. Only a comparison with null lets it match a missing field. */
     private static boolean hasNull(BsonValue filter) {
         if (filter.isDocument()) {
             return filter.asDocument().values().stream().anyMatch(CollectionTraits::hasNull);
@@ -69,7 +72,7 @@ final class CollectionTraits {
         try {
             expires = indexes().stream().anyMatch(index -> index.containsKey("expireAfterSeconds")) || isCapped();
         } catch (MongoException unanswered) {
-            // A warning is not worth a write. The next term asks again.
+            // Skip the check, because a warning is not worth failing a write. The next term checks again.
             return;
         }
         if (EXAMINED.add(namespace) && expires) {

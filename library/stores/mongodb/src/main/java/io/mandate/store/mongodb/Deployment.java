@@ -40,7 +40,7 @@ final class Deployment {
                 });
     }
 
-    /** Empty if this user may not see it. */
+    /** Returns the replica set's configuration, or an empty document if this user may not read it. */
     private static Document configuration(MongoDatabase admin) {
         try {
             return admin.runCommand(new Document("replSetGetConfig", 1)).get("config", new Document());
@@ -49,7 +49,11 @@ final class Deployment {
         }
     }
 
-    /** @param direct whether the client keeps to one server */
+    /**
+     * Returns the reasons why the deployment may stop after one failure, and throws if it is unsafe.
+     *
+     * @param direct whether the client connects to a single server only
+     */
     static List<String> weaknesses(String store, Document hello, Document configuration, boolean direct) {
         if (!hello.containsKey("setName") && !"isdbgrid".equals(hello.get("msg"))) {
             throw new StoreException("the server of " + store + " is in no replica set, so it has no linearizable"

@@ -22,7 +22,11 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class DocumentDraft {
-    /** @param encoded what the codecs made of the object before the work */
+    /**
+     * The original BSON of a value that does not survive decoding and encoding.
+     *
+     * @param encoded the result of encoding the value again before the work ran
+     */
     private record Origin(BsonValue stored, BsonValue encoded) {}
 
     private final CodecRegistry codecs;

@@ -26,7 +26,7 @@ final class DocumentStamp {
     private final Fence fence;
     private final boolean firstOfTerm;
     private final long version;
-    /** The oldest first. */
+    /** The remembered operations, with the oldest first. */
     private final List<BsonValue> operations;
 
     private DocumentStamp(Fence before, Fence fence, long version, List<BsonValue> operations) {
@@ -59,7 +59,7 @@ final class DocumentStamp {
         return !operations.isEmpty();
     }
 
-    /** Null if the operation was not done, or is forgotten. */
+    /** Returns an operation's result, or null if the operation was not done or has been forgotten. */
     @Nullable
     String result(String operationId) {
         for (BsonValue operation : operations) {

@@ -37,7 +37,10 @@ final class Failures {
     /** The operation was interrupted, for example by {@code killSessions}. */
     private static final int INTERRUPTED = 11_601;
 
-    /** The numbers are a bad value, a field that begins with $, a changed _id, and the size. */
+    /**
+     * The error codes with which the server rejects a document. The four numbers mean a bad value, a field that begins
+     * with $, a changed _id, and a document that is too large.
+     */
     private static final Set<Integer> REFUSED_DOCUMENT = Set.of(
             2,
             52,
@@ -59,7 +62,10 @@ final class Failures {
 
     private Failures() {}
 
-    /** Whether another login could help. The rights of a user that was dropped end on open connections too. */
+    /**
+     * Whether the server has refused the login or its rights, so that another login could help. A dropped user loses
+     * its rights even on open connections.
+     */
     static boolean isRefusedLogin(Throwable failure) {
         return causes(failure).anyMatch(cause -> cause instanceof MongoSecurityException || has(cause, UNAUTHORIZED));
     }
@@ -78,7 +84,10 @@ final class Failures {
         return causes(failure).anyMatch(cause -> has(cause, WRITE_CONFLICT) || has(cause, LOCK_TIMEOUT));
     }
 
-    /** Only the server's own answer counts: the driver also puts its labels on lost connections. */
+    /**
+     * Whether a failed commit was certainly rolled back. Only the server's own response counts, because the driver also
+     * puts its error labels on lost connections.
+     */
     static boolean provesRollback(RuntimeException ofCommit) {
         return ofCommit instanceof MongoCommandException answer
                 && answer.hasErrorLabel(MongoException.TRANSIENT_TRANSACTION_ERROR_LABEL)
@@ -86,7 +95,10 @@ final class Failures {
                 && !answer.getResponse().containsKey("writeConcernError");
     }
 
-    /** Other errors of a write, such as an interruption, may come from a repetition whose first try took effect. */
+    /**
+     * Whether the server has rejected the document, so that the write had no effect. Other errors, such as an
+     * interruption, may come from a retry whose first attempt took effect.
+     */
     static boolean isRefusedDocument(MongoException ofWrite) {
         return REFUSED_DOCUMENT.contains(ofWrite.getCode());
     }

@@ -100,8 +100,9 @@ class FenceCollection {
     }
 
     /**
-     * The version must grow. MongoDB detects conflicts only between writes, and an update that changes nothing is none:
-     * a transaction that sets the token which it has set before commits after its successor has written.
+     * Returns the update of the fence, which must increment the version. MongoDB detects conflicts only between writes,
+     * and an update that changes nothing is not a write. A transaction that only set the same token again could
+     * therefore commit after its successor has written.
      */
     Bson change(Term term) {
         return Updates.combine(

@@ -38,7 +38,11 @@ final class GuardCollections {
         this.predecessors = predecessors;
     }
 
-    /** @param fences makes the fence of a resource; tests plant faults there */
+    /**
+     * Returns the collections of a guard.
+     *
+     * @param fences creates a resource's fence; tests use it to inject faults
+     */
     static GuardCollections of(
             MongoClient client,
             GuardOptions options,

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * @param timeout the timeout of a request, and of the wait for other writers
  */
 record GuardOptions(String database, String resource, Duration timeout) {
-    /** Longer than a write should take, shorter than what a caller takes for a hang. */
+    /** The default timeout. It is longer than a write should take, but short enough not to look like a hang. */
     static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(10);
 
     private static final Duration TIMEOUT_MIN = Duration.ofMillis(100);

@@ -124,7 +124,10 @@ final class GuardedTransaction {
                 failure);
     }
 
-    /** Returns within a transaction that holds the fence. MongoDB lets no transaction wait for another one. */
+    /**
+     * Starts a transaction that holds the fence. It retries while another transaction holds the fence, because MongoDB
+     * fails a conflicting transaction instead of letting it wait.
+     */
     private void begin() {
         long deadlineNanos = System.nanoTime() + options.timeout().toNanos();
         for (int failures = 0; ; failures++) {
@@ -151,7 +154,7 @@ final class GuardedTransaction {
         }
     }
 
-    /** False if another transaction holds the fence. */
+    /** Tries to start a transaction that holds the fence. Returns false if another transaction holds it. */
     private boolean tryToBegin(boolean first) {
         if (first) {
             collections.writers().announce(session, term);
@@ -196,7 +199,10 @@ final class GuardedTransaction {
         }
     }
 
-    /** The end of a term interrupts the work, and the driver sends nothing for an interrupted thread. */
+    /**
+     * Closes the session, and aborts the transaction unless it has committed. The interrupt flag is cleared meanwhile,
+     * because the end of a term interrupts the work, and the driver sends nothing for an interrupted thread.
+     */
     private void end() {
         boolean interrupted = Thread.interrupted();
         try (session) {

@@ -225,7 +225,8 @@ public final class MongoDocumentGuard implements Guard<Document> {
             if (seen == null ? create(term, after, stamp) : replace(term, seen, after, stamp)) {
                 return result;
             }
-            // After one long pause, the next try still tells whether the term is over.
+            // Always retry after the first conflict, even past the deadline. After one long pause, the retry still
+            // reveals whether the term is over.
             if (conflicts > 0 && System.nanoTime() - deadlineNanos >= 0) {
                 throw GuardException.nothingWritten(
                         options.resource(),
@@ -244,7 +245,9 @@ public final class MongoDocumentGuard implements Guard<Document> {
         return content;
     }
 
-    /** With the {@code _id} as it is stored, which the work may have cleared away. */
+    /**
+     * Checks the work's changes, and returns the document with its stored {@code _id}, which the work may have removed.
+     */
     private BsonDocument checked(BsonDocument before, BsonDocument changed) {
         BsonValue own = Objects.requireNonNull(before.get("_id"));
         BsonValue left = changed.get("_id", own);
@@ -257,7 +260,7 @@ public final class MongoDocumentGuard implements Guard<Document> {
         return after;
     }
 
-    /** MongoDB finds a number by its value, whatever its type is. */
+    /** Whether two ids are the same to MongoDB, which compares numbers by value regardless of their type. */
     private static boolean isSame(BsonValue one, BsonValue other) {
         return one.equals(other)
                 || (one.isNumber()
@@ -265,7 +268,7 @@ public final class MongoDocumentGuard implements Guard<Document> {
                         && one.asNumber().longValue() == other.asNumber().longValue());
     }
 
-    /** False if the document is no longer the one that was seen. */
+    /** Writes the changed document. Returns false if the stored document has changed since it was read. */
     private boolean replace(Term term, BsonDocument seen, BsonDocument after, DocumentStamp stamp) {
         if (outer != null && stamp.isFirstOfTerm()) {
             outer.pass(term);
@@ -277,7 +280,7 @@ public final class MongoDocumentGuard implements Guard<Document> {
                 : stored.replace(term, seen, after.append(DocumentStamp.FIELD, stamp.encoded()));
     }
 
-    /** False if the document exists by now. */
+    /** Writes a document that was missing. Returns false if it exists by now. */
     private boolean create(Term term, BsonDocument after, DocumentStamp stamp) {
         boolean empty = after.size() == 1;
         try {

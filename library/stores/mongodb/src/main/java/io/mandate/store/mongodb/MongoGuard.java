@@ -133,7 +133,8 @@ public final class MongoGuard implements Guard<ClientSession> {
         collections.create();
         Fence own = Fence.of(term);
         forSpeed(() -> {
-            // A conflict would abort the transaction, and not every framework runs it again.
+            // Abort the predecessors' transactions in advance, because a conflict would abort the caller's transaction,
+            // and not every framework retries it.
             if (!own.equals(lastOfCaller)) {
                 collections.predecessors().abort(term, false);
             }
@@ -150,12 +151,16 @@ public final class MongoGuard implements Guard<ClientSession> {
         }
     }
 
-    /** Runs requests outside of the caller's transaction, which only spare a successor a wait. */
+    /**
+     * Runs requests outside the caller's transaction and ignores their failure, because they only spare a successor a
+     * wait.
+     */
     private static void forSpeed(Runnable requests) {
         try {
             requests.run();
         } catch (MongoException failure) {
-            // The transaction meets the same trouble, and its error has the label by which callers run it again.
+            // Only log the failure. The transaction will meet the same problem, and its error has the label that makes
+            // callers retry it.
             LOG.debug("writers-unavailable cause=\"{}\"", LogText.escaped(Causes.describe(failure)));
         }
     }
@@ -187,7 +192,10 @@ public final class MongoGuard implements Guard<ClientSession> {
         return nested.run(term, () -> work.run(LentSession.of(session)));
     }
 
-    /** A failure of the guard's own request is not the work's, which passes as it is. */
+    /**
+     * Runs one of the guard's own requests, and translates a failure that is not transient. Otherwise it would be taken
+     * for a failure of the work, which is passed on unchanged.
+     */
     private <T extends @Nullable Object> T own(Term term, Supplier<T> request) {
         try {
             return request.get();

@@ -44,7 +44,11 @@ final class MongoRecords implements CasStore, RequestTimeout.Owner {
     private final Requests requests;
     private final ChangeStream changes;
 
-    /** @param clients closed with this */
+    /**
+     * Creates the store.
+     *
+     * @param clients the source of the client, which is closed when this object is closed
+     */
     MongoRecords(ClientSource clients, MongoOptions options) {
         this.clients = clients;
         this.options = options;
@@ -62,7 +66,10 @@ final class MongoRecords implements CasStore, RequestTimeout.Owner {
         return CasGuarantees.of(options.store(), true).withWatches();
     }
 
-    /** With {@code majority}, a primary that was replaced and does not know it would return an old record. */
+    /**
+     * Reads a record with a linearizable read. With the read concern {@code majority}, a primary that does not yet know
+     * that it was replaced would return a stale record.
+     */
     @Override
     public CompletionStage<VersionedRecord> read(String name) {
         return requests.ask(
@@ -145,7 +152,10 @@ final class MongoRecords implements CasStore, RequestTimeout.Owner {
         });
     }
 
-    /** No insert: the driver reports a duplicate key even if no majority has the document that is in the way. */
+    /**
+     * Creates a record with an upsert. An insert is not safe, because the driver reports a duplicate key even if no
+     * majority has the conflicting document.
+     */
     private static boolean create(
             MongoClient client, MongoCollection<BsonDocument> records, String name, BsonDocument fields) {
         Bson insert = new BsonDocument("$setOnInsert", fields);

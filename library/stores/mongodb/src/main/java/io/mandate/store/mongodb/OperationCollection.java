@@ -60,7 +60,10 @@ final class OperationCollection {
         return done == null ? null : done.getString("result").getValue();
     }
 
-    /** Returns the result. The time is the server's, because the clocks of two leaders may differ. */
+    /**
+     * Records an operation, and returns its result. The expiry uses the server's clock, because the clocks of two
+     * leaders may differ.
+     */
     String record(ClientSession session, Term term, String operationId, String result) {
         Document fields = new Document("token", term.token())
                 .append("result", new Document("$literal", result))

@@ -88,9 +88,9 @@ final class OuterFence {
     }
 
     /**
-     * Passes the fence while the document is missing; false if it exists.
+     * Advances the fence if the document is missing. Returns false if the document exists.
      *
-     * @param first is inserted in the same step; null to leave the document missing
+     * @param first the document to insert in the same transaction, or null to leave it missing
      */
     boolean passWhileMissing(Term term, @Nullable BsonDocument first) {
         try {

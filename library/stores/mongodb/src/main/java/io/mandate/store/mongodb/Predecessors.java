@@ -30,7 +30,10 @@ import org.slf4j.LoggerFactory;
 final class Predecessors {
     private static final Logger LOG = LoggerFactory.getLogger(Predecessors.class);
 
-    /** A transaction that cannot be seen may also have ended a moment ago. */
+    /**
+     * How long a term is blocked by an invisible transaction before it warns. Such a transaction may simply have ended
+     * a moment ago.
+     */
     private static final long UNSEEN_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** A transaction that the server has not ended; its session has an {@code id}, and its user's {@code uid}. */
@@ -75,7 +78,8 @@ final class Predecessors {
         if (earlier.stream().anyMatch(writer -> writer.token() < committed.token())) {
             writers.forgetCallersBelow(committed.token());
         }
-        // Before the first write, only a move makes the tokens of another election comparable.
+        // Abort the writers of this election and of the fence's election. Those of any other election count only after
+        // a move, because before the first write nothing else makes their tokens comparable.
         boolean moved = StoredElections.creationOf(term) != term.token();
         List<Writer> holders = earlier.stream()
                 .filter(writer -> writer.token() >= committed.token())
@@ -91,7 +95,10 @@ final class Predecessors {
         }
     }
 
-    /** Returns false if one of them may be open under another user. */
+    /**
+     * Kills the writers' sessions. Returns false if a writer's transaction may be open under another user, and so
+     * invisible.
+     */
     private boolean kill(List<Writer> holders) {
         List<Open> ofAllUsers = open("allUsers: true");
         List<Open> visible = ofAllUsers != null ? ofAllUsers : openOfThisUser();
@@ -102,7 +109,8 @@ final class Predecessors {
                     : visible.stream().filter(each -> each.isOf(holder)).findFirst();
             found |= open.isPresent();
             if (open.isPresent() || holder.transaction().isEmpty()) {
-                // Without a uid the server takes the session for one of this user's.
+                // Prefer the session id that the server reported: without its uid, the server assumes that the session
+                // is this user's.
                 kill(open.map(Open::session).orElse(holder.session()));
             }
         }
@@ -113,17 +121,21 @@ final class Predecessors {
         try {
             admin.runCommand(new BsonDocument("killSessions", new BsonArray(List.of(session))));
         } catch (MongoCommandException refused) {
-            // Only speed depends on it. The strict Stable API and some hosted tiers lack the command.
+            // Only warn, because killing the session just saves time. The strict Stable API and some hosted tiers lack
+            // the command.
             warn(refused.getErrorMessage(), "killAnySession");
         }
     }
 
-    /** Without the action {@code inprog}, a router shows only the transactions that have passed through itself. */
+    /**
+     * Returns this user's open transactions. Without the privilege {@code inprog}, a router shows only those that have
+     * passed through that router.
+     */
     private @Nullable List<Open> openOfThisUser() {
         return open("localOps: true");
     }
 
-    /** Null if the server refuses to tell. */
+    /** Returns the open transactions, or null if the server refuses to list them. */
     private @Nullable List<Open> open(String option) {
         List<BsonDocument> pipeline = List.of(
                 BsonDocument.parse("{$currentOp: {idleSessions: true, " + option + "}}"),

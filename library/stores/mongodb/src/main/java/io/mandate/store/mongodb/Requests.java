@@ -95,7 +95,7 @@ final class Requests implements AutoCloseable {
                 forLease,
                 sent,
                 () -> start(sent, client -> {
-                    // The driver takes 0 for no limit.
+                    // Use at least 1 ms, because the driver interprets 0 as no timeout.
                     Duration left = Duration.ofMillis(Math.max(1, (deadlineNanos - System.nanoTime()) / 1_000_000));
                     return send.on(
                             client,
@@ -107,7 +107,7 @@ final class Requests implements AutoCloseable {
     /** Returns the check of the deployment, which is cached and is repeated only after a failure. */
     private synchronized CompletableFuture<Boolean> examined() {
         if (examined == null || examined.isCompletedExceptionally()) {
-            // The first contact, and two short requests.
+            // Double the timeout, to cover the first contact and two short requests after it.
             examined = limited(openTimeout().multipliedBy(2));
             start(examined, client -> {
                 Deployment.examine(client, options, openTimeout());

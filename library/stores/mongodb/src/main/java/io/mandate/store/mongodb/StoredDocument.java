@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * only if the stored document is still identical to the one that was read. Immutable.
  */
 final class StoredDocument {
-    /** Equality follows the collection's collation and ignores the types of numbers; the hash and the size do not. */
+    /**
+     * Matches a document that is identical to the one that was read. It also compares the hash and the size, because
+     * equality alone follows the collection's collation and ignores the types of numbers.
+     */
     private static final BsonDocument IS_AS_SEEN = BsonDocument.parse("""
             {$and: [{$eq: ['$$ROOT', '$$seen']},
                     {$eq: [{$toHashedIndexKey: '$$ROOT'}, {$toHashedIndexKey: '$$seen'}]},
@@ -74,10 +77,11 @@ final class StoredDocument {
         return send(term, () -> matched(documents.updateOne(asSeen(seen), Updates.set(DocumentStamp.FIELD, stamp))));
     }
 
-    /** False if the document is no longer the one that was seen. */
+    /** Replaces the document. Returns false if it has changed since it was read. */
     boolean replace(Term term, BsonDocument seen, BsonDocument next) {
-        // In a replacement, MongoDB takes a name with $ for an operator, and an empty timestamp for the present time.
-        // An empty name there crashes the router of 8.0.23.
+        // Use an update pipeline for documents that a plain replacement would mishandle. There, MongoDB interprets a
+        // name with $ as an operator and an empty timestamp as the current time, and an empty name crashes the router
+        // of 8.0.23.
         boolean special = next.keySet().stream().anyMatch(name -> name.isEmpty() || name.startsWith("$"))
                 || next.containsValue(new BsonTimestamp(0, 0));
         return send(

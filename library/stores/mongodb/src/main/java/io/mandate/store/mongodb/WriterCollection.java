@@ -45,7 +45,10 @@ final class WriterCollection {
     private final MongoCollection<BsonDocument> writers;
     private final String resource;
 
-    /** Spares a transaction with many operations a request for each. */
+    /**
+     * The application transaction that was registered last. It is cached, so that a transaction with many operations is
+     * registered only once.
+     */
     private volatile BsonDocument lastCaller = new BsonDocument();
 
     WriterCollection(MongoDatabase database, String resource) {
@@ -75,7 +78,7 @@ final class WriterCollection {
         writers.deleteOne(own(session));
     }
 
-    /** Names the open transaction of a caller's session, from outside of it. */
+    /** Registers the open transaction of an application's session. The entry is written outside that transaction. */
     void announceCaller(ClientSession session, Term term) {
         ServerSession named = session.getServerSession();
         BsonDocument id = new BsonDocument("resource", new BsonString(resource))

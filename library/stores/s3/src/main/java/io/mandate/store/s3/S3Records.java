@@ -51,7 +51,11 @@ final class S3Records implements CasStore, RequestTimeout.Owner {
     private final S3Options options;
     private final AwsRequests<S3AsyncClient> requests;
 
-    /** @param client closed with this, if it was made for it */
+    /**
+     * Creates the store.
+     *
+     * @param client the client, which is closed with this object if it was created for it
+     */
     S3Records(AwsClient<S3AsyncClient> client, S3Options options) {
         this.options = options;
         this.requests = new AwsRequests<>(

@@ -86,14 +86,16 @@ public final class S3Signer implements RequestSigner {
                         .putProperty(AwsV4HttpSigner.NORMALIZE_PATH, false))
                 .request()
                 .forEachHeader((name, values) -> {
-                    // The JDK's client sets it, and lets nobody else.
+                    // Skip the Host header, which the JDK's client sets itself and forbids others to set.
                     if (!name.equalsIgnoreCase("Host")) {
                         request.setHeader(name, String.join(",", values));
                     }
                 });
     }
 
-    /** S3 checks the signature of a path in which all is escaped but letters, digits and {@code - _ . ~ /}. */
+    /**
+     * Escapes all of the path but letters, digits and {@code - _ . ~ /}, because S3 checks the signature of that form.
+     */
     private static URI escaped(URI uri) {
         String query = uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery();
         return URI.create(uri.getScheme() + "://" + uri.getRawAuthority()

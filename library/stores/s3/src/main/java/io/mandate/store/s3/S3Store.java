@@ -61,7 +61,8 @@ public final class S3Store {
     }
 
     private static S3AsyncClientBuilder builder(AwsLocation location) {
-        // Other servers than AWS' do not know the SDK's own checksums, or the names of buckets in their host names.
+        // Use checksums only where required, and path-style URLs with a custom endpoint. Servers other than AWS's do
+        // not support the SDK's checksums, or bucket names in host names.
         S3AsyncClientBuilder builder = S3AsyncClient.builder()
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);

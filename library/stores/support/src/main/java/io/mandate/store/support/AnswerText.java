@@ -32,7 +32,10 @@ final class AnswerText implements BodySubscriber<String> {
         this.bytesLeft = bytes;
     }
 
-    /** A {@link java.net.http.HttpResponse.BodyHandler}. Of an error without a length, the first part is read. */
+    /**
+     * Returns the subscriber for a response's body, as a {@link java.net.http.HttpResponse.BodyHandler} does. If an
+     * error that closes the connection states no length, only the first part of its body is read.
+     */
     static BodySubscriber<String> of(ResponseInfo head) {
         int status = head.statusCode();
         return status == FORBIDDEN || status == MISDIRECTED || status >= SERVER_ERROR

@@ -41,7 +41,10 @@ public final class HttpRequests implements AutoCloseable {
     /** The limit of lease requests in flight, and separately of other requests. */
     private static final int UNDER_WAY_MAX = 16;
 
-    /** The threads of the slots, of watches, and of overdue requests that still wait for a token. */
+    /**
+     * The thread limit. It covers requests in flight, watches, and timed-out requests whose threads still wait for a
+     * token.
+     */
     private static final int THREADS_MAX = 8 * UNDER_WAY_MAX;
 
     private static final long IDLE_SECONDS = 10;
@@ -55,7 +58,7 @@ public final class HttpRequests implements AutoCloseable {
     private final ThreadPoolExecutor threads;
     private final RequestSlots slots;
 
-    /** Null after closing. Guarded by this, as are the next fields. */
+    /** The current HTTP client, or null after closing. This field and the next two are guarded by this. */
     private @Nullable HttpClient http;
 
     private boolean hasAnswered;
@@ -176,7 +179,8 @@ public final class HttpRequests implements AutoCloseable {
                 answer,
                 () -> start(() -> {
                     try {
-                        http(); // After closing, nobody is asked for a token.
+                        // Fail here if this client is closed, so that building the request does not fetch a token.
+                        http();
                         HttpRequest made = request.get();
                         if (!answer.isDone()) {
                             answer.complete(askNow(made, Duration.ofNanos(endNanos - System.nanoTime())));
@@ -242,9 +246,10 @@ public final class HttpRequests implements AutoCloseable {
     }
 
     /**
-     * After a firewall has forgotten them, connections look healthy for a quarter of an hour, and Java's client would
-     * send one more request over each. If there never was an answer, the server is away, and no other client would
-     * help.
+     * Replaces the HTTP client after a timeout, unless it has had a response since the request was sent. This discards
+     * its pooled connections: one that a firewall has dropped looks healthy for a quarter of an hour, and Java's client
+     * would waste a request on each. A client that has never had a response is kept, because the server is then down
+     * and a new client would not help.
      */
     private synchronized void leave(HttpClient silent, long sentNanos) {
         if (silent == http && hasAnswered && answeredNanos - sentNanos < 0) {
@@ -272,9 +277,11 @@ public final class HttpRequests implements AutoCloseable {
             last = http;
             http = null;
         }
-        // Those that are under way fail at once, and hand their slots to those that wait, which fail too.
+        // Interrupt the requests in flight. They fail at once and pass their slots to the waiting requests, which fail
+        // too.
         threads.shutdownNow();
-        // Since Java 21. Before, the threads of a client end after it has become garbage.
+        // HttpClient can be closed only since Java 21. On earlier versions, its threads end after it is garbage
+        // collected.
         if (last instanceof AutoCloseable closeable) {
             try {
                 closeable.close();

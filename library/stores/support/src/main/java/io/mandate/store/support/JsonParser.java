@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /** Parses JSON text (RFC 8259) into a {@link Json} value. */
 final class JsonParser {
-    /** Objects of Kubernetes have about ten levels. */
+    /** The limit of nesting, which is ample because Kubernetes objects have about ten levels. */
     private static final int DEPTH_MAX = 100;
 
     private static final Pattern NUMBER_OR_LITERAL =

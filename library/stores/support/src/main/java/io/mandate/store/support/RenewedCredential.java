@@ -28,19 +28,30 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the credential, whose values are compared with {@code equals}
  */
 public final class RenewedCredential<T> {
-    /** For a source that is cheap to ask, such as a file. */
+    /**
+     * How long a credential with an unknown expiry is cached. It suits a source that is cheap to ask, such as a file.
+     */
     private static final Duration KEPT_MAX_DEFAULT = Duration.ofMinutes(1);
 
-    /** Many sources give the same credential until shortly before its end. */
+    /**
+     * The minimum pause between refreshes, because many sources return the same credential until shortly before it
+     * expires.
+     */
     private static final Duration PAUSE_MIN = Duration.ofMillis(250);
 
-    /** If a credential arrives after its end, the clock of this host may be wrong. The server judges it. */
+    /**
+     * The pause before refreshing a credential that had already expired on arrival. It is used meanwhile, because this
+     * host's clock may be wrong, and the server decides whether it is valid.
+     */
     private static final Duration PAUSE_IF_ENDED = Duration.ofSeconds(10);
 
-    /** While a server refuses everything, each request would ask. Azure's service allows five in a second. */
+    /**
+     * Limits the calls to the source, which every request would ask while a server refuses all credentials. Azure's
+     * token service allows five calls per second.
+     */
     private static final int FETCHES_PER_SECOND_MAX = 4;
 
-    /** As long as the longest timeout of a request. */
+    /** How long a caller waits for the source, which equals the longest request timeout. */
     private static final long WAIT_SECONDS_MAX = 60;
 
     /**
@@ -67,13 +78,13 @@ public final class RenewedCredential<T> {
     private final InstantSource clock;
     private final Executor threads;
 
-    /** Guarded by this, as are the next fields. */
+    /** The latest credential, or null before the first. This field and the following ones are guarded by this. */
     private @Nullable Issued<T> last;
 
     private Instant answered = Instant.MIN;
     private Instant due = Instant.MIN;
 
-    /** The one that is under way, or else the last one. */
+    /** The call to the source that is in progress, or else the last one. */
     private @Nullable CompletableFuture<T> fetch;
 
     private long second;

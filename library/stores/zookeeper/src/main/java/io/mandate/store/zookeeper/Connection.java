@@ -49,7 +49,10 @@ final class Connection implements AutoCloseable {
     /** ZooKeeper derives the names of its threads from the name of the thread that creates it. */
     private static final String THREAD = "mandate-zookeeper";
 
-    /** ZooKeeper's client tries each server for its share of the session timeout. */
+    /**
+     * The session timeout as a multiple of the request timeout. ZooKeeper's client gives each server only a share of
+     * the session timeout to connect.
+     */
     private static final int SESSION_TIMEOUTS = 3;
     /** After so many lost connections in a row, the whole ensemble is taken to be slow. */
     private static final int LOSSES_WHEN_SLOW = 3;
@@ -57,7 +60,7 @@ final class Connection implements AutoCloseable {
     /** The pauses before a new connection. */
     private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(50), Duration.ofMillis(800));
 
-    /** A connection that breaks earlier is a failure too: a login is refused after connecting. */
+    /** How long a connection must last to count as a success, because a login is refused only after connecting. */
     private static final long SUCCESS_NANOS = 2_000_000_000;
 
     /** The limit of lease requests in flight, and of others. Servers answer in order, so it bounds a renewal's wait. */
@@ -69,7 +72,7 @@ final class Connection implements AutoCloseable {
         final Function<ZooKeeper, CompletionStage<A>> question;
         final CompletableFuture<A> answer = new CompletableFuture<>();
 
-        /** Null until it is sent. */
+        /** The link over which the request was sent, or null until it is sent. */
         volatile @Nullable Link sentOver;
 
         Request(Function<ZooKeeper, CompletionStage<A>> question) {
@@ -114,7 +117,7 @@ final class Connection implements AutoCloseable {
             }
         }
 
-        /** Waits for a server, or for ZooKeeper's attempt to reach one. */
+        /** Closes the client. This may block until a server answers, or until ZooKeeper's attempt to reach one ends. */
         void close() {
             try {
                 client.close(leastMillis);
@@ -131,7 +134,7 @@ final class Connection implements AutoCloseable {
     private final RequestTimeout timeout;
     /** The configured request timeout, before any extension for a long TTL. */
     private final int leastMillis;
-    /** Connections that were lost since an answer came within that time. */
+    /** The number of connections that were lost since a response last arrived within {@link #leastMillis}. */
     private final AtomicInteger losses = new AtomicInteger();
 
     private final RequestSlots slots;
@@ -150,8 +153,8 @@ final class Connection implements AutoCloseable {
     /**
      * Begins to connect.
      *
-     * @param store its name in messages
-     * @param begun is called with each new connection, and its digests
+     * @param store the store's name in messages
+     * @param begun is called with each newly connected client and its digest logins
      */
     Connection(
             String store, ZooKeeperOptions options, ZKClientConfig config, BiConsumer<ZooKeeper, List<String>> begun) {
@@ -173,7 +176,10 @@ final class Connection implements AutoCloseable {
         return timeout;
     }
 
-    /** A short session leaves a frozen server soon, and a long one lets slow servers answer. */
+    /**
+     * Returns the session timeout. It is normally short, so that the client soon leaves a frozen server. After repeated
+     * losses it follows the current request timeout, so that slow servers can answer.
+     */
     private int sessionMillis() {
         return SESSION_TIMEOUTS
                 * (losses.get() < LOSSES_WHEN_SLOW
@@ -287,7 +293,10 @@ final class Connection implements AutoCloseable {
         return link;
     }
 
-    /** Servers bound the session timeout, and the client gives a silent one two thirds of it. */
+    /**
+     * Warns once if the session timeout cuts the request timeout short. Servers cap the session timeout, and the client
+     * leaves a silent server after two thirds of it.
+     */
     private synchronized void tellIfTimeoutIsShortened(ZooKeeper client) {
         long silenceMillisMax = client.getSessionTimeout() * 2L / 3;
         if (silenceMillisMax < leastMillis && !shortenedTimeoutTold) {
@@ -315,14 +324,15 @@ final class Connection implements AutoCloseable {
             unsent = List.copyOf(waiting);
             waiting.clear();
         }
-        // Renewals must not wait for thousands of watches to be set again.
+        // Send the waiting requests first, so that renewals do not wait for thousands of watches to be set again.
         unsent.forEach(request -> request.sendOver(opened));
         begun.accept(opened.client, opened.logins);
     }
 
     private void lost(Link broken, KeeperState state) {
         synchronized (this) {
-            // A client whose login has failed may go on without.
+            // Ignore the events of an old link, and of a client that is still alive: after a failed login it may
+            // continue unauthenticated.
             if (broken != link
                     || (state != KeeperState.Disconnected
                             && broken.client.getState().isAlive())) {

@@ -50,7 +50,7 @@ final class Failures {
         return new StoreException(store + problem, causeOf(code));
     }
 
-    /** ZooKeeper has no exception for some of its codes. */
+    /** Returns ZooKeeper's exception for a code, or a generic one for the codes that have none. */
     private static KeeperException causeOf(Code code) {
         try {
             return KeeperException.create(code);

@@ -32,10 +32,15 @@ final class OpenRecords {
 
     private static final List<String> DIRECTORIES = List.of("keys", "lease", "probe");
 
-    /** The search ends after so many, because a store may have thousands, and the remedy is the same. */
+    /**
+     * The search ends after this many unprotected znodes, because a store may have thousands, all with the same remedy.
+     */
     private static final int NAMED_MAX = 8;
 
-    /** A search may be what breaks the connection, as by a list that is too long for a packet. */
+    /**
+     * Limits the failed searches, because a search may itself break the connection, for example with a list that is too
+     * long for a packet.
+     */
     private static final int FAILURES_MAX = 3;
 
     private final String store;
@@ -72,7 +77,10 @@ final class OpenRecords {
         return true;
     }
 
-    /** Has one request under way, so that it delays no renewal. Each answer comes on the client's one thread. */
+    /**
+     * One scan of the ACLs. It has only one request in flight, so that it delays no renewal. All responses arrive on
+     * the client's single event thread.
+     */
     private final class Search {
         private final ZooKeeper client;
         private final List<String> logins;
@@ -127,7 +135,8 @@ final class OpenRecords {
             if (writers.stream().anyMatch(entry -> entry.getId().equals(ZooDefs.Ids.ANYONE_ID_UNSAFE))) {
                 return Optional.of("anyone");
             }
-            // Passwords are counted, because servers choose the hash, and may hide it.
+            // Count a user's passwords instead of comparing them, because servers choose the hash function and may hide
+            // the hash.
             List<String> digests = writers.stream()
                     .map(ACL::getId)
                     .filter(id -> id.getScheme().equals("digest"))
@@ -144,7 +153,10 @@ final class OpenRecords {
             return Optional.empty();
         }
 
-        /** A request that needs a znode which this client may not read fails, and says so. */
+        /**
+         * Handles a failed request of the search. It skips a znode that is missing or that this client may not read,
+         * because a store request that needs an unreadable znode reports that itself.
+         */
         private void failed(int result) {
             Code code = Failures.codeOf(result);
             boolean lost = code == Code.CONNECTIONLOSS || code == Code.SESSIONEXPIRED;

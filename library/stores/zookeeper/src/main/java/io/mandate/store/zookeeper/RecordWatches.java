@@ -26,7 +26,7 @@ final class RecordWatches implements Watcher {
     private final Set<String> refused = ConcurrentHashMap.newKeySet();
     private final Map<String, List<Runnable>> callbacks = new HashMap<>();
 
-    /** Set by the connection whenever it is a new one. */
+    /** The current client, which {@link #begin} sets for each new connection. */
     private volatile @Nullable ZooKeeper client;
 
     /** Calls back when a znode may have changed, and at the beginning of each connection. */
@@ -73,7 +73,10 @@ final class RecordWatches implements Watcher {
         }
     }
 
-    /** If the connection is lost, {@link #begin} sets the watch. A server may also refuse it, as for an overload. */
+    /**
+     * Runs the callbacks once a watch is set, or retries later if the server has refused it, for example under
+     * overload. After a lost connection, {@link #begin} sets the watch instead.
+     */
     private void watched(int result, String path, @Nullable Object context, @Nullable Stat stat) {
         Code code = Failures.codeOf(result);
         if (code == Code.OK || code == Code.NONODE) {

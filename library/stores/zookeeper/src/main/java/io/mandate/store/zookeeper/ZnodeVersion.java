@@ -35,7 +35,9 @@ record ZnodeVersion(long transaction, int writes) {
         return writes + 1 == ANY;
     }
 
-    /** Whether a znode that was just written at this version is another one than that which had it. */
+    /**
+     * Whether this version belongs to an earlier znode than the one just written, which was deleted and created again.
+     */
     boolean isOfEarlierZnode(Stat written) {
         return written.getCzxid() > transaction;
     }

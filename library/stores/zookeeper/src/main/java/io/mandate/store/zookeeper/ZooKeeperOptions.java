@@ -201,13 +201,17 @@ public record ZooKeeperOptions(
         return (application.equals("/") ? "" : application) + (root.equals("/") ? "" : root);
     }
 
-    /** @throws IllegalArgumentException if the client could not read a record of this length */
+    /**
+     * Returns the configuration of the ZooKeeper client.
+     *
+     * @throws IllegalArgumentException if the client could not read a record of this length
+     */
     ZKClientConfig clientConfig(int recordBytesMax) {
         ZKClientConfig config = new ZKClientConfig();
         clientProperties.forEach(config::setProperty);
         if (config.getBoolean(ZKClientConfig.SECURE_CLIENT)
                 && config.getProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET) == null) {
-            // The default one would send plain text to the port for TLS.
+            // Use the Netty socket, because the default socket would send plain text to the TLS port.
             config.setProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "ClientCnxnSocketNetty");
         }
         int packetBytesMax = config.getInt(ZKConfig.JUTE_MAXBUFFER, ZKClientConfig.CLIENT_MAX_PACKET_LENGTH_DEFAULT);

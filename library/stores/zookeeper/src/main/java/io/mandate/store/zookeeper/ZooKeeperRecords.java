@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * if a follower has applied more or the leader has been replaced (ZOOKEEPER-1675).
  */
 final class ZooKeeperRecords implements CasStore, RequestTimeout.Owner {
-    /** From this length on, a lost connection may be due to the length. */
+    /** The record size from which an error message mentions the size, because it may be why the connection was lost. */
     private static final int LONG_RECORD_BYTES = 65_536;
 
     private static final int ANY_VERSION = -1;
