@@ -115,7 +115,7 @@ public final class InMemoryStore extends PlantingForwards implements LeaseStore 
             return Watch.NONE;
         }
         if (watches.size() >= WATCHES_MAX) {
-            throw new StoreException(WATCHES_MAX + " watches are open on a in-memory store: close some");
+            throw new StoreException(WATCHES_MAX + " watches are open on an in-memory store: close some");
         }
         RealTimeKeyspace.Watcher watcher = new RealTimeKeyspace.Watcher(prefix, changed);
         keyspace.add(watcher);

@@ -93,8 +93,8 @@ record CompletedOperation(String id, String result, Instant at, Retention retent
     }
 
     /**
-     * Returns an upper bound on this operation's size in the header. The id counts twice, because the {@link
-     * VersionNote} may repeat it.
+     * Returns an upper bound on this operation's size in the header. The id counts twice, because the
+     * {@link VersionNote} may repeat it.
      */
     private int bytes() {
         return OVERHEAD_BYTES

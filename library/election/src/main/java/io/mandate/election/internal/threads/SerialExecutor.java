@@ -32,8 +32,10 @@ public final class SerialExecutor implements Executor {
     public void execute(Runnable callback) {
         synchronized (waiting) {
             if (waiting.size() >= waitingMax) {
-                LOG.error("callbacks-dropped waiting={} cause=\"a listener does not return\""
- + " remedy=\"move its blocking work to another thread\"", waiting.size());
+                LOG.error(
+                        "callbacks-dropped waiting={} cause=\"a listener does not return\""
+                                + " remedy=\"move its blocking work to another thread\"",
+                        waiting.size());
                 return;
             }
             waiting.add(callback);

@@ -97,8 +97,8 @@ public final class AwsRequests<C> implements AutoCloseable {
     }
 
     /**
-     * Sends a request that is safe to repeat. If it gets no successful response, the stage fails with a {@link
-     * StoreException}.
+     * Sends a request that is safe to repeat. If it gets no successful response, the stage fails with a
+     * {@link StoreException}.
      *
      * @param forLease whether the request has priority over requests for other records
      * @param request what the request does, for messages, such as "read an item"

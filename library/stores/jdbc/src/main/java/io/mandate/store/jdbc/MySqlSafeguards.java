@@ -148,8 +148,8 @@ final class MySqlSafeguards implements Safeguards {
     }
 
     /**
-     * Collects the session settings that prevent stale reads in {@code needed}, and those that undo them in {@code
-     * usual}. A cluster member may have certified a write that it has not applied yet.
+     * Collects the session settings that prevent stale reads in {@code needed}, and those that undo them in
+     * {@code usual}. A cluster member may have certified a write that it has not applied yet.
      */
     private static void settingsAgainstStaleReads(MySqlVariables server, List<String> needed, List<String> usual)
             throws UnsuitableServerException {

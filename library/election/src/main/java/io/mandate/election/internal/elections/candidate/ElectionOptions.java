@@ -33,8 +33,9 @@ public record ElectionOptions(
                     + CandidacyOptions.PRIORITY_MAX + ": the default is 0, and a higher priority leads first");
         }
         if (weight < 0 || weight > CandidacyOptions.WEIGHT_MAX) {
-            throw new IllegalArgumentException("a weight of " + weight + " is not between 0 and "
-                    + CandidacyOptions.WEIGHT_MAX + ": set it to the number of kinds of work that this candidate can run");
+            throw new IllegalArgumentException(
+                    "a weight of " + weight + " is not between 0 and " + CandidacyOptions.WEIGHT_MAX
+                            + ": set it to the number of kinds of work that this candidate can run");
         }
         if (essentialWeight.orElse(0) < 0 || essentialWeight.orElse(0) > weight) {
             throw new IllegalArgumentException("an essential weight of " + essentialWeight.orElse(0)

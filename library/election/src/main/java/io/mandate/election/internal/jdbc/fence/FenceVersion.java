@@ -62,7 +62,9 @@ public record FenceVersion(long writer, boolean isMarked, long stamp, long depth
         return STAMPS.get() - issued >= MARKED / DEPTHS - 1;
     }
 
-    /** Reads the column. The writer is {@link Fence#WRITER_UNKNOWN} if the bits show that 0.0.3 or earlier wrote last. */
+    /**
+     * Reads the column. The writer is {@link Fence#WRITER_UNKNOWN} if the bits show that 0.0.3 or earlier wrote last.
+     */
     public static FenceVersion of(long bits) {
         long writer = ((bits - HAS_WRITER) >> COUNTER_SHIFT) * TERMS + bits / LOW % TERMS;
         FenceVersion read = new FenceVersion(writer, bits % LOW >= MARKED, bits % MARKED / DEPTHS, bits % DEPTHS);
