@@ -388,7 +388,7 @@ class ClientCommandsTest {
         assertUsage(mandate("member", "add", "n2", "http://0.0.0.0:9"), "is where a node listens");
         assertUsage(mandate("member", "update", "1", "http://[::]:9"), "is where a node listens");
         assertUsage(mandate("member", "add", "a,b", "http://127.0.0.1:9"), "NAME 'a,b' must consist of");
-        assertUsage(mandate("member", "add", "only", "http://127.0.0.1:9"), "NAME 'only' is that of a member");
+        assertUsage(mandate("member", "add", "only", "http://127.0.0.1:9"), "NAME 'only' already belongs to a member");
         assertUsage(mandate("member", "add", "n2", "http://127.0.0.1"), "URL: endpoint 'http://127.0.0.1'");
         assertThat(mandate("member", "list", "--json").out()).hasSize(1);
     }
