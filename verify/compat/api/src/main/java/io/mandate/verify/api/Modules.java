@@ -43,7 +43,8 @@ final class Modules {
         return switch (artifact.id()) {
             case "mandate-server" -> name.equals("io/mandate/server");
             case "mandate-cli", "mandate-demo" -> false;
-            default -> !name.matches("io/mandate/spring/boot/(autoconfigure|console|internal)(/.*)?");
+            // The baseline of 0.0.5 has internal.jpa, so that package is still compared.
+            default -> !name.matches("io/mandate/spring/boot/(autoconfigure|console|internal(/(?!jpa).*)?)");
         };
     }
 
