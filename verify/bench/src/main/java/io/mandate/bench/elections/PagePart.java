@@ -10,6 +10,7 @@ import io.mandate.bench.guards.FirstGuardedWrite;
 import io.mandate.bench.guards.SessionGuardCost;
 import io.mandate.bench.guards.ShortTtlCost;
 import io.mandate.bench.guards.WriteCost;
+import io.mandate.bench.jobs.DefaultFailover;
 import io.mandate.bench.jobs.JobCost;
 import io.mandate.bench.jobs.PartitionScaling;
 import io.mandate.bench.page.Findings;
@@ -114,6 +115,7 @@ final class PagePart {
             case "session-guard" -> SessionGuardCost.measure(findings, smoke ? 10 : 1_000, directory);
             case "footprint" -> Footprint.measure(findings, Duration.ofSeconds(smoke ? 6 : 60), directory);
             case "job-partitions" -> PartitionScaling.measure(findings, smoke, directory);
+            case "job-defaults" -> DefaultFailover.measure(findings, smoke);
             case "jobs" -> JobCost.measure(findings, smoke, directory);
             case "run" -> {
                 for (StoreKind store : List.of(StoreKind.MANDATE, StoreKind.POSTGRESQL, StoreKind.ETCD)) {

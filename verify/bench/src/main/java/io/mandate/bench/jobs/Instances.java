@@ -28,6 +28,8 @@ final class Instances {
         WRITE,
         /** As {@link #WRITE}, and that job prints {@code inside} and never commits. */
         HANG,
+        /** Makes later {@link #WRITE} and {@link #HANG} commands use the library's default settings. */
+        UNTUNE,
         STOP,
         COUNT
     }
@@ -37,6 +39,7 @@ final class Instances {
     private final List<HikariDataSource> pools = new ArrayList<>();
     private final List<AutoCloseable> started = new ArrayList<>();
     private final AtomicLong runs = new AtomicLong();
+    private boolean tunesWriters = true;
 
     private Instances(JobLibrary library, int jobs) {
         this.library = library;
@@ -81,13 +84,15 @@ final class Instances {
             while (!started.isEmpty()) {
                 started.remove(started.size() - 1).close();
             }
+        } else if (command == Command.UNTUNE) {
+            tunesWriters = false;
         } else if (command != Command.COUNT) {
-            boolean isTuned = command == Command.WRITE || command == Command.HANG;
+            boolean writes = command == Command.WRITE || command == Command.HANG;
             String name = command == Command.BUSY ? "busy" : "idle";
             List<Plan.Job> all = IntStream.range(0, jobs)
-                    .mapToObj(job -> isTuned && job == jobs / 2 ? writing(command) : empty(name + job, command))
+                    .mapToObj(job -> writes && job == jobs / 2 ? writing(command) : empty(name + job, command))
                     .toList();
-            pools.forEach(pool -> started.add(library.start(pool, new Plan(name, all, isTuned))));
+            pools.forEach(pool -> started.add(library.start(pool, new Plan(name, all, writes && tunesWriters))));
         }
     }
 

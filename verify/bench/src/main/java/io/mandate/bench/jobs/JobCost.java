@@ -7,11 +7,8 @@ import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 /**
@@ -182,41 +179,12 @@ public final class JobCost {
             for (int jobs : extent.jobs) {
                 for (JobLibrary library : JobLibrary.COMPARED) {
                     try (Deployment deployment = new Deployment(postgres, library, jobs, List.of(1, instances - 1))) {
-                        kill(deployment);
+                        Kill.inRun(deployment).awaitCommit(findings, COMMIT_TIMEOUT);
                     } catch (IllegalStateException unanswered) {
                         findings.note(library.title + " has no sample of one kill, because a JVM has not answered.");
                     }
                 }
             }
-        }
-    }
-
-    private void kill(Deployment deployment) throws Exception {
-        deployment.runs();
-        deployment.tell(0, Command.HANG);
-        deployment.jvms.get(0).await(0, "inside"::equals);
-        deployment.tell(1, Command.WRITE);
-        // The kill comes at any phase of the renewals.
-        Thread.sleep(ThreadLocalRandom.current().nextLong(2_000, 2_500));
-        Instant killed = Instant.now();
-        deployment.jvms.get(0).close();
-        Instant end = killed.plus(COMMIT_TIMEOUT);
-        while (deployment.tell(1, Command.COUNT) == 0 && Instant.now().isBefore(end)) {
-            Thread.sleep(100);
-        }
-        Optional<Instant> commit = Optional.empty();
-        while (commit.isEmpty() && Instant.now().isBefore(end)) {
-            Thread.sleep(100);
-            commit = deployment.firstCommit();
-        }
-        if (commit.filter(killed::isBefore).isPresent()) {
-            findings.add(
-                    deployment.subject(),
-                    "kill",
-                    Duration.between(killed, commit.get()).toNanos() / 1e6);
-        } else {
-            findings.note(deployment.library.title + " has no sample of one kill, because "
-                    + (commit.isPresent() ? "the instance was replaced before it." : "no successor has committed."));
         }
     }
 }

@@ -36,6 +36,17 @@ final class JobSections {
         return new Section(section.table);
     }
 
+    static Section defaultFailover(Findings found) {
+        Table table = new Table("library", "seconds from the kill until a commit");
+        for (String library : List.of("db-scheduler", "Mandate")) {
+            List<Double> seconds = found.series(library + ", 10, 3", "kill").values().stream()
+                    .map(millis -> millis / 1_000)
+                    .toList();
+            table.row(library, spread(new Series(seconds), ""));
+        }
+        return new Section(table);
+    }
+
     static Section partitions(Findings found) {
         Table table = new Table("instances", "a slot takes, ms", "share of linear scaling");
         Series alone = found.series("1 instances", "slot");

@@ -49,6 +49,7 @@ final class Page {
         fill("session-guard", GuardSections::sessionGuard);
         fill("footprint", ElectionSections::footprint);
         fill("jobs", JobSections::besidePeers);
+        fill("job-defaults", JobSections::defaultFailover);
         fill("job-partitions", JobSections::partitions);
         fill("run", ElectionSections::supervisor);
         fill("resets", ElectionSections::resets);
