@@ -48,7 +48,7 @@ public abstract class CasStoreConformance implements ConformanceSuite {
 
     private final List<CasStore> connections = new ArrayList<>();
 
-    /** Set before each test. */
+    /** A connection to the store under test, which is opened before each test. */
     @SuppressWarnings("NullAway.Init") // JUnit calls connectTwice() first.
     private CasStore store;
 
@@ -255,7 +255,10 @@ public abstract class CasStoreConformance implements ConformanceSuite {
         assertThat(found.get(0)).isEqualTo(get(store.read(two)));
     }
 
-    /** Some stores test a condition and write in two steps, which seldom shows with few writers. */
+    /**
+     * Checks that creating a record is atomic. It uses many writers, because some stores test the condition and write
+     * in two steps, which seldom shows with few writers.
+     */
     @Test
     void oneOfSixteenConcurrentCreatorsSucceeds() throws Exception {
         List<CasStore> writers = writers();

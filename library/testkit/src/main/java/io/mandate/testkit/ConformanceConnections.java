@@ -41,7 +41,7 @@ abstract class ConformanceConnections {
     private Leftovers leftovers = new Leftovers();
     private long latencyMillis;
 
-    /** Set before each test. */
+    /** The first of two connections to the store under test, which are opened before each test. */
     @SuppressWarnings("NullAway.Init") // JUnit calls connectTwice() first.
     LeaseStore store;
 
@@ -109,7 +109,7 @@ abstract class ConformanceConnections {
         }
     }
 
-    /** The failure of a request that must fail, by an exception or a failed stage. */
+    /** Sends a request that must fail, and returns its exception, whether that is thrown or fails the stage. */
     Throwable failure(Supplier<CompletionStage<?>> request) {
         CompletionStage<?> answer;
         try {

@@ -11,9 +11,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(ConformanceResults.class)
 interface ConformanceSuite {
     /**
-     * The store under test and the version of its server, as the server itself tells it: {@code "PostgreSQL 18.6"}, or
-     * {@code "DynamoDB (dynalite 4.0.0)"} for an emulator. It is the title of the results that the suite writes if the
-     * system property {@code mandate.conformance.results} names a directory. The default is empty: nothing is written.
+     * Returns the name and version of the store under test, as its server reports them: {@code "PostgreSQL 18.6"}, or
+     * {@code "DynamoDB (dynalite 4.0.0)"} for an emulator. This is the title of the results that the suite writes if
+     * the system property {@code mandate.conformance.results} names a directory. By default returns an empty string,
+     * and then no results are written.
      */
     default String product() throws Exception {
         return "";

@@ -36,7 +36,7 @@ public abstract class ElectionFailoverConformance extends FailoverConformance {
     private static final int CONNECTIONS = 2;
     private static final Duration TTL = Duration.ofSeconds(5);
 
-    /** Leaders that are asked to resign at the same time. */
+    /** The leaders, one for each election, that will be asked to resign together. */
     private static final class Generation {
         final CountDownLatch end = new CountDownLatch(1);
         final Map<String, Leader> leaders = new ConcurrentHashMap<>();

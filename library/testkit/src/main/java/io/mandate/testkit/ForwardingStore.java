@@ -24,7 +24,7 @@ public class ForwardingStore implements LeaseStore {
     /**
      * Creates a store that forwards to {@code inner}. Closing this store also closes {@code inner}.
      *
-     * @param inner closed with this
+     * @param inner the store that receives the requests
      */
     public ForwardingStore(LeaseStore inner) {
         this.inner = inner;

@@ -65,7 +65,7 @@ import org.junit.jupiter.api.function.Executable;
  */
 @Timeout(60)
 public abstract class GuardConformance<R> {
-    /** The counters that issue the suite's tokens: that of the election's store, and that of another store. */
+    /** The id of the token counter in the election's store. The next constant is the id for another store. */
     private static final int COUNTER = 1;
 
     private static final int OTHER_COUNTER = 2;
@@ -180,13 +180,18 @@ public abstract class GuardConformance<R> {
         return termOf(COUNTER, nextToken(election));
     }
 
-    /** A term that differs from all others, also from those with its token. */
+    /**
+     * Returns a term with a new writer, so that it differs from all other terms, even from those with the same token.
+     */
     private Term termOf(int counter, long token) {
         long writer = TermOrigin.writer(counter, terms.incrementAndGet());
         return StoppedTerm.of(election, "candidate", token, new TermOrigin(token, writer, 1, List.of()));
     }
 
-    /** The next term after the suite's election was moved to this name, which may be its own. */
+    /**
+     * Returns the next term after the suite's election was moved to another store, where it has the given name. The
+     * name may be unchanged.
+     */
     private Term nextMovedTerm(String name) throws Exception {
         long creation = nextToken(name);
         long writer = TermOrigin.writer(OTHER_COUNTER, terms.incrementAndGet());
@@ -383,7 +388,10 @@ public abstract class GuardConformance<R> {
         });
     }
 
-    /** A writer is held within its work, when its token may have been compared, while its successor writes. */
+    /**
+     * Checks that the token check and the write are atomic. The test holds a writer inside its work, where the guard
+     * may already have checked its token, and lets the successor write meanwhile.
+     */
     @Test
     void noOtherWriteComesBetweenTheComparisonAndTheChanges() throws Exception {
         new GuardRaces<>(this).overtakeHeld();

@@ -22,8 +22,9 @@ import java.util.function.Supplier;
  * <p>It implements the whole contract of {@link LeaseStore}. Responses and watch notifications arrive on a daemon
  * thread, which ends while the store is idle. This class is thread-safe.
  *
- * <p>Guards take a new store for the last one that was closed or has no candidates left, so tests with a store each can
- * share a database. Its tokens begin anew. To test how guards refuse another store, create both before you use them.
+ * <p>A new store inherits the identity of the last store that was closed or has no candidates left. Guards then treat
+ * both as the same store, so tests that each create a store can share a guarded database. The new store's tokens begin
+ * anew, however. To test how guards refuse another store, create both stores before you use either.
  */
 public final class InMemoryStore extends PlantingForwards implements LeaseStore {
     /** The limit of open watches for each connection. A test that needs more has forgotten to close them. */

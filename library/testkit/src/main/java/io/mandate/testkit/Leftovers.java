@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Records the keys and leases that a conformance test creates in a store, and removes them after the test. Thread-safe.
  */
 final class Leftovers {
-    /** Waits for an answer as long as the test does. */
+    /** Waits for a response, with the test's timeout. */
     interface Waiting {
         <A> A get(CompletionStage<A> answer);
     }
@@ -92,7 +92,8 @@ final class Leftovers {
             RequestLimits.requireKey(key);
             keys.add(key);
         } catch (IllegalArgumentException refused) {
-            // The test expects the store to refuse this key, and it would refuse the removal too.
+            // Do not record an invalid key. The test expects the store to refuse it, and the store would refuse its
+            // deletion too.
         }
     }
 

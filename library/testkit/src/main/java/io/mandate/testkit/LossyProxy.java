@@ -187,7 +187,7 @@ public final class LossyProxy implements AutoCloseable {
                 Socket client = port.accept();
                 start(() -> serve(new Link(client)));
             } catch (IOException abortedOrClosed) {
-                // Other clients are accepted until the port is closed.
+                // Ignore the failure, and go on accepting clients until the port is closed.
             }
         }
     }
@@ -271,7 +271,7 @@ public final class LossyProxy implements AutoCloseable {
         private final Socket client;
         private final Socket toServer = new Socket();
 
-        /** True if neither side learns anything more from the other. */
+        /** Whether the proxy drops all data and closes on this connection, in both directions. */
         volatile boolean silent;
 
         volatile boolean losesNextAnswer;

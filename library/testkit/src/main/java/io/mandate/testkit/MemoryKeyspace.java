@@ -67,7 +67,7 @@ final class MemoryKeyspace {
         return revision;
     }
 
-    /** The earliest time at which a lease may end; the largest number if there is none. */
+    /** The earliest time at which a lease may end, or {@link Long#MAX_VALUE} if no lease is due to end. */
     long nextExpiryNanos() {
         return nextExpiryNanos;
     }

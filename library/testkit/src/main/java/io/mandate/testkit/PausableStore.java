@@ -33,7 +33,7 @@ public final class PausableStore implements LeaseStore {
     /**
      * Wraps a store, initially not paused. Closing this object also closes {@code inner}.
      *
-     * @param inner closed with this
+     * @param inner the store that receives the requests
      */
     public PausableStore(LeaseStore inner) {
         this.inner = CheckedStore.of(inner);

@@ -41,7 +41,7 @@ final class PortBlocks implements AutoCloseable {
             try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 return socket.getLocalPort();
             } catch (BindException taken) {
-                // Tries the next one.
+                // The port is taken, so try the next one.
             }
         }
         throw exhausted();

@@ -42,7 +42,10 @@ final class RealTimeKeyspace {
         thread.execute(() -> run(task));
     }
 
-    /** Passes a failure to the thread's exception handler: no one reads the future. */
+    /**
+     * Runs a task, and passes a failure to the thread's uncaught exception handler. The executor would otherwise hide
+     * it in a future that nobody reads.
+     */
     private static void run(Runnable task) {
         try {
             task.run();
@@ -52,7 +55,9 @@ final class RealTimeKeyspace {
         }
     }
 
-    /** Nanoseconds since this store was created, so that sums cannot overflow. */
+    /**
+     * Returns the nanoseconds since this store was created. The clock starts at 0 so that adding a TTL cannot overflow.
+     */
     long nowNanos() {
         return System.nanoTime() - startNanos;
     }

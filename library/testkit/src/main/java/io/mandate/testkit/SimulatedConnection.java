@@ -201,7 +201,7 @@ public final class SimulatedConnection implements LeaseStore {
         long delayNanos =
                 store.happens(lateness.requests()) ? store.nanosUpTo(lateness.nanosMax()) : store.latencyNanos();
         store.time().after(delayNanos, () -> arrive(request, answered));
-        // A request takes effect twice only if the caller gets no answer: an answered one has taken effect once.
+        // Apply a request a second time only if the caller got no answer. An answered request must take effect once.
         if (!answered && store.happens(lateness.twice())) {
             store.time().after(store.nanosUpTo(lateness.nanosMax()), () -> arrive(request, false));
         }

@@ -27,7 +27,11 @@ final class SimulatedWatch implements Watch {
         }
     }
 
-    /** Also called after an outage of the connection or the watches, since changes may have been missed. */
+    /**
+     * Schedules one notification, unless one is pending. It is delayed until any stall or partition has ended. This is
+     * called after a change, and also after an outage of the connection or the watches, since changes may have been
+     * missed.
+     */
     void callOnceWhenPossible() {
         if (!callPlanned && !closed) {
             callPlanned = true;

@@ -25,7 +25,7 @@ final class StoreIdentity {
     private volatile boolean closed;
     private int id;
 
-    /** Notes a new key that has a lease. */
+    /** Notes a campaign in this store, which shows as a new key that has a lease. */
     void campaigned() {
         madeAtLastCampaign = MADE.get();
     }

@@ -140,7 +140,8 @@ public final class StoreProcess implements AutoCloseable {
      */
     public void freeze() throws IOException, InterruptedException {
         signal("-STOP");
-        // On a busy machine the other threads go on answering until the one that got the signal has run.
+        // Wait until the process has stopped. On a busy machine, its other threads go on answering until the thread
+        // that got the signal is scheduled.
         for (int polls = 0; polls < FREEZE_POLLS_MAX && process.isAlive() && !isStopped(); polls++) {
             Thread.sleep(10);
         }

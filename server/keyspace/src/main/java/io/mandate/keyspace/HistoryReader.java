@@ -16,10 +16,13 @@ import java.util.List;
  * a bounded size and never splits a revision.
  */
 final class HistoryReader {
-    /** After so many changes of one revision, the index may tell faster whether the rest matters to the query. */
+    /**
+     * The number of changes of one revision after which the reader tries to find the remaining matches in the key
+     * index, instead of scanning on.
+     */
     static final int LARGE_REVISION_CHANGES = 1_024;
 
-    /** The most keys of a query that are looked up in the index for that. */
+    /** The maximum number of keys that {@link #selectRestByIndex} looks up before it gives up. */
     private static final int LOOKED_UP_KEYS_MAX = 256;
 
     private final State state;
@@ -90,7 +93,10 @@ final class HistoryReader {
         return events(selected, Math.max(fromRevision, latest + 1), latest);
     }
 
-    /** Selects from the changes of a revision, and moves behind them; returns false if the page gets too large. */
+    /**
+     * Adds the changes of a revision that match the query to the page, and advances the position past the revision.
+     * Returns false if the page gets too large.
+     */
     private boolean select(long revision) {
         long start = position;
         int before = selected.size();
@@ -108,8 +114,9 @@ final class HistoryReader {
     }
 
     /**
-     * Spares each watcher of a few keys the walk through a delete of millions. The index does not know the order of
-     * changes, so this works only if at most one is missing.
+     * Tries to find a revision's remaining matches in the key index, so that a watcher of a few keys need not scan a
+     * delete of millions. The index does not know the order of changes, so this works only if at most one match
+     * remains. Returns false if the caller must go on scanning.
      */
     private boolean selectRestByIndex(long revision, int selectedBefore) {
         List<Version> found = selected.subList(selectedBefore, selected.size());
@@ -127,7 +134,8 @@ final class HistoryReader {
                 return false;
             }
         }
-        // At the cut revision, the index has lost the first of two changes of one key.
+        // Give up if the trimmer has reached this revision. If a key changed twice in it, the index may have lost the
+        // first change.
         if (state.cutRevision() >= revision) {
             return false;
         }

@@ -44,9 +44,9 @@ import java.util.Optional;
  */
 public final class Keyspace {
     /**
-     * The most {@link #heapBytes} that keys take for a byte of {@link #sizeBytes}, even if all are deleted at once. The
-     * worst case is keys and values of a few bytes that were put again and are on a lease. Without either it is 1.5,
-     * and it falls towards 1 as values grow: 1.2 for 100 bytes, 1.04 for 1,000.
+     * The maximum ratio of the keys' {@link #heapBytes} to their {@link #sizeBytes}, even if all keys are deleted at
+     * once. The worst case is keys and values of a few bytes that were overwritten and are on a lease. For keys that
+     * are neither, the ratio is 1.5, and it falls towards 1 as values grow: 1.2 for 100 bytes, 1.04 for 1,000.
      */
     public static final double HEAP_BYTES_PER_SIZE_BYTE_MAX = 1.75;
 
@@ -107,15 +107,18 @@ public final class Keyspace {
 
     /**
      * Reads a range at one revision. Returns {@link Outcome.Ranged}, or {@link Outcome.Refused} for a compacted or
-     * future revision, and for an {@linkplain AnswerSize answer} above {@code answerBytesMax}. Until its key-values are
-     * read, the outcome takes at most a 20th of its size.
+     * future revision, and for an {@linkplain AnswerSize answer} above {@code answerBytesMax}. The key-values are
+     * created only when they are read; until then, the outcome's memory is at most a 20th of the answer's size.
      */
     public Outcome range(TxnOperation.Range range, long answerBytesMax) {
         requireContent();
         return reader.range(range, answerBytesMax);
     }
 
-    /** Reads a range whose answer is known to be small, as by its limit. */
+    /**
+     * Reads a range without a size limit. Use it only if the answer is known to be small, for example because the range
+     * has a limit.
+     */
     public Outcome range(TxnOperation.Range range) {
         return range(range, Long.MAX_VALUE);
     }
@@ -140,8 +143,8 @@ public final class Keyspace {
     }
 
     /**
-     * Whether a thread with other work can execute a read: it takes microseconds, because it is of one key, or the
-     * latest versions that it examines are few and short.
+     * Whether a read takes only microseconds, so that a thread with other work can execute it. That is so if it reads
+     * one key, or if the latest versions that it examines are few and short.
      */
     public boolean isSmall(TxnOperation read) {
         boolean isOfOneKey =
@@ -150,10 +153,11 @@ public final class Keyspace {
     }
 
     /**
-     * Reads history from {@code fromRevision} on. The page ends before the revision with which it would be too large.
+     * Reads a page of history from {@code fromRevision} on. The page ends before the first revision that would make it
+     * exceed the query's size limit.
      *
-     * @param eventsMax the number of changes to examine, also of other keys, 1 or more; the page ends with the revision
-     *     in which it is reached
+     * @param eventsMax the number of changes to examine, 1 or more, including changes of keys outside the query. The
+     *     revision in which this number is reached is completed, and ends the page
      */
     public HistoryPage history(long fromRevision, HistoryQuery query, int eventsMax) {
         if (eventsMax < 1) {
@@ -165,7 +169,7 @@ public final class Keyspace {
 
     /**
      * All events of a revision that is {@linkplain HistoryPage.TooLarge too large} for a page; none if the revision is
-     * compacted. The list takes one reference for each event, and is valid while the revision before is pinned.
+     * compacted. The list takes one reference for each event, and is valid only while the preceding revision is pinned.
      */
     public List<Event> eventsOf(long revision, HistoryQuery query) {
         requireContent();
@@ -173,8 +177,9 @@ public final class Keyspace {
     }
 
     /**
-     * Pins a revision for an answer, or the compacted revision if that is later. What is read afterwards, at that
-     * revision or a later one, stays in the keyspace and in its sizes until the pin is closed or revoked.
+     * Pins a revision, or the compacted revision if that is later, while an answer refers to stored values. Versions
+     * that are read afterwards, at that revision or a later one, stay in the keyspace and count towards its sizes until
+     * the pin is closed or revoked.
      */
     public Pin.Own pinForAnswer(long revision) {
         requireContent();
@@ -205,9 +210,10 @@ public final class Keyspace {
     }
 
     /**
-     * Removes the versions that at most {@code stepsMax} history entries have superseded. Writer only. Must be called
-     * again while it returns true, and from time to time after it has returned false: a long read, as of a snapshot,
-     * delays the removal until it ends or its {@link Pin} is revoked.
+     * Frees compacted versions: it processes at most {@code stepsMax} history entries, and removes the versions that
+     * they have superseded. Writer only. Must be called again while it returns true, and from time to time after it has
+     * returned false: a long read, such as that of a snapshot, delays the removal until it ends or its {@link Pin} is
+     * revoked.
      *
      * @return whether more can be removed now
      */
@@ -257,7 +263,7 @@ public final class Keyspace {
         return state.restorePlan() != null;
     }
 
-    /** The restore that waits to be finished, if one does. */
+    /** The restore that has begun and is not finished yet; empty if there is none. */
     public Optional<RestorePlan> restorePlan() {
         return Optional.ofNullable(state.restorePlan());
     }
@@ -272,14 +278,15 @@ public final class Keyspace {
         return state.alarms();
     }
 
-    /** The keys and values of all versions, and 100 bytes for each. */
+    /** The size of the keys and values of all versions, plus 100 bytes for each version. */
     public long sizeBytes() {
         return state.sizeBytes();
     }
 
     /**
-     * What the space quota limits: {@link #sizeBytes} without the tombstones at the compacted revision. Those go only
-     * with the compaction of a later revision, which a store could never make if they kept it full.
+     * The size that the space quota limits: {@link #sizeBytes} without the tombstones at the compacted revision. Only
+     * the compaction of a later revision removes those tombstones. If they counted and kept the store full, it could
+     * never create that later revision.
      */
     public long sizeInQuotaBytes() {
         return state.sizeBytes() - state.compactedTombstoneBytes();
@@ -291,20 +298,23 @@ public final class Keyspace {
     }
 
     /**
-     * A bound of the heap that the keyspace needs: for keys and their history, leases, users, roles, alarms, sessions
-     * and kept answers, and for the tombstones of all keys that exist. So a delete, a revocation or an expiry adds
-     * nothing to it, except for an answer that is kept.
+     * An upper bound for the heap that the keyspace needs: for keys and their history, leases, users, roles, alarms,
+     * sessions and kept answers, and for the tombstones that deleting all existing keys would create. So a delete, a
+     * revocation or an expiry adds nothing to it, except for an answer that is kept.
      *
-     * <p>Keys take up to {@link #HEAP_BYTES_PER_SIZE_BYTE_MAX} times {@link #sizeBytes}. The rest is not in that size:
-     * 56 bytes for a lease and 176 more if it has several keys, 96 for a session, and up to 1.75 times the bound of
-     * kept answers. Not counted are 1 MB that every keyspace may take. References are taken to be compressed; with 8
-     * bytes each, small keys take up to 1.5 times as much.
+     * <p>Keys take up to {@link #HEAP_BYTES_PER_SIZE_BYTE_MAX} times {@link #sizeBytes}. The following is not part of
+     * {@code sizeBytes}: 64 bytes for a lease and 176 more if it has several keys, 96 for a session, and up to 1.75
+     * times the bound of kept answers. A fixed overhead of up to 1 MB for each keyspace is not counted. The bound
+     * assumes compressed references; with references of 8 bytes, small keys take up to 1.5 times as much.
      */
     public long heapBytes() {
         return state.heapBytes();
     }
 
-    /** The part of {@link #heapBytes} that a collector may leave empty around keys above {@link Bytes#PIECE_BYTES}. */
+    /**
+     * The part of {@link #heapBytes} that the garbage collector may leave unused around the arrays of keys that are
+     * longer than {@link Bytes#PIECE_BYTES}.
+     */
     public long keyPaddingBytes() {
         return state.keyPaddingBytes();
     }
@@ -349,9 +359,10 @@ public final class Keyspace {
     }
 
     /**
-     * What stands for this keyspace while a snapshot is loaded, so that this one's memory can be collected. It has the
-     * counters, members, alarms and users; a read of keys, history or leases throws {@link KeyspaceReleasedException},
-     * and nothing may be applied to it. Reads of this keyspace that are under way are not affected. Writer only.
+     * Returns a placeholder that replaces this keyspace while a snapshot is loaded, so that this keyspace can be
+     * garbage collected. The placeholder has the counters, members, alarms and users; a read of keys, history or leases
+     * throws {@link KeyspaceReleasedException}, and nothing may be applied to it. Reads of this keyspace that are under
+     * way are not affected. Writer only.
      */
     public Keyspace released() {
         return new Keyspace(state.withoutContent(), true);

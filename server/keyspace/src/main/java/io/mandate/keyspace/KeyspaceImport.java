@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeyspaceImport {
     private final StateBuilder builder;
 
-    /** The keys whose newest version so far is on a lease that does not exist, with its id. */
+    /** The keys whose newest version so far is on a lease that does not exist, each with the id of that lease. */
     private final SortedMap<Bytes, Long> orphans = new TreeMap<>();
 
     private long revision = 1;
@@ -37,7 +37,12 @@ public final class KeyspaceImport {
         this(null);
     }
 
-    /** @param versions if not null, it gets each version, a tombstone with the number 0, and no key is kept */
+    /**
+     * Creates an import.
+     *
+     * @param versions null to build the whole keyspace. Otherwise it receives each version of each key, and the
+     *     keyspace gets no keys. A tombstone arrives as a key-value whose {@code version} is 0
+     */
     public KeyspaceImport(@Nullable Consumer<KeyValue> versions) {
         this.builder = new StateBuilder(KeyspaceLimits.DEFAULT, versions);
     }
@@ -46,7 +51,7 @@ public final class KeyspaceImport {
         builder.auth(auth, 0);
     }
 
-    /** Adds a lease, whose id no other one has. */
+    /** Adds a lease. Its id must differ from the ids of all leases that were added before. */
     public void lease(long leaseId, long ttlMillis) {
         builder.addLease(leaseId, ttlMillis, ++grants, Lease.NO_END);
     }
@@ -75,7 +80,7 @@ public final class KeyspaceImport {
                 true);
     }
 
-    /** Adds the deletion of a key, whose put a compaction may have removed. */
+    /** Adds the deletion of a key. The key need not have been added, because a compaction may have removed its put. */
     public void delete(Bytes key, long modRevision) {
         advanceTo(modRevision);
         orphans.remove(key);
@@ -96,8 +101,9 @@ public final class KeyspaceImport {
     /**
      * Returns the keyspace; this object must not be used afterwards.
      *
-     * @param compactedRevision -1 if there was no compaction. One that the other store had only begun is finished. It
-     *     may have removed the last changes, so the revision is at least this one
+     * @param compactedRevision the other store's compacted revision, or -1 if there was no compaction. If that store
+     *     had only begun the compaction, this method completes it. The compaction may have removed the last changes, so
+     *     the keyspace's revision is raised to at least this revision
      */
     public Keyspace finish(long compactedRevision) {
         advanceTo(Math.max(revision, compactedRevision));

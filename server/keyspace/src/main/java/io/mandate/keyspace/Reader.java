@@ -103,7 +103,10 @@ final class Reader {
         Outcome at(Snapshot snapshot);
     }
 
-    /** A revision, and the oldest one at which a read of it has read. */
+    /**
+     * One attempt to read at a fixed revision. It tracks the oldest revision that any of its ranges has read, to detect
+     * afterwards whether the trimmer has interfered.
+     */
     private final class Snapshot extends TxnBranches.Executor {
         private final long compactedRevision;
         private final long revision;

@@ -28,7 +28,7 @@ public final class StoppedTerm implements TermState {
         this.token = token;
     }
 
-    /** A term that is in no store. */
+    /** Returns a term that no store has issued, so its token has no origin. */
     public static Term of(String election, String candidate, long token) {
         return of(election, candidate, token, TermOrigin.none(token));
     }

@@ -35,7 +35,10 @@ public final class CheckedJob {
         this.sharesObjects = sharesObjects;
     }
 
-    /** Returns a larger number at each call. It follows the clock, because a test's database can outlive its JVM. */
+    /**
+     * Returns a larger number at each call. The number follows the wall clock, so that it also grows across JVMs,
+     * because a test's database can outlive its JVM.
+     */
     static long nextMillis() {
         return LAST_MILLIS.updateAndGet(last -> Math.max(last + 1, System.currentTimeMillis()));
     }
@@ -47,10 +50,10 @@ public final class CheckedJob {
     }
 
     /**
-     * Returns a job whose leader and successor each get an object of their own. The check takes whatever these objects
-     * still share, such as a mock or a static field, for something that real instances share too.
+     * Returns a job whose leader and successor each get an object of their own. If these objects still share anything,
+     * such as a mock or a static field, the check assumes that real instances share it too.
      *
-     * @param works is called twice before each trial
+     * @param works creates the work of one instance; it is called twice before each trial
      */
     public static CheckedJob perInstance(Supplier<RunWork> works) {
         return new CheckedJob(Objects.requireNonNull(works, "works"), false);
@@ -79,8 +82,9 @@ public final class CheckedJob {
     }
 
     /**
-     * Sets the job's count of partitions; the default is 1. The assertion is about all partitions together, and their
-     * steps add up. So choose a small count if the work takes it from its {@link JobPartition}.
+     * Sets the job's count of partitions; the default is 1. Each run executes all partitions, so the assertion must
+     * cover them all, and their steps add up. If the work reads the count from its {@link JobPartition}, choose a small
+     * count to keep the check short.
      *
      * @throws IllegalArgumentException if no job can have this count
      */
@@ -96,9 +100,9 @@ public final class CheckedJob {
     }
 
     /**
-     * Sets the source of terms; by default they are of the election {@code job-check}.
+     * Sets the source of terms; by default they belong to the election {@code job-check}.
      *
-     * @param terms returns a later term at each call, which may have ended
+     * @param terms returns a later term at each call. The term may already have ended
      */
     public CheckedJob terms(Supplier<Term> terms) {
         this.terms = Objects.requireNonNull(terms, "terms");

@@ -54,13 +54,13 @@ final class Instance {
     private boolean wasRefused;
     private @Nullable Throwable failure;
 
-    /** @param stopsBefore the number of a step, from 1 */
+    /** @param stopsBefore the number of the step before which the run stops, counted from 1 */
     Instance(int stopsBefore, boolean doublesWrites) {
         this.doublesWrites = doublesWrites;
         this.stopsBefore = stopsBefore;
     }
 
-    /** Returns the instance whose own thread this is. */
+    /** Returns the instance that runs its job on the current thread, or null on any other thread. */
     static @Nullable Instance ofThread() {
         return OF_THREAD.get();
     }
@@ -117,7 +117,9 @@ final class Instance {
         }
     }
 
-    /** Makes a call that can wait for the database. */
+    /**
+     * Makes a JDBC call, and records that the run is waiting for the database meanwhile, and whether the call fails.
+     */
     Object inDatabase(Callable<Object> call) throws Exception {
         synchronized (this) {
             callsBegun++;
@@ -138,7 +140,10 @@ final class Instance {
         }
     }
 
-    /** Notes writes that have committed without a guard's record. */
+    /**
+     * Notes writes whose transaction has committed without a guard's record of an operation, so that a successor may
+     * repeat them.
+     */
     synchronized void escaped(List<Step> writes) {
         escaped.addAll(writes);
     }
@@ -157,13 +162,16 @@ final class Instance {
         wake();
     }
 
-    /** Returns the step before which the run has stopped, or null if it has ended without coming so far. */
+    /**
+     * Waits until the run stops or ends. Returns the step before which it has stopped, or null if it has ended without
+     * reaching that step.
+     */
     synchronized @Nullable Step awaitStop() throws InterruptedException {
         require(() -> ended || stopped);
         return stoppedAt;
     }
 
-    /** Returns what the run has thrown. */
+    /** Waits until the run ends, and returns what it has thrown, or null if it has succeeded. */
     synchronized @Nullable Throwable awaitEnd() throws InterruptedException {
         require(() -> ended);
         return failure;

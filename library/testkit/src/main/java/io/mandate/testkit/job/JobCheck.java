@@ -19,9 +19,10 @@ import org.junit.jupiter.api.function.Executable;
  * leader still believes in its term, so only the database can refuse it.
  *
  * <p>Unless the job is {@linkplain CheckedJob#perInstance made for each instance}, leader and successor share its
- * objects, as real instances do not. The check notices a successor that waits outside the database, or leaves out a
- * write although the database has answered as usual. It then throws an {@link AssertionError} that begins with "cannot
- * judge", unless the job's guards or its idempotent writes make that harmless.
+ * objects, which real instances do not. The check suspects that a shared object has influenced the successor if the
+ * successor waits outside the database, or leaves out a write although the database has answered as usual. It then
+ * throws an {@link AssertionError} that begins with "cannot judge", unless the job's guards or its idempotent writes
+ * make that harmless.
  *
  * <p>The check also fails a job that takes one of Mandate's locks, and goes on with a snapshot from before the lock.
  *
@@ -31,12 +32,12 @@ import org.junit.jupiter.api.function.Executable;
  */
 public final class JobCheck {
     /**
-     * What a check has tried.
+     * The statistics of a check that has passed.
      *
-     * @param steps of one undisturbed run, including those of its guard
+     * @param steps the number of steps in one undisturbed run, including the steps of its guard
      * @param trials the number of pauses and crashes
-     * @param waits in how many pauses the successor was blocked, as by the leader's locks, so that the leader woke
-     *     first
+     * @param waits the number of pauses in which the successor was blocked, for example by the leader's locks, so that
+     *     the check woke the leader before the successor had finished
      */
     public record Report(int steps, int trials, int waits) {}
 
@@ -64,7 +65,8 @@ public final class JobCheck {
      * its cached entities. The report replaces the check's own verdict on that lock.
      *
      * @param lock the name of the lock
-     * @param staleWork names the work if it had a snapshot or entities from before the lock, and is otherwise null
+     * @param staleWork a description of the work if it used a snapshot or entities from before the lock, and otherwise
+     *     null
      * @since 0.1
      */
     public void observeLock(String lock, @Nullable String staleWork) {
@@ -81,9 +83,9 @@ public final class JobCheck {
 
     /**
      * Runs the check with terms of the election {@code job-check}. No other election may write to the job's resources.
-     * The job is taken to have the settings of {@link io.mandate.election.job.JdbcJob#start}.
+     * The check assumes that the job has the settings of {@link io.mandate.election.job.JdbcJob#start}.
      *
-     * @param job has at most 1,000 steps. Each trial gives it a new slot near the present time
+     * @param job the job, with at most 1,000 steps. Each trial gives it a new slot near the present time
      * @param setUp brings your tables and mocks to their state before a run; it runs before each trial
      * @param assertion throws unless the job has had its effect exactly once
      * @throws AssertionError if the assertion fails, or no successor completes the run. The message names the step, and
@@ -97,15 +99,15 @@ public final class JobCheck {
      * Runs the check as {@link #verify(RunWork, Executable, Executable)} does, with the terms of your own election.
      *
      * @param name the name of the job
-     * @param terms returns a later term at each call, which may have ended
+     * @param terms returns a later term at each call. The term may already have ended
      */
     public Report verify(String name, Supplier<Term> terms, RunWork job, Executable setUp, Executable assertion) {
         return verify(CheckedJob.of(job).name(name).terms(terms), setUp, assertion);
     }
 
     /**
-     * Runs the check as {@link #verify(RunWork, Executable, Executable)} does, with the job's own settings. Where these
-     * do not repeat a run, the assertion must hold without that run.
+     * Runs the check as {@link #verify(RunWork, Executable, Executable)} does, with the job's own settings. If the
+     * settings do not repeat a run that failed or was cut off, the assertion must hold without the repetition.
      *
      * @since 0.1
      */
@@ -115,9 +117,9 @@ public final class JobCheck {
 
     /**
      * Checks a job under a {@link io.mandate.election.job.SessionGuard}, which promises that a replaced leader commits
-     * nothing, but not that a run is whole. So while the leader is paused or crashed, a successor runs the job, your
-     * set-up undoes both runs, and the successor runs the job again. Then the leader wakes. It must write nothing
-     * outside {@code Unguarded.run}, and your assertion must hold.
+     * nothing, but not that a run takes effect completely and only once. So while the leader is paused or crashed, a
+     * successor runs the job, your set-up undoes both runs, and the successor runs the job again. Then the leader
+     * wakes. It must write nothing outside {@code Unguarded.run}, and your assertion must hold.
      *
      * <p>The terms are of the election {@code job-check}.
      *
@@ -133,7 +135,7 @@ public final class JobCheck {
      * Runs the check as {@link #verifyFence(RunWork, Executable, Executable)} does, with the terms of your own
      * election.
      *
-     * @param terms returns a later term at each call, which may have ended
+     * @param terms returns a later term at each call. The term may already have ended
      * @since 0.1
      */
     public Report verifyFence(String name, Supplier<Term> terms, RunWork job, Executable setUp, Executable assertion) {

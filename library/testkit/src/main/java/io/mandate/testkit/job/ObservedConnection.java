@@ -46,7 +46,10 @@ final class ObservedConnection {
     private final SnapshotReads reads = new SnapshotReads();
     private boolean isUsedByGuard;
 
-    /** How many of the run's locks are older than this transaction's snapshot, or than its latest fence. */
+    /**
+     * How many locks the run had requested when this transaction's snapshot began, or when the transaction last passed
+     * a fence. Only later locks can make the snapshot stale.
+     */
     private int earlierLocks;
 
     ObservedConnection(Connection real, Instance owner) {
@@ -83,7 +86,10 @@ final class ObservedConnection {
         private final Statement statement;
         private final StringJoiner batch;
 
-        /** The calls since the last execution, with which a batch can be sent again. */
+        /**
+         * The calls that have set parameters or built a batch since the last execution. They are replayed to send a
+         * write twice.
+         */
         private final List<Callable<Object>> preparation = new ArrayList<>();
 
         /** The trace entry of the last execution, or null if a guard or an id generator sent it. */
@@ -144,7 +150,10 @@ final class ObservedConnection {
         }
     }
 
-    /** Makes a call, and adds its outcome to the answer of an application's statement. */
+    /**
+     * Makes a JDBC call, and records its result or SQLState in the trace entry, unless the entry is null. A result set
+     * is wrapped, so that the values are recorded as the application fetches them.
+     */
     private @Nullable Object answer(Callable<Object> call, Trace.@Nullable Entry entry) throws Exception {
         if (entry == null) {
             return owner.inDatabase(call);
@@ -192,8 +201,9 @@ final class ObservedConnection {
     }
 
     /**
-     * Reports a statement of the application whose snapshot is older than a lock. Passing a fence clears the earlier
-     * locks, because a fence fails if the snapshot lacks a write of the lock's last holder.
+     * Reports a statement of the application whose snapshot is older than a lock. Locks that were requested before the
+     * transaction passed a fence do not count, because a fence fails if the snapshot lacks a write of the lock's last
+     * holder.
      */
     private void followLocks(Step step, boolean isOfApplication) throws SQLException {
         int locks = owner.locks.count();

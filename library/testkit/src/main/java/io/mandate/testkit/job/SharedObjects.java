@@ -4,16 +4,17 @@ import io.mandate.testkit.job.Trace.Cover;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what it means for a check that a successor was held back by something outside the database. That may be an
- * object which it shares with its leader only in the check.
+ * Judges the trials in which something outside the database has held the successor back. The cause may be an object
+ * that the successor shares with its leader only in the check, and would not share in production. A verdict of "doubt"
+ * means that the check is inconclusive.
  *
  * <pre>
  * the leader is   the job's writes   verdict
  * paused          all are fenced     The trial does not count. The leader could commit nothing after a real
- *                                    successor, so the crash at the same step stands for the pause.
- * paused          others             doubt
+ *                                    successor, so the crash trial at the same step covers the pause.
+ * paused          not all fenced     doubt
  * gone            all are recorded   The assertion decides, because a real successor would skip the same writes.
- * gone            others             doubt
+ * gone            not all recorded   doubt
  * </pre>
  *
  * <p>A doubt ends the check only after all trials, so that a certain failure is reported first.

@@ -16,12 +16,18 @@ record Step(String sql, String caller, boolean isDeclared) {
     private static final Pattern FENCE = Pattern.compile("(?i)mandate_fence");
     private static final Pattern RECORD = Pattern.compile("(?i)INSERT INTO \\S*mandate_operation");
 
-    /** Whether this looks like a write of the application. A query whose function writes is missed. */
+    /**
+     * Whether this looks like a write of the application. A query that calls a function which writes is not recognised
+     * as a write.
+     */
     boolean writes() {
         return !QUERY.matcher(sql).lookingAt() && !OF_GUARD.matcher(sql).find();
     }
 
-    /** Whether a guard passes its fence here, so that the transaction cannot commit after a successor's. */
+    /**
+     * Whether this statement is a guard's check of its fence, after which the transaction cannot commit later than a
+     * successor's transaction.
+     */
     boolean passesFence() {
         return FENCE.matcher(sql).find();
     }

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * have committed. The statements of guards and of id generators are left out.
  *
  * <p>Two processes that get the same answers send the same statements. So if a successor leaves out a write of another
- * run although all its answers agree with that run's, something outside the database has decided. Thread-safe.
+ * run although all its answers agree with that run's, something outside the database must have caused the omission.
+ * Thread-safe.
  */
 final class Trace {
     /** The protection that a statement's transaction had when it committed, from the weakest to the strongest. */
@@ -37,7 +38,7 @@ final class Trace {
     static final class Entry {
         final Step step;
 
-        /** Null until the statement has committed. */
+        /** The protection with which the statement's transaction has committed, or null until it has. */
         volatile @Nullable Cover cover;
 
         /** The counts and values that the application has fetched. */
@@ -98,7 +99,7 @@ final class Trace {
         return entry;
     }
 
-    /** Notes that a guard's record has committed. */
+    /** Notes that a transaction of this run has committed with a guard's record of an operation. */
     void recorded() {
         hasRecord = true;
     }
@@ -134,10 +135,11 @@ final class Trace {
     }
 
     /**
-     * Returns a statement that a successor of this run has left out without a reason in the database.
+     * Returns a statement that a successor of this run has left out, although no answer of the database explains the
+     * omission. Returns empty if there is no such statement.
      *
-     * @param sent the entries of this run up to its stop
-     * @param usual an undisturbed run, which shows how this one would have gone on
+     * @param sent the entries of this run up to the point where it was stopped
+     * @param usual an undisturbed run, which shows how this run would have gone on
      */
     Optional<Step> leftOutBy(Trace successor, List<Entry> sent, Trace usual) {
         // Ignore differing timestamps until this run has committed a write, because only the clock can cause them.
@@ -156,7 +158,10 @@ final class Trace {
         return successor.leavesOut(due, isRecorded, ignoresTimes);
     }
 
-    /** Returns a statement that this run has left out, although it began after the same set-up as the other run. */
+    /**
+     * Returns a statement of the other run that this run has left out, although both began after the same set-up and no
+     * answer of the database explains the omission.
+     */
     Optional<Step> leavesOut(Trace other) {
         return leavesOut(other.entries(), entry -> true, true);
     }
@@ -166,8 +171,9 @@ final class Trace {
         List<Entry> own = entries();
         for (Entry entry : own) {
             Optional<Entry> same = entry.counterpartIn(left);
-            // Stop if the database gave a different answer, or answered an extra query. An extra write, such as a note
-            // that the run is skipped, gives the run no information.
+            // Report nothing if the database gave a different answer, or answered an extra query, because that may
+            // explain an omission. An extra write, such as a note that the run is skipped, gives the run no
+            // information.
             if (!same.map(other -> entry.agreesWith(other, ignoresTimes)).orElse(entry.step.writes())) {
                 return Optional.empty();
             }

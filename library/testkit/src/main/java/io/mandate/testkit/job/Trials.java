@@ -32,8 +32,9 @@ final class Trials {
     }
 
     /**
-     * A successor that makes no step for so long counts as blocked, and the leader wakes. That order can happen in
-     * production too, so a slow machine causes no false alarm. A guard waits 50 ms before it ends a predecessor.
+     * The minimum time without progress after which a successor counts as blocked, and the check wakes the leader. A
+     * leader can wake that early in production too, so a slow machine causes no false alarm. The time exceeds the 50 ms
+     * that a guard waits before it ends a predecessor.
      */
     private static final long BLOCKED_NANOS_MIN = 150_000_000;
 
@@ -161,10 +162,10 @@ final class Trials {
         private final RunWork ofSuccessor;
         private final Instance leader;
 
-        /** Says how something outside the database has held the successor back. */
+        /** Describes how something outside the database has held the successor back; empty if nothing has. */
         private Optional<String> heldBack = Optional.empty();
 
-        /** Null if the leader's run has ended before the step with this number. */
+        /** The step before which the leader was stopped, or null if its run ended before it reached that step. */
         private @Nullable Step step;
 
         private boolean isReplaced;
@@ -179,7 +180,7 @@ final class Trials {
             this.leader = new Instance(number, false);
         }
 
-        /** Returns false if the leader's run has ended before this step. */
+        /** Runs the trial. Returns false if the leader's run ended before it reached the trial's step. */
         boolean run() throws InterruptedException {
             count++;
             begin(leader);
@@ -199,7 +200,10 @@ final class Trials {
             return step != null;
         }
 
-        /** Returns what the successor's first run has thrown, when that run and the leader's have ended. */
+        /**
+         * Stops the leader, runs a successor, wakes the leader, and waits until both runs have ended. Returns what the
+         * successor's run has thrown, or null if it has succeeded.
+         */
         private @Nullable Throwable replaceLeader() throws InterruptedException {
             List<Trace.Entry> sent;
             Instance successor;
@@ -256,7 +260,10 @@ final class Trials {
                     .map(left -> "its successor leaves out " + left + ", although the database has given no reason"));
         }
 
-        /** Returns what the successor's last run has thrown. */
+        /**
+         * Retries a failed successor as often as the job allows. Returns what its last run has thrown, or null if that
+         * run has succeeded.
+         */
         private @Nullable Throwable retry(@Nullable Throwable first) throws InterruptedException {
             Throwable failure = first;
             for (int attempt = 3; failure != null && attempt <= lastAttempt(); attempt++) {
@@ -311,7 +318,7 @@ final class Trials {
         try {
             work.run(run);
         } catch (Exception onHalfDoneWork) {
-            // The second run shows whether the job can complete.
+            // Ignore the failure, because the second run shows whether the job can complete.
         }
         runSetUp();
         Objects.requireNonNull(Instance.ofThread()).trace.clear();

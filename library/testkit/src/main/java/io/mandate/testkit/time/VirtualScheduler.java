@@ -40,7 +40,7 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
     /** The monotonic clock starts below 0, so that tests see its sign change. */
     private static final long MONOTONIC_START_NANOS = -5_000_000_000L;
 
-    /** 1 January 2026. */
+    /** The initial time of the wall clock, 1 January 2026. */
     private static final long WALL_START_NANOS = 1_767_225_600_000_000_000L;
 
     private final VirtualTime time;
@@ -163,7 +163,7 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
         }
         if (ready.size() >= TASKS_MAX) {
             throw new IllegalStateException(
-                    TASKS_MAX + " tasks wait in " + name + ": the process plans more than it runs");
+                    TASKS_MAX + " tasks wait in " + name + ": it queues tasks faster than it runs them");
         }
         ready.add(task);
         planStep();
@@ -215,7 +215,10 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
         }
     }
 
-    /** Runs one task for each event of the timeline, so that other events, such as a pause, may come between two. */
+    /**
+     * Runs the next task of the event loop. Each task gets its own event on the timeline, so that other events, such as
+     * a pause, can come between two tasks.
+     */
     private void step() {
         stepPlanned = false;
         Runnable next = ready.poll();

@@ -54,7 +54,7 @@ public final class VirtualTime {
     private long nowNanos;
     private long numbers;
     private int atOnce;
-    /** What the present {@code run…} method waits for; null if none runs. */
+    /** The condition that the current {@code run…} method waits for, or null if no such method is running. */
     private @Nullable BooleanSupplier awaited;
     /**
      * An exception that another event threw while a task was paused. It is rethrown later, so that the paused task

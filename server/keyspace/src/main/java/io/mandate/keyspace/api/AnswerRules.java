@@ -17,7 +17,7 @@ public record AnswerRules(long bytesMax, long keptBytesMax, boolean isReplicated
     /** Every answer is built, whatever its size. */
     public static final AnswerRules UNLIMITED = local(Long.MAX_VALUE, true);
 
-    /** The rules for an entry that has no bounds. */
+    /** Returns the rules for a log entry that carries no size limits, so that only this replica's own limit applies. */
     public static AnswerRules local(long bytesMax, boolean isAwaited) {
         return new AnswerRules(bytesMax, Long.MAX_VALUE, false, isAwaited);
     }

@@ -8,7 +8,10 @@ import java.util.List;
  * so this definition is part of the format of log entries.
  */
 public final class AnswerSize {
-    /** The objects that stand for a key-value in a response, and its numbers on the wire. */
+    /**
+     * The fixed charge for each key-value, which covers its Java objects in a response and its numeric fields on the
+     * wire.
+     */
     public static final int KEY_VALUE_BYTES = 160;
 
     private AnswerSize() {}

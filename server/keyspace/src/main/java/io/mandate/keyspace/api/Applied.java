@@ -17,7 +17,7 @@ public record Applied(
         List<Event> events,
         List<LeaseChange> leaseChanges,
         @Nullable Omitted omitted) {
-    /** The most events of one request: 2 MB of objects. */
+    /** The maximum number of events that are built for one request. They take 2 MB of heap. */
     public static final int EVENTS_MAX = 10_000;
 
     /** A result with all its events. */
@@ -30,7 +30,7 @@ public record Applied(
     }
 
     /**
-     * What is known of changes that are too many for events.
+     * A summary of a request's changes, which replaces the events if there are too many.
      *
      * @param putBytes the size of the keys and values that were put
      */

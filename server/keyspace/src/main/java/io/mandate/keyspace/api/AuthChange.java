@@ -14,27 +14,27 @@ public record AuthChange(
         String role,
         @Nullable Bytes passwordHash,
         @Nullable Permission permission) implements Command {
-    /** The order is part of the log's format. */
+    /** The kind of change. The order of the constants is part of the log's format. */
     public enum Kind {
         ENABLE,
         DISABLE,
-        /** User, password. */
+        /** Uses {@code user} and {@code passwordHash}. */
         ADD_USER,
-        /** User. */
+        /** Uses {@code user}. */
         DELETE_USER,
-        /** User, password. */
+        /** Uses {@code user} and {@code passwordHash}. */
         CHANGE_PASSWORD,
-        /** User, role. */
+        /** Uses {@code user} and {@code role}. */
         GRANT_ROLE,
-        /** User, role. */
+        /** Uses {@code user} and {@code role}. */
         REVOKE_ROLE,
-        /** Role. */
+        /** Uses {@code role}. */
         ADD_ROLE,
-        /** Role. */
+        /** Uses {@code role}. */
         DELETE_ROLE,
-        /** Role, permission. */
+        /** Uses {@code role} and {@code permission}. */
         GRANT_PERMISSION,
-        /** Role, the keys of the permission. */
+        /** Uses {@code role}, and only the key range of {@code permission}. */
         REVOKE_PERMISSION
     }
 

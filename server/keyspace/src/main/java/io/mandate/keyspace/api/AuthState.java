@@ -7,9 +7,10 @@ import java.util.Map;
  * The users and roles of a store, and whether authentication is enabled. They are stored in Raft group 0 and apply to
  * all groups.
  *
- * @param revision etcd's auth revision: from 1, and one more with each change but enabling
+ * @param revision etcd's auth revision: it starts at 1, and grows by one with each change except the enabling of
+ *     authentication
  * @param enabledVersion the {@link #version} since which authentication is enabled; 0 if it is not
- * @param roles the permissions of each, in the order of their first keys
+ * @param roles the permissions of each role, sorted by the first keys of their ranges
  */
 public record AuthState(
         long revision, long enabledVersion, Map<String, User> users, Map<String, List<Permission>> roles) {
@@ -19,7 +20,10 @@ public record AuthState(
     /** The state of a new store: no users, no roles, and authentication disabled. */
     public static final AuthState INITIAL = new AuthState(1, 0, Map.of(), Map.of());
 
-    /** The most users, and the most roles: a change copies their tables, which then takes about a millisecond. */
+    /**
+     * The maximum number of users, and separately of roles. Each change copies their tables, which takes about a
+     * millisecond at this size.
+     */
     public static final int NAMES_MAX = 10_000;
 
     /** The most roles of a user, and the most permissions of a role. */
@@ -37,12 +41,15 @@ public record AuthState(
         return enabledVersion != 0;
     }
 
-    /** Grows with every change, also with enabling. Above 0. */
+    /**
+     * Returns a positive number that grows with every change. Unlike {@code revision}, it also grows when
+     * authentication is enabled.
+     */
     public long version() {
         return versionOf(revision, isEnabled());
     }
 
-    /** The {@link #version} at a revision. */
+    /** Returns the {@link #version} for an auth revision, with authentication enabled or disabled. */
     public static long versionOf(long revision, boolean enabled) {
         return 2 * revision + (enabled ? 1 : 0);
     }

@@ -44,12 +44,15 @@ public final class Bytes implements Comparable<Bytes> {
         return owning(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Fills an array with the bytes from an offset on. */
+    /** A source of bytes, which fills a target array with its content from an offset on. */
     public interface Origin {
         void copy(int offset, byte[] target);
     }
 
-    /** Copies {@code size} bytes in their order, into pieces if they are more than one piece. */
+    /**
+     * Copies {@code size} bytes from the origin, from first to last. More than {@link #PIECE_BYTES} are split into
+     * pieces.
+     */
     public static Bytes inPieces(int size, Origin origin) {
         if (size <= PIECE_BYTES) {
             byte[] array = new byte[size];
@@ -64,7 +67,7 @@ public final class Bytes implements Comparable<Bytes> {
         return new Bytes(pieces);
     }
 
-    /** The same bytes, in no array that is larger than a piece. */
+    /** Returns the same content, split into pieces if it is in one array that is larger than {@link #PIECE_BYTES}. */
     public Bytes inPieces() {
         return content instanceof byte[] array && array.length > PIECE_BYTES
                 ? inPieces(array.length, (offset, piece) -> System.arraycopy(array, offset, piece, 0, piece.length))
@@ -99,7 +102,10 @@ public final class Bytes implements Comparable<Bytes> {
         return copy.array();
     }
 
-    /** The array itself, for codecs, which need no copy; it must not be changed. Pieces are copied into one. */
+    /**
+     * Returns the backing array without copying it, for codecs; it must not be changed. If the content is in pieces,
+     * they are copied into one new array.
+     */
     public byte[] sharedArray() {
         return content instanceof byte[] array ? array : toArray();
     }

@@ -147,11 +147,11 @@ public sealed interface Command
     }
 
     /**
-     * Tells all nodes of a token. It changes nothing in the keyspace.
+     * Announces a new auth token to all nodes. It changes nothing in the keyspace.
      *
-     * @param authVersion that in which the password was checked
-     * @param tokenHash the log must not contain the token itself
-     * @param issuedMillis since 1970
+     * @param authVersion the {@link AuthState#version} against which the password was checked
+     * @param tokenHash the hash of the token, because the log must not contain the token itself
+     * @param issuedMillis when the token was issued, in milliseconds since 1970
      */
     record Login(String user, long authVersion, Bytes tokenHash, long issuedMillis) implements Command {
         @Override
@@ -161,10 +161,10 @@ public sealed interface Command
     }
 
     /**
-     * Lets the revision leap to that of the {@link RevisionClock}, unless it is above a number already. Needs batch
-     * format 2.
+     * Raises the keyspace's revision to the current value of the {@link RevisionClock}, after advancing that clock past
+     * {@code above} if necessary. It has no effect if the revision already exceeds {@code above}. Needs batch format 2.
      *
-     * @param above 0 to {@link RevisionClock#ABOVE_MAX}; the new revision is larger
+     * @param above the number that the revision must exceed, from 0 to {@link RevisionClock#ABOVE_MAX}
      * @param nowMicros the proposer's time since 1970
      */
     record RaiseRevision(long above, long nowMicros) implements Command {
@@ -175,7 +175,7 @@ public sealed interface Command
     }
 
     /**
-     * Carries out the {@link RestorePlan} that waits, if one does.
+     * Carries out the pending {@link RestorePlan}. It has no effect if no restore is pending.
      *
      * @param nowMicros the proposer's time since 1970
      */

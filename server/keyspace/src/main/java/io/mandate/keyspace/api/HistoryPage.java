@@ -25,7 +25,10 @@ public sealed interface HistoryPage {
         }
     }
 
-    /** The events of {@code revision} alone are above the query's bound; earlier revisions have none for it. */
+    /**
+     * The events of {@code revision} alone exceed the query's size limit. The requested revisions before it have no
+     * events that match the query.
+     */
     record TooLarge(long revision) implements HistoryPage {}
 
     /** The requested revision is older than {@code compactedRevision}. */

@@ -3,9 +3,9 @@ package io.mandate.keyspace.api;
 /**
  * The limits of the answers kept for retried requests. They affect outcomes, so they must be the same on all nodes.
  *
- * @param answersPerSessionMax the answers of one client session; older ones are forgotten, and a retry of their
- *     requests is refused
- * @param answerBytesMax the memory of the answers of all sessions; beyond it the oldest are forgotten. The
+ * @param answersPerSessionMax the maximum number of answers that are kept for one client session; older ones are
+ *     forgotten, and a retry of their requests is refused
+ * @param answerBytesMax the maximum size of the answers of all sessions; beyond it the oldest are forgotten. The
  *     {@link AnswerRules} of an entry can lower it
  */
 public record KeyspaceLimits(int answersPerSessionMax, long answerBytesMax) {

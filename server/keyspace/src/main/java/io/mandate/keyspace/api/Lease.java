@@ -10,7 +10,7 @@ package io.mandate.keyspace.api;
  * @param endNanos when the lease ends by the clock of {@link LeaseCheckpoint}, or {@link #NO_END}
  */
 public record Lease(long id, long ttlMillis, long grantIndex, long endNanos) {
-    /** The end of a lease that may have been renewed at any time. */
+    /** The {@code endNanos} of a lease that has no replicated expiry time, and so may have been renewed at any time. */
     public static final long NO_END = 0;
 
     /** A lease without a replicated end. */

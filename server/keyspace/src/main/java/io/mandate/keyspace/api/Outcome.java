@@ -26,7 +26,10 @@ public sealed interface Outcome {
              * was not applied now.
              */
             REQUEST_FORGOTTEN,
-            /** An expiry that was proposed in another term. */
+            /**
+             * A lease expiry or checkpoint was proposed in another Raft term, or a checkpoint is not newer than the
+             * last one.
+             */
             STALE_TERM,
             /** Users or roles have changed since the request's permissions were checked. */
             STALE_AUTH,
@@ -41,9 +44,9 @@ public sealed interface Outcome {
             ROLE_NOT_GRANTED,
             PERMISSION_NOT_GIVEN,
             PERMISSION_NOT_GRANTED,
-            /** A change that would shut root out, or a permission for no key. */
+            /** The change would lock out the root user, or grant a permission that covers no key or allows nothing. */
             INVALID_AUTH_CHANGE,
-            /** One of the limits in {@link AuthState}. */
+            /** The change would exceed one of the limits in {@link AuthState}. */
             AUTH_LIMIT,
             /** The {@linkplain AnswerSize size} of the answer would be above its bound. */
             ANSWER_TOO_LARGE,

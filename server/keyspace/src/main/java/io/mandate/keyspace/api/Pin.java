@@ -6,9 +6,9 @@ package io.mandate.keyspace.api;
  */
 public interface Pin {
 
-    /** Who reads, which decides for how long others wait for it. */
+    /** The kind of reader that holds a pin. It determines how long the node waits before it revokes the pin. */
     enum Holder {
-        /** A read that compactions have overtaken several times. */
+        /** A read that had to start again several times, because compactions removed versions that it needed. */
         READ,
         /** An answer that refers to the stored values until its client has read it. */
         ANSWER,
@@ -20,7 +20,7 @@ public interface Pin {
         BACKUP,
         /** A backup that is written to a temporary file first. */
         SPOOLED_BACKUP,
-        /** A captured snapshot whose holder has not named itself. */
+        /** A captured snapshot for which no kind of holder has been set. */
         OTHER
     }
 
@@ -28,27 +28,33 @@ public interface Pin {
 
     long revision();
 
-    /** A number that changes as long as the holder of a captured snapshot, or of an answer, reads. */
+    /**
+     * Returns a number that keeps changing while the holder of a captured snapshot or of an answer is reading, so that
+     * a stalled holder can be detected.
+     */
     long progress();
 
     /** Whether it is neither closed nor revoked. */
     boolean isHeld();
 
     /**
-     * Frees what the pin keeps, without the help of its holder, whose read fails with a {@link PinRevokedException}. No
-     * effect unless it is held.
+     * Releases the pinned history without the holder's cooperation. The holder's read then fails with a
+     * {@link PinRevokedException}. Has no effect if the pin is already closed or revoked.
      */
     void revoke(String reason);
 
-    /** A pin, as its holder has it. */
+    /** The holder's view of a pin, with the methods that only the holder calls. */
     interface Own extends Pin, AutoCloseable {
-        /** Changes the {@link #progress}. */
+        /** Reports that the holder has read more, which changes {@link #progress}. */
         void advanced();
 
-        /** Sets what the revoking thread runs. */
+        /** Sets the action that runs when the pin is revoked. It runs on the revoking thread. */
         void onRevoked(Runnable action);
 
-        /** Throws a {@link PinRevokedException} if what was read before may be incomplete. */
+        /**
+         * Throws a {@link PinRevokedException} if the pin was revoked, because the data read so far may then be
+         * incomplete.
+         */
         void requireNotRevoked();
 
         @Override

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rules for requests that do not depend on the keyspace's state. They must be checked before a request is proposed:
- * the keyspace stays consistent without, but an invalid request may take effect. Pure, thread-safe.
+ * the keyspace stays consistent without the check, but an invalid request may take effect. Pure, thread-safe.
  *
  * <p>The rules and their order are etcd's. One is surprising: in a transaction, a delete without an upper bound
  * conflicts with no put, because etcd compares its end as a key (observed with 3.5.30).
@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 public record RequestRules(int txnOperationsMax) {
 
     /**
-     * The most levels of nested transactions, which bounds the stack. The default limit of operations is reached
-     * before.
+     * The maximum depth of nested transactions, which bounds the stack. With the default limit of operations, a request
+     * reaches that limit first.
      */
     public static final int TXN_DEPTH_MAX = 256;
 
@@ -121,7 +121,10 @@ public record RequestRules(int txnOperationsMax) {
         private final Set<Bytes> puts = new HashSet<>();
         private final List<KeyRange> deletes = new ArrayList<>();
 
-        /** Most branches have a single operation, which needs no set of keys. */
+        /**
+         * Whether the writes of a branch conflict. Most branches have a single operation, for which no set of keys is
+         * built.
+         */
         static boolean conflict(List<TxnOperation> operations) {
             boolean several =
                     operations.size() > 1 || (operations.size() == 1 && operations.get(0) instanceof TxnOperation.Txn);
@@ -150,7 +153,10 @@ public record RequestRules(int txnOperationsMax) {
             return writes;
         }
 
-        /** Only one branch of a nested transaction is executed, so both may put the same key. */
+        /**
+         * Adds the writes of a nested transaction, and returns false if they conflict. Only one of its branches is
+         * executed, so both may put the same key.
+         */
         private boolean addChild(TxnOperation.Txn txn) {
             Writes success = of(txn.success());
             Writes failure = of(txn.failure());

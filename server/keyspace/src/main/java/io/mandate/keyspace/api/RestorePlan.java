@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
  * it serves clients. Above all it raises its revision: the lost store went on after the backup, and handed out
  * revisions as fencing tokens, which must not be repeated.
  *
- * <p>Release 0.0.2 would compute another revision. It refuses to decode {@code origin}, so it cannot join a cluster
- * that a later release has restored, and never diverges from it.
+ * <p>Release 0.0.2 would compute a different revision from the same plan. That release refuses to decode
+ * {@code origin}, so it cannot join a cluster that a later release has restored, and never diverges from it.
  *
  * @param bump how much the revision grows: 0 to {@link #BUMP_MAX}, or {@link #BY_CLOCK}
  * @param markCompacted whether history is compacted at the new revision, so that watchers of the lost store read again
- * @param keepLeases whether leases and their keys stay. Candidates then keep their tokens of before
+ * @param keepLeases whether leases and their keys stay. Candidates then keep the tokens that they had in the backup
  * @param origin what is known of the lost store, see {@link #from}. If it is null when the command is applied, release
  *     0.0.2 has restored the directory, and the rules of that release are used
  */
@@ -21,13 +21,15 @@ public record RestorePlan(
         boolean markCompacted,
         boolean keepLeases,
         @Nullable Origin origin) implements Command {
-    /** The revision is taken from the {@link RevisionClock}. */
+    /**
+     * The {@code bump} that takes the new revision from the {@link RevisionClock}, instead of adding a fixed amount.
+     */
     public static final long BY_CLOCK = -1;
 
-    /** Leaves room for a thousand such restores. */
+    /** The largest {@code bump}. A revision has room for a thousand restores with this bump before it overflows. */
     public static final long BUMP_MAX = 1L << 53;
 
-    /** The default options, by which no later token is smaller than one of the lost store. */
+    /** The default options, which ensure that no token after the restore is smaller than a token of the lost store. */
     public static final RestorePlan SAFE = new RestorePlan(BY_CLOCK, false, false);
 
     /** The smallest amount by which a restore of release 0.0.2 raised the revision. */
@@ -37,7 +39,8 @@ public record RestorePlan(
      * What is known of the lost store.
      *
      * @param savedMicros when the backup was saved, since 1970; 0 if that is unknown
-     * @param aboveToken the largest token that was given out, by the operator's word; 0 without one
+     * @param aboveToken the largest token that the lost store has handed out, according to the operator; 0 if the
+     *     operator has named none
      */
     public record Origin(long savedMicros, long aboveToken) {
         public Origin {
@@ -54,7 +57,7 @@ public record RestorePlan(
         }
     }
 
-    /** The options of a restore. */
+    /** Creates a plan without an origin. */
     public RestorePlan(long bump, boolean markCompacted, boolean keepLeases) {
         this(bump, markCompacted, keepLeases, null);
     }
@@ -98,14 +101,15 @@ public record RestorePlan(
         return above(Math.min(Math.max(aboveToken(), reached), RevisionClock.ABOVE_MAX));
     }
 
-    /** What the operator has asked the revision to reach. */
+    /** Returns the revision that the operator has asked for, by a bump or by naming the largest token. */
     private long target(long revision) {
         return Math.max(aboveToken(), revision + Math.max(bump, 0));
     }
 
     /**
-     * The backup's revision clock, with the offset that its revision requires. It is equal on all members, whenever
-     * they restore.
+     * Returns the revision clock for the start of the restore: the backup's clock, with a larger offset if the backup's
+     * revision shows that release 0.0.2 has restored the store before. The result does not depend on the current time,
+     * so it is equal on all members, whenever they restore.
      */
     public RevisionClock clockAtBegin(RevisionClock clock, long revision) {
         return origin == null ? clock : clock.covering(revision, savedMicros());
@@ -134,7 +138,8 @@ public record RestorePlan(
     }
 
     /**
-     * As a command it forgets the members and alarms of the lost store, and waits for {@link Command.FinishRestore}.
+     * Applies this plan as the command that begins the restore. The keyspace forgets the members and alarms of the lost
+     * store, and then waits for {@link Command.FinishRestore}.
      */
     @Override
     public <R> R accept(Handler<R> handler) {

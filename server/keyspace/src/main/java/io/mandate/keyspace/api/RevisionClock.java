@@ -6,16 +6,23 @@ package io.mandate.keyspace.api;
  * that were handed out after the backup, although it does not know them. docs/internals/storage.md has the argument and
  * its assumptions. Times are in microseconds since 1970.
  *
- * @param lead the offset, which never decreases; 0 unless the revision was once raised beyond that of the time
- * @param restoredMicros when the latest restore was finished; 0 if there was none, or 0.0.2 made it
+ * @param lead the offset, which never decreases; 0 unless the revision was once raised beyond the value that the time
+ *     alone gives
+ * @param restoredMicros when the latest restore was finished; 0 if there was none, or if release 0.0.2 made it
  */
 public record RevisionClock(long lead, long restoredMicros) {
     public static final RevisionClock INITIAL = new RevisionClock(0, 0);
 
-    /** No keyspace may make revisions faster than one in so many microseconds, on average since its last restore. */
+    /**
+     * The clock advances by one revision in this many microseconds. No keyspace may create revisions faster than that,
+     * on average since its last restore.
+     */
     public static final long MICROS_PER_REVISION = 10;
 
-    /** The first number that Lua's JSON rounds. Without a lead the clock reaches it in 2056. */
+    /**
+     * The smallest revision that counts as wide, because Lua's JSON encoder rounds numbers from here on. Without a lead
+     * the clock reaches it in 2056.
+     */
     public static final long WIDE = 100_000_000_000_000L;
 
     /** The largest revision that a keyspace can be asked to exceed. It is far from an overflow. */
@@ -31,7 +38,7 @@ public record RevisionClock(long lead, long restoredMicros) {
      */
     private static final long WIDE_LEAD = 4_000_000_000_000_000L;
 
-    /** The revision that belongs to a time. */
+    /** Returns the clock's revision at a time. */
     public long at(long micros) {
         return ticks(micros) + lead;
     }
@@ -48,7 +55,10 @@ public record RevisionClock(long lead, long restoredMicros) {
         return Math.max(at(nowMicros), revision + 1);
     }
 
-    /** This clock, with the lead that a keyspace needs if its revision shows that 0.0.2 has restored it. */
+    /**
+     * Returns this clock, with a lead that puts it above the revision if the revision is so large that release 0.0.2
+     * must have restored the keyspace.
+     */
     public RevisionClock covering(long revision, long micros) {
         return isWide(revision) ? above(revision, micros, micros) : this;
     }
@@ -58,10 +68,11 @@ public record RevisionClock(long lead, long restoredMicros) {
     }
 
     /**
-     * This clock if it has passed a revision by now, otherwise one that has.
+     * Returns a clock that is above the given revision now: this clock if it already is, and otherwise a copy with a
+     * larger lead.
      *
-     * @param sinceMicros from when the new clock is above the revision. With the time of a backup, each restore of it
-     *     gets the same lead, and so a later one gets a larger revision
+     * @param sinceMicros the time from which the new clock is above the revision. If this is the time of a backup, each
+     *     restore of that backup gets the same lead, and so a later restore gets a larger revision
      */
     public RevisionClock above(long revision, long sinceMicros, long nowMicros) {
         if (revision < at(nowMicros)) {
@@ -74,7 +85,7 @@ public record RevisionClock(long lead, long restoredMicros) {
                 restoredMicros);
     }
 
-    /** This clock, for a keyspace whose restore was finished at a time. */
+    /** Returns a copy that records the time at which a restore was finished. */
     public RevisionClock restoredAt(long micros) {
         return new RevisionClock(lead, micros);
     }

@@ -23,8 +23,8 @@ public sealed interface TxnOperation {
      *
      * @param revision the revision to read at; 0 or less for the latest
      * @param limit the most keys to return; 0 or less for all
-     * @param minModRevision the lowest modification revision of the keys to return; 0 for no bound, as in the other
-     *     three
+     * @param minModRevision the lowest modification revision of the keys to return; 0 for no bound, as for the other
+     *     three revision bounds
      */
     record Range(
             KeyRange keys,

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param passwordHash in bcrypt's form; null for a user who is known by a certificate only
  * @param passwordVersion the {@linkplain AuthState#version version} since which the user has this password: tokens from
  *     before are invalid
- * @param roles sorted
+ * @param roles the names of the user's roles, which are kept sorted
  */
 public record User(@Nullable Bytes passwordHash, long passwordVersion, List<String> roles) {
     public User {

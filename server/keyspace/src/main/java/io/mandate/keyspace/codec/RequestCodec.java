@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * existing ones must not change.
  */
 public final class RequestCodec {
-    /** Precedes the origin of a restore. It is no valid bump, so 0.0.2 refuses what it would finish differently. */
+    /**
+     * A marker that is written before the origin of a {@code RestorePlan}, where the bump is expected. It is not a
+     * valid bump, so release 0.0.2 refuses such a plan, which it would finish with a different revision.
+     */
     private static final long WITH_ORIGIN = -2;
 
     /** Added to the tag of a request whose permissions were checked. */

@@ -35,7 +35,9 @@ public abstract class Sink {
         }
     }
 
-    /** Writes a piece of a large value. It never changes, so a sink may keep it instead of a copy. */
+    /**
+     * Writes a piece of a large value. The array never changes, so a sink may keep a reference instead of copying it.
+     */
     protected void piece(byte[] piece) {
         octets(piece);
     }
@@ -170,7 +172,8 @@ public abstract class Sink {
                 return;
             }
             int used = size();
-            // A quarter to spare keeps the copying linear. Doubling would take four times the largest value.
+            // Leave a quarter of the used size free, which keeps the total cost of copying linear. Doubling the array
+            // would take four times the memory of the largest value.
             int needed = used + size + used / 4;
             byte[] larger = needed <= array.length ? array : new byte[needed + Math.min(needed, SPARE_BYTES_MAX)];
             System.arraycopy(array, start, larger, 0, used);

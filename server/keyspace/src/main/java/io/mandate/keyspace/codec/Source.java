@@ -90,7 +90,7 @@ public final class Source {
 
     <E> E choice(E[] values, int index) {
         if (index >= values.length) {
-            throw malformed("a choice is " + index + ", of " + values.length);
+            throw malformed("an enum has the ordinal " + index + ", but only " + values.length + " constants");
         }
         return values[index];
     }

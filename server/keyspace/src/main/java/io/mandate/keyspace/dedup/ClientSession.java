@@ -28,10 +28,13 @@ public final class ClientSession extends LongTable.Entry {
         /** The bytes that each stored answer is charged in addition to its encoded size. */
         static final int OVERHEAD_BYTES = 64;
 
-        /** A larger outcome that shares its key-values with the keyspace takes less memory than its encoding. */
+        /**
+         * The encoded size above which an outcome may be kept as an object instead of being encoded. The object shares
+         * its key-values with the keyspace, so it takes less memory than its encoding.
+         */
         private static final int ENCODED_BYTES_MAX = 1 << 20;
 
-        /** Above any bound, and far from an overflow. */
+        /** The size that a lost answer is charged. It is above any size limit, and far from an overflow. */
         private static final long TOO_LARGE_BYTES = 1L << 60;
 
         public final long sessionId;
@@ -40,7 +43,7 @@ public final class ClientSession extends LongTable.Entry {
         public final long stamp;
         final long sizeBytes;
 
-        /** The {@linkplain AnswerSize size} of the outcome, or {@link Integer#MAX_VALUE} if that is less. */
+        /** The {@linkplain AnswerSize size} of the outcome, capped at {@link Integer#MAX_VALUE}. */
         public final int answerBytes;
 
         /**
@@ -59,7 +62,7 @@ public final class ClientSession extends LongTable.Entry {
             this(sessionId, sequence, stamp, outcome, owner, false);
         }
 
-        /** @param mayShare whether a large outcome is kept as it is */
+        /** @param mayShare whether a large outcome is kept as an object; if false, it is always encoded */
         Answer(long sessionId, long sequence, long stamp, Outcome outcome, long owner, boolean mayShare) {
             this.owner = owner;
             this.sessionId = sessionId;

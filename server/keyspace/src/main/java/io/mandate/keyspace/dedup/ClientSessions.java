@@ -12,17 +12,20 @@ import org.jspecify.annotations.Nullable;
  * De-duplicates requests: stores the outcome of each request that has an id, so that a retry gets the same outcome and
  * is not applied again (invariant S3 in ARCHITECTURE.md). Used only by the thread that applies commands.
  *
- * <p>Eviction depends only on the log, so it is the same on all nodes. A session loses its lowest sequence numbers
- * beyond {@link KeyspaceLimits#answersPerSessionMax}, the oldest answers of all sessions go beyond
- * {@link KeyspaceLimits#answerBytesMax}, and a whole session goes when its lease ends.
+ * <p>Eviction depends only on the log, so it is the same on all nodes. A session that exceeds
+ * {@link KeyspaceLimits#answersPerSessionMax} loses the answers with its lowest sequence numbers. If all answers
+ * together exceed {@link KeyspaceLimits#answerBytesMax}, the oldest are evicted. A whole session is removed when its
+ * lease ends.
  *
  * <p>Refusals are kept too: a request that was refused must not be applied when it is sent again.
  */
 public final class ClientSessions {
-    /** An answer's object, the header and padding of its array, and its slots in the session. */
+    /**
+     * The heap overhead of an answer: its object, the header and padding of its array, and its slots in the session.
+     */
     private static final int ANSWER_HEAP_BYTES = 72 + 24 + 16;
 
-    /** A session's object, its smallest array, and its slots in the table. */
+    /** The heap overhead of a session: its object, its smallest array, and its slots in the table. */
     private static final int SESSION_HEAP_BYTES = 48 + 32 + 16;
 
     private final LongTable<ClientSession> table = new LongTable<>();
@@ -54,7 +57,10 @@ public final class ClientSessions {
         return session != null && (id.sequence() <= session.forgottenSequence() || session.find(id.sequence()) != null);
     }
 
-    /** Keeps an outcome. One that was lost counts as larger than the bound, so all answers are forgotten with it. */
+    /**
+     * Stores a request's outcome, and evicts answers beyond the limits. The outcome {@code ANSWER_LOST} counts as
+     * larger than the size limit, so it evicts all answers, including itself.
+     */
     public void remember(Request.RequestId id, Outcome outcome, AnswerRules rules) {
         stamps++;
         restore(new Answer(id.sessionId(), id.sequence(), stamps, outcome, id.owner(), !rules.isReplicated()));
@@ -103,7 +109,10 @@ public final class ClientSessions {
         return table.capture();
     }
 
-    /** The number of answers so far, which is the stamp of the last one. */
+    /**
+     * The number of answers that were ever stored. Each answer gets the next number as its stamp, which gives the order
+     * of eviction.
+     */
     public long stamps() {
         return stamps;
     }

@@ -15,17 +15,20 @@ public final class HeapBytes {
 
     private static final int REFERENCE = 4;
 
-    /** The {@link Bytes} of a large value, the header of its array of pieces, and the last reference in it. */
+    /**
+     * The overhead of a value in pieces: its {@link Bytes} object, the header of its array of pieces, and the reference
+     * to the last piece.
+     */
     private static final int PIECES = 16 + 16 + 8;
 
     private HeapBytes() {}
 
-    /** An array of bytes; all empty ones are the same. */
+    /** Returns the heap size of a byte array. An empty array counts as 0, because all empty values share one. */
     public static long array(int length) {
         return length == 0 ? 0 : (16 + length + 7L) & ~7L;
     }
 
-    /** A value, which has an array of pieces if it is large. */
+    /** Returns the heap size of a value, which is split into pieces if it is large. */
     public static long value(int length) {
         int whole = length / Bytes.PIECE_BYTES;
         return length <= Bytes.PIECE_BYTES
@@ -33,7 +36,10 @@ public final class HeapBytes {
                 : whole * (array(Bytes.PIECE_BYTES) + REFERENCE) + array(length % Bytes.PIECE_BYTES) + PIECES;
     }
 
-    /** The most that a collector leaves empty around an array. Only a key can be larger than a piece. */
+    /**
+     * Returns the most heap that a garbage collector leaves unused around an array. It is 0 up to the size of a piece,
+     * which only the array of a key can exceed.
+     */
     public static long padding(int length) {
         return length <= Bytes.PIECE_BYTES ? 0 : length;
     }

@@ -35,7 +35,7 @@ public final class History {
     private volatile long end;
     private long staged;
 
-    /** Writes an entry behind the end. A search does not find it before {@link #commit}. Writer only. */
+    /** Writes an entry after the last one. A search does not find it before {@link #commit}. Writer only. */
     public void stage(Version version) {
         long position = staged++;
         int slot = (int) (position % SEGMENT_ENTRIES);
@@ -65,7 +65,7 @@ public final class History {
         end = staged;
     }
 
-    /** The position behind the last entry, staged or not. Writer only. */
+    /** The position after the last entry, including staged entries. Writer only. */
     public long staged() {
         return staged;
     }

@@ -69,7 +69,7 @@ public final class KeyIndex {
 
     /**
      * Calls {@code each} for the keys in {@code keys} as they were at {@code revision}, in key order, until it returns
-     * false. Returns whether it never did.
+     * false. Returns true if the scan was completed, and false if {@code each} stopped it.
      */
     public boolean scan(KeyRange keys, long revision, Predicate<Version> each) {
         if (keys.isSingle()) {

@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
  * keys may be read while the writer changes them.
  */
 public final class LeaseEntry extends LongTable.Entry {
-    /** This object, and its slots in the table. */
+    /** The heap size of this object and of its slots in the table. */
     private static final int BYTES = 48 + 16;
 
-    /** An empty skip list with its counter and its first index nodes. */
+    /** The heap size of an empty skip list, with its counter and its first index nodes. */
     private static final int KEY_SET_BYTES = 176;
 
     private final long ttlMillis;
     private final long grantIndex;
     private final long endNanos;
 
-    /** Null, one key ({@code byte[]}), or a sorted set of keys. */
+    /** The attached keys: null for none, a {@code byte[]} for one key, or a sorted set. */
     private volatile @Nullable Object keys;
 
     public LeaseEntry(long id, long ttlMillis, long grantIndex) {
@@ -37,7 +37,10 @@ public final class LeaseEntry extends LongTable.Entry {
         this.endNanos = endNanos;
     }
 
-    /** A replacement with the same keys. This entry does not change, because a snapshot may hold it. */
+    /**
+     * Returns a copy with another expiry time, which shares this entry's keys. This entry does not change, because a
+     * snapshot may hold it.
+     */
     LeaseEntry withEnd(long newEndNanos) {
         LeaseEntry changed = new LeaseEntry(id(), ttlMillis, grantIndex, newEndNanos);
         changed.keys = keys;
@@ -111,7 +114,7 @@ public final class LeaseEntry extends LongTable.Entry {
         keys = null;
     }
 
-    /** Without the entries of the set, which are counted with their keys. */
+    /** Returns the heap size of this lease, without the entries of its key set, which are counted with their keys. */
     long heapBytes() {
         return (long) BYTES + (keys instanceof KeySet ? KEY_SET_BYTES : 0);
     }

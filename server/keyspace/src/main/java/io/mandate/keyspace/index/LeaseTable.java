@@ -32,7 +32,7 @@ public final class LeaseTable extends LongTable<LeaseEntry> {
         }
     }
 
-    /** Removes the ends of all leases. Writer only. */
+    /** Clears the recorded expiry times of all leases. Writer only. */
     public void forgetEnds() {
         forEach(this::forgetEnd);
     }

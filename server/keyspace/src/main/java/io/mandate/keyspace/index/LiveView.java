@@ -43,7 +43,7 @@ final class LiveView<S, T> extends AbstractCollection<T> {
         };
     }
 
-    /** A stream must not rely on the size. */
+    /** Returns a spliterator of unknown size, because the size can change while a stream runs. */
     @Override
     public Spliterator<T> spliterator() {
         return Spliterators.spliteratorUnknownSize(iterator(), Spliterator.ORDERED);

@@ -66,7 +66,10 @@ public class LongTable<E extends LongTable.Entry> implements Iterable<E> {
             return copy;
         }
 
-        /** For readers, which must read a slot only once, as the writer may change it in between. */
+        /**
+         * Returns the entry with an id, or null. Unlike {@link #find}, it is safe for readers: it reads each slot only
+         * once, because the writer may change the slot between two reads.
+         */
         @Nullable
         Entry get(long id) {
             int mask = slots.length() - 1;
@@ -103,7 +106,10 @@ public class LongTable<E extends LongTable.Entry> implements Iterable<E> {
             used++;
         }
 
-        /** A copy has at most three slots for an entry, so it is not sparse. */
+        /**
+         * Whether the shard is worth shrinking. A fresh copy has at most three slots for each entry, so it is never
+         * sparse.
+         */
         boolean isSparse() {
             return slots.length() > 4 * (live + 1);
         }
@@ -170,7 +176,7 @@ public class LongTable<E extends LongTable.Entry> implements Iterable<E> {
         shards.setRelease(index, shard);
     }
 
-    /** Writer only. */
+    /** Removes the entry with an id, if there is one. Writer only. */
     public void remove(long id) {
         int index = shardOf(id);
         Shard shard = shards.getPlain(index);
@@ -186,7 +192,10 @@ public class LongTable<E extends LongTable.Entry> implements Iterable<E> {
         shards.setRelease(index, shard.live == 0 ? null : shard);
     }
 
-    /** The entries in no particular order, with or without concurrent changes. It copies one shard at a time. */
+    /**
+     * Iterates over the entries in no particular order. Concurrent changes may or may not be seen, because it copies
+     * one shard at a time.
+     */
     @Override
     public Iterator<E> iterator() {
         return new Iterator<>() {

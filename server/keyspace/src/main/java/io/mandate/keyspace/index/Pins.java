@@ -77,7 +77,10 @@ public final class Pins {
             }
         }
 
-        /** Why the pin was revoked; null if it was not, and all that was read before is complete. */
+        /**
+         * Returns why the pin was revoked, or null if it was not. Null proves that everything read before this call is
+         * complete.
+         */
         public @Nullable String revocation() {
             VarHandle.acquireFence();
             return revocation;

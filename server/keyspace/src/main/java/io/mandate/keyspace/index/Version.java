@@ -146,7 +146,10 @@ public class Version {
         return (long) OVERHEAD_BYTES + key.length + valueBytes();
     }
 
-    /** The heap of this object, its value and its reference in history. The versions of a key share the rest. */
+    /**
+     * The heap size of this object, its value and its reference in history. The key, which all its versions share, is
+     * counted by {@link #keyHeapBytes}.
+     */
     public final long heapBytes() {
         int fields = (this instanceof Rewritten ? 2 * Long.BYTES : 0) + (leaseId() == 0 ? 0 : Long.BYTES);
         return HeapBytes.TOMBSTONE + fields + HeapBytes.value(valueBytes());

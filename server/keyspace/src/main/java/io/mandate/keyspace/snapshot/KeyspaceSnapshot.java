@@ -41,18 +41,24 @@ public final class KeyspaceSnapshot implements AutoCloseable {
         pin.onRevoked(this::dropIfRevoked);
     }
 
-    /** Names the holder, and returns this snapshot. */
+    /** Sets the kind of holder of this snapshot's pin, and returns this snapshot. */
     public KeyspaceSnapshot heldBy(Pin.Holder holder) {
         pin.holder(holder);
         return this;
     }
 
-    /** Counts as progress: the holder reads another snapshot, and comes to this one later. */
+    /**
+     * Reports progress on the pin without reading. A holder calls this while it reads another snapshot first, so that
+     * this one does not look abandoned.
+     */
     public void advanced() {
         pin.advanced();
     }
 
-    /** Sets who is told the reason of a revocation, at least once; the listener must not block. */
+    /**
+     * Sets a listener that receives the reason if the pin is or was revoked. It may be called more than once, and must
+     * not block.
+     */
     public void onRevoked(Consumer<String> listener) {
         onRevoked = listener;
         dropIfRevoked();
@@ -123,8 +129,8 @@ public final class KeyspaceSnapshot implements AutoCloseable {
     }
 
     /**
-     * A hash of all replicated data (S4): equal on all nodes that have applied the log up to the same index, with or
-     * without a snapshot. Takes as long as reading all data. Does not affect the chunks.
+     * A hash of all replicated data (invariant S4 in ARCHITECTURE.md): equal on all nodes that have applied the log up
+     * to the same index, with or without a snapshot. Takes as long as reading all data. Does not affect the chunks.
      */
     public long contentHash() {
         return hash(new ContentHash());
@@ -177,7 +183,7 @@ public final class KeyspaceSnapshot implements AutoCloseable {
         @Override
         public Sink start(int type) {
             while (pending.advance()) {
-                // the rest of the record before
+                // Copy the queued rest of the previous record first.
             }
             place = pending.front.reserveInt();
             pending.octet(type);

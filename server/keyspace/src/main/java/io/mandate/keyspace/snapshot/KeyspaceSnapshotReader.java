@@ -40,22 +40,27 @@ public final class KeyspaceSnapshotReader {
     private boolean ended;
     private boolean countersOnly;
 
-    /** The rest of a record that is only counted, and has not arrived yet. */
+    /** The number of bytes that are still to be skipped of a large record which is only counted. */
     private int skippedBytes;
 
     public KeyspaceSnapshotReader(KeyspaceLimits limits) {
         this(limits, null);
     }
 
-    /** @param versions if not null, it gets each version, a tombstone with the number 0, and the state has no keys */
+    /**
+     * Creates a reader.
+     *
+     * @param versions null to build the whole state. Otherwise it receives each version of each key, and the state gets
+     *     no keys. A tombstone arrives as a key-value whose {@code version} is 0
+     */
     public KeyspaceSnapshotReader(KeyspaceLimits limits, @Nullable Consumer<KeyValue> versions) {
         this.state = new StateBuilder(limits, versions);
         frame.limit(SnapshotFormat.PREAMBLE_BYTES);
     }
 
     /**
-     * Creates a reader that checks all frames of a snapshot and the number of its records, in the memory of two frames.
-     * The state that it builds has the revisions and the applied index, and no content.
+     * Creates a reader that checks all frames of a snapshot and the number of its records, and needs only the memory of
+     * two frames. The state that it builds has the revisions and the applied index, and no content.
      */
     public static KeyspaceSnapshotReader ofCountersOnly() {
         KeyspaceSnapshotReader reader = new KeyspaceSnapshotReader(KeyspaceLimits.DEFAULT);

@@ -69,7 +69,10 @@ final class SnapshotFormat {
         return type == BASE || type == CHANGE || type == LEASE || type == AUTH;
     }
 
-    /** Includes the frame's number, so that a missing, repeated or moved frame is detected as well as a damaged one. */
+    /**
+     * Returns a frame's checksum. It covers the frame's number, so that a missing, repeated or moved frame is detected
+     * as well as a damaged one.
+     */
     static int checksum(long frameNumber, ByteBuffer payload) {
         CRC32C crc = new CRC32C();
         crc.update(ByteBuffer.allocate(8).putLong(0, frameNumber));

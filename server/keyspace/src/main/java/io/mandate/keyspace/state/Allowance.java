@@ -41,7 +41,7 @@ public final class Allowance {
         return measuring(-1);
     }
 
-    /** Whether the key-values and the counts are needed. */
+    /** Whether the response is built, with its key-values and counts. If false, only its size is measured. */
     boolean builds() {
         return builds;
     }

@@ -56,7 +56,8 @@ public final class Applier implements Command.Handler<Applied> {
         if (rules.isReplicated()) {
             state.sessions.forgetBeyond(rules);
         }
-        // This refusal is not kept as the answer: the request is checked again, and comes back with the same id.
+        // Do not store a refusal for stale permissions as the request's answer, because the proposer checks the
+        // permissions again and resends the request with the same id.
         boolean stale = request.authVersion() != Request.UNCHECKED && request.authVersion() < state.authFence();
         Applied applied = stale ? refused(Reason.STALE_AUTH) : applyOnce(request, rules);
         state.applied(index, entryTerm);
@@ -112,7 +113,10 @@ public final class Applier implements Command.Handler<Applied> {
         return applied;
     }
 
-    /** The kept answers are part of the state, so this replica's own bound must not decide what is kept. */
+    /**
+     * Applies a request whose size limits are not replicated, and stores its answer for retries. Stored answers are
+     * replicated state, so this replica's own limit affects only the outcome that is returned, and not what is stored.
+     */
     private Applied applyAndKeepUnbounded(Request request, Request.RequestId id, AnswerRules rules) {
         allowance = Allowance.encoding(state.sessions.bytesMax(rules));
         Applied applied = lostIf(request.command().accept(this), allowance.isExceeded());
@@ -248,7 +252,7 @@ public final class Applier implements Command.Handler<Applied> {
         return changed(new Outcome.Done(state.revision()), ended);
     }
 
-    /** A checkpoint is applied even during an alarm, because renewals may be waiting for it. */
+    /** Applies a lease checkpoint. It is applied even during an alarm, because renewals may be waiting for it. */
     @Override
     public Applied leaseCheckpoint(LeaseCheckpoint checkpoint) {
         if (checkpoint.leaderTerm() != term || checkpoint.clockNanos() <= state.leaseClockNanos()) {
@@ -336,7 +340,10 @@ public final class Applier implements Command.Handler<Applied> {
         return done();
     }
 
-    /** Leases end after the bump, so that a watcher that resumes at a revision of the lost store sees their keys go. */
+    /**
+     * Carries out the pending restore plan. It raises the revision before it ends the leases, so that a watcher that
+     * resumes at a revision of the lost store sees the deletion of their keys.
+     */
     @Override
     public Applied finishRestore(Command.FinishRestore finish) {
         RestorePlan restorePlan = state.restorePlan();
@@ -354,7 +361,10 @@ public final class Applier implements Command.Handler<Applied> {
         return applied;
     }
 
-    /** Ends the leases in the order of their grants, each of which frees more memory than its report takes. */
+    /**
+     * Ends all leases, in the order of their grants. The list of ended leases needs no size limit, because ending a
+     * lease frees more memory than its entry in that list takes.
+     */
     private Applied endAllLeases() {
         if (state.hasAlarm(Alarm.Kind.CORRUPT)) {
             return refused(Reason.CORRUPT);

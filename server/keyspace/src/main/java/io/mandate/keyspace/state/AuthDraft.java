@@ -111,7 +111,7 @@ final class AuthDraft {
         return users.remove(name) == null ? Reason.USER_NOT_FOUND : changed();
     }
 
-    /** A user without a password stays without. */
+    /** Changes a user's password. A user that was created without a password does not get one. */
     private @Nullable Reason changePassword(String name, @Nullable Bytes passwordHash) {
         User user = users.get(name);
         if (user == null) {

@@ -10,10 +10,16 @@ import java.util.Map;
  * Estimates an upper bound for the heap that users and roles take, including their copy while a snapshot is written.
  */
 final class AuthSize {
-    /** A user with the hash of the password, a role, a grant or a permission, without names and keys. */
+    /**
+     * The heap size of a role or a permission, without names and keys. A user with its password hash counts twice this
+     * size, and the grant of a role half of it.
+     */
     private static final int ENTRY_BYTES = 160;
 
-    /** The state itself, and a snapshot's record of it, whose buffer doubles as it grows. */
+    /**
+     * How many times each name and key is counted: once for the state itself, and three times for a snapshot's record
+     * of it, whose buffer doubles as it grows.
+     */
     private static final int COPIES = 4;
 
     private AuthSize() {}

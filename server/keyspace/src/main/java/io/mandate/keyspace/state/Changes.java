@@ -16,7 +16,12 @@ import java.util.Objects;
 final class Changes {
     private Changes() {}
 
-    /** @param first the position in history of the request's first change; its last one is the last of history */
+    /**
+     * Returns the result of the request that was just applied.
+     *
+     * @param first the position in history of the request's first change; its changes run from there to the end of
+     *     history
+     */
     static Applied report(State state, long first, Outcome outcome, List<Applied.LeaseChange> leaseChanges) {
         long end = state.history.staged();
         if (!areFewEnough(end - first)) {

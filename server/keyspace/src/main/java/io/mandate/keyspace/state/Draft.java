@@ -44,7 +44,12 @@ final class Draft extends TxnBranches.Executor {
     /** The position in history up to which the changes are counted in the sizes and in the leases' keys. */
     private long counted;
 
-    /** @param refusesLargeAnswer whether an operation that exceeds the allowance is refused, or goes on */
+    /**
+     * Starts a draft on the current revision.
+     *
+     * @param refusesLargeAnswer true if an operation that exceeds the allowance is refused, false if it takes effect
+     *     anyway
+     */
     Draft(State state, Allowance allowance, boolean refusesLargeAnswer) {
         this.state = state;
         this.allowance = allowance;
@@ -54,7 +59,10 @@ final class Draft extends TxnBranches.Executor {
         this.counted = firstChange;
     }
 
-    /** The revision that operations read, and their outcomes have: the previous one until the first change. */
+    /**
+     * The revision that operations read at and that their outcomes report. It is the previous revision until the
+     * request's first change, and the new one afterwards.
+     */
     @Override
     public long revision() {
         return state.history.staged() == firstChange ? baseRevision : baseRevision + 1;

@@ -31,11 +31,11 @@ final class Command {
     private Command() {}
 
     /**
-     * Waits for a program, and returns what it has printed.
+     * Runs a program, waits for it, and returns its output as JSON.
      *
-     * @param environment in addition to this process' environment
-     * @param remedy if the program cannot be started
-     * @throws IllegalStateException if it does not exist, fails, prints no JSON, or takes longer than 30 s
+     * @param environment the variables to add to this process' environment
+     * @param remedy the advice for the error message if the program cannot be started
+     * @throws IllegalStateException if the program does not exist, fails, prints no JSON, or takes longer than 30 s
      */
     static Json run(List<String> command, Map<String, String> environment, String remedy) {
         return run(command, environment, remedy, TIME_MAX);
@@ -91,7 +91,10 @@ final class Command {
         }
     }
 
-    /** Reads on a thread of its own, because a program stops when one of its pipes is full. Keeps the beginning. */
+    /**
+     * Drains one output stream of the program, and keeps its first bytes up to a limit. It reads on a thread of its
+     * own, because a program blocks when one of its pipes is full.
+     */
     private static final class Pipe {
         private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
         private final Thread reader;

@@ -11,7 +11,12 @@ import org.jspecify.annotations.Nullable;
  * impersonation settings apply unless both are overridden. Thread-safe.
  */
 final class Credentials {
-    /** What one request was sent with. */
+    /**
+     * The credentials with which one request is sent.
+     *
+     * @param ofToken the settings from the source of the bearer token
+     * @param ofTls the settings from the source of the certificates
+     */
     record Shown(Access ofToken, Access ofTls) {
         Access joined() {
             return new Access(

@@ -31,7 +31,7 @@ final class KindWatch {
      */
     private static final int LATE_SECONDS_MAX = 5;
 
-    /** Makes the server begin with all objects that exist. */
+    /** The resource version that makes the server start a watch by reporting all existing objects. */
     private static final String BEGINNING = "0";
 
     private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(100), Duration.ofMillis(3_200));

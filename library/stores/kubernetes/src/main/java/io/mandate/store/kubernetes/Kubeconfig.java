@@ -38,7 +38,7 @@ final class Kubeconfig {
     private final @Nullable Plugin plugin;
 
     /**
-     * @param view with one cluster, one user and one context
+     * @param view the output of {@link Kubectl#view}, with one cluster, one user and one context
      * @throws IllegalStateException if a setting is not supported
      */
     Kubeconfig(Kubectl kubectl, Json view) {
@@ -107,7 +107,7 @@ final class Kubeconfig {
         return view.text("contexts", "0", "name");
     }
 
-    /** Empty if the context has none. */
+    /** Returns the context's namespace, or an empty string if it has none. */
     String namespace() {
         return view.text("contexts", "0", "context", "namespace");
     }

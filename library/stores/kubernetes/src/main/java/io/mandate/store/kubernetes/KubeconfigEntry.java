@@ -39,7 +39,7 @@ final class KubeconfigEntry {
         return settings.get(setting) != Json.ABSENT;
     }
 
-    /** Whether it has a setting as a file or as data. */
+    /** Whether the entry has a PEM setting, either as a file name or inline as {@code <setting>-data}. */
     boolean hasPem(String setting) {
         return has(setting) || has(setting + "-data");
     }
@@ -57,9 +57,10 @@ final class KubeconfigEntry {
     }
 
     /**
-     * The present text of a setting's file, or else its data; empty if it has neither.
+     * Returns the PEM text of a setting: the current content of the file that it names, or else the decoded value of
+     * {@code <setting>-data}. Returns an empty string if the entry has neither.
      *
-     * @throws IllegalArgumentException if it cannot be read
+     * @throws IllegalArgumentException if the file or the value cannot be read
      */
     String pem(String setting) {
         String data = setting + "-data";

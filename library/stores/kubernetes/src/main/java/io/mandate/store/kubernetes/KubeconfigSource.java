@@ -57,8 +57,8 @@ final class KubeconfigSource implements Supplier<Issued<Access>> {
     @Override
     public synchronized Issued<Access> get() {
         List<String> present = kubectl.contents();
-        // Keep the last configuration if the files are gone, because one that was needed only at startup may have been
-        // removed.
+        // Keep the last configuration if the files are gone, because a kubeconfig that was needed only at startup may
+        // have been removed.
         if (!present.isEmpty() && !present.equals(contents)) {
             try {
                 config = reread();

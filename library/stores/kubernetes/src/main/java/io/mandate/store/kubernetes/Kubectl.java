@@ -23,7 +23,7 @@ record Kubectl(String program, Map<String, String> environment) {
 
     private static final int FILE_BYTES_MAX = 16 << 20;
 
-    /** Whether the environment names the files. */
+    /** Whether the variable {@code KUBECONFIG} names the kubeconfig files. If not, kubectl reads its default file. */
     boolean isDirected() {
         return !environment.getOrDefault(VARIABLE, "").isEmpty();
     }
@@ -54,9 +54,9 @@ record Kubectl(String program, Map<String, String> environment) {
     }
 
     /**
-     * One context with its cluster and its user. Paths are as they were written.
+     * Returns the kubeconfig, reduced to one context with its cluster and its user. Relative paths are not resolved.
      *
-     * @param context empty for the present one
+     * @param context the context's name, or an empty string for the current context
      */
     Json view(String context) {
         if (isDirected() && existingFiles().isEmpty()) {
@@ -75,7 +75,8 @@ record Kubectl(String program, Map<String, String> environment) {
     }
 
     /**
-     * The directory against which the paths of an entry are resolved: that of the first file which has the entry.
+     * Returns the directory against which an entry's relative paths are resolved. It is the directory of the first
+     * kubeconfig file that has the entry.
      *
      * @param list {@code clusters} or {@code users}
      */

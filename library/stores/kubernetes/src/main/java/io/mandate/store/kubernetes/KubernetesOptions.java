@@ -45,7 +45,7 @@ public record KubernetesOptions(
     private static final Duration TIMEOUT_MIN = Duration.ofMillis(100);
     private static final Duration TIMEOUT_MAX = Duration.ofSeconds(60);
 
-    /** A label's value and a part of a name (RFC 1123). */
+    /** Matches a DNS label (RFC 1123), which is valid both as a label's value and as a part of an object's name. */
     private static final Pattern LABEL = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
 
     /**

@@ -48,7 +48,7 @@ final class LeaseObjects implements CasStore, RequestTimeout.Owner {
      */
     private static final List<String> WRITE_REFUSED = List.of("AlreadyExists", "Conflict", "NotFound");
 
-    /** All annotations of an object have at most 262,144 bytes, with their names. */
+    /** The size limit of a record. Kubernetes allows 262,144 bytes for all annotations of an object and their names. */
     private static final int CONTENT_BYTES_MAX = 250_000;
 
     /** The size limit of a batch read. Each record takes a request, because a list would scan the whole namespace. */
@@ -66,7 +66,7 @@ final class LeaseObjects implements CasStore, RequestTimeout.Owner {
     /** An epoch lasts 2^8 = 256 seconds, so that the range of epochs suffices for 68 years. */
     private static final int EPOCH_BITS = 8;
 
-    /** The server refuses a time without exactly six digits after the point. */
+    /** The format of a Lease's times. The server refuses a time without exactly six fractional digits. */
     private static final DateTimeFormatter MICRO_TIME =
             new DateTimeFormatterBuilder().appendInstant(6).toFormatter();
 
@@ -140,7 +140,10 @@ final class LeaseObjects implements CasStore, RequestTimeout.Owner {
         return Math.max(0, Math.min(epoch, VersionedRecord.EPOCH_MAX));
     }
 
-    /** A list without a {@code resourceVersion} is as current as a read, and its pages are of one moment. */
+    /**
+     * Lists the existing records whose names have a prefix. The request has no {@code resourceVersion}, so the list is
+     * as current as a read, and all its pages come from one snapshot.
+     */
     @Override
     public CompletionStage<Set<String>> existing(String names) {
         return listFrom("", names, new HashSet<>());

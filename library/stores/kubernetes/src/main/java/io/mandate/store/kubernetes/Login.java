@@ -23,8 +23,8 @@ final class Login implements Supplier<String> {
     /**
      * Returns a login that takes its credentials from a source.
      *
-     * @param costly whether the source runs a program each time. It is then asked now, because many programs need
-     *     longer than a request may take
+     * @param costly whether the source runs a program each time. If so, this method fetches the first credentials in
+     *     advance, because many programs need longer than a request may take
      */
     static Login to(URI server, Supplier<Issued<Access>> source, boolean costly) {
         Login login = new Login(new RenewedCredential<>("the credentials for " + server, source), costly);
@@ -43,7 +43,10 @@ final class Login implements Supplier<String> {
         return access;
     }
 
-    /** Returns the token to outside callers. They cannot report a rejected token, so a cheap source is read again. */
+    /**
+     * Returns the token to callers outside the store. They cannot report a rejected token, so each call asks the source
+     * again, unless that would run a program.
+     */
     @Override
     public String get() {
         Access present = access.get();

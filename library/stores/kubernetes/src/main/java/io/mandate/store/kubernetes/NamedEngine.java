@@ -28,7 +28,7 @@ final class NamedEngine extends SSLEngine {
     /**
      * Returns the SNI names that a client sends for a server. There is none for an IP address (RFC 6066 §3).
      *
-     * @throws IllegalArgumentException if it is neither an address nor the name of a host
+     * @throws IllegalArgumentException if {@code serverName} is neither an IP address nor a host name
      */
     static List<SNIServerName> indication(String serverName) {
         return ADDRESS.matcher(serverName).matches()

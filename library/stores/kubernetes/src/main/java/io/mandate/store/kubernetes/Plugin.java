@@ -22,7 +22,7 @@ import java.util.function.Function;
  * Immutable.
  */
 final class Plugin {
-    /** The extension of a cluster that is meant for the plugin. */
+    /** The name of the entry in a cluster's {@code extensions} that holds the configuration for the plugin. */
     private static final String EXTENSION = "client.authentication.k8s.io/exec";
 
     private static final List<String> CLUSTER_INFO =
@@ -33,9 +33,9 @@ final class Plugin {
     private final String program;
 
     /**
-     * Takes the entries as they are in the kubeconfig.
+     * Creates the plugin from the kubeconfig's {@code exec} and {@code cluster} settings, without running it.
      *
-     * @param file finds a file that the user's entry names
+     * @param file resolves a path that appears in the user's entry
      */
     Plugin(Json exec, Json cluster, Function<String, Path> file) {
         this.exec = exec;

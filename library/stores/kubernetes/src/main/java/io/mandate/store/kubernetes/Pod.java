@@ -26,7 +26,11 @@ record Pod(Map<String, String> environment, Path account) {
         return !environment.getOrDefault(HOST, "").isEmpty();
     }
 
-    /** @throws IllegalStateException if something is missing */
+    /**
+     * Returns the options for this pod's cluster, namespace and service account.
+     *
+     * @throws IllegalStateException if an environment variable or a file of the service account is missing
+     */
     KubernetesOptions options() {
         String host = environment.get(HOST);
         String port = environment.get("KUBERNETES_SERVICE_PORT");
@@ -43,7 +47,10 @@ record Pod(Map<String, String> environment, Path account) {
         return plain.withLogin(Login.to(plain.server(), () -> Issued.of(access(contexts)), false));
     }
 
-    /** The namespace that kubectl takes for a context without one; empty outside a pod with a service account. */
+    /**
+     * Returns the pod's namespace, which kubectl uses for a context that names no namespace. Returns empty unless this
+     * process runs in a pod with a service account.
+     */
     Optional<String> namespace() {
         if (!exists() || !Files.isRegularFile(account.resolve("token"))) {
             return Optional.empty();

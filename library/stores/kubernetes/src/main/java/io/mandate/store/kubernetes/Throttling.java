@@ -19,7 +19,11 @@ final class Throttling {
     /** The pause to use if the server's {@code Retry-After} is zero. */
     private static final long PAUSE_MILLIS_MIN = 100;
 
-    /** @param isAdded whether it prolongs the timeout */
+    /**
+     * A pause before a retry.
+     *
+     * @param isAdded true if the pause extends the request's timeout, false if it counts against the timeout
+     */
     record Pause(long millis, boolean isAdded) {}
 
     private final boolean forLease;
@@ -38,7 +42,7 @@ final class Throttling {
         this.endNanos = nanoTime.getAsLong() + timeout.toNanos();
     }
 
-    /** Empty if the request is not to be sent again. */
+    /** Returns the pause before the next retry, or empty if the request must not be sent again. */
     Optional<Pause> pause(HttpHeaders answer) {
         return answer.firstValue("Retry-After")
                 .filter(seconds -> seconds.matches("[0-9]{1,9}"))

@@ -40,8 +40,9 @@ final class Address {
     private static final int FILE_BYTES_MAX = 4_096;
 
     /**
-     * The interval of heartbeats, and below it the minimum pause between two. By default the driver takes 20 s to
-     * notice a silent server, and waits half a second before it asks a server again.
+     * The interval of the driver's heartbeats; the next constant is the minimum pause between two heartbeats. Both are
+     * lowered, because by default the driver takes 20 s to notice a silent server, and waits half a second before it
+     * asks a server again.
      */
     private static final long HEARTBEAT_MILLIS = 2_000;
 
@@ -156,7 +157,7 @@ final class Address {
         return options;
     }
 
-    /** Reads the files of the login each time. */
+    /** Returns the settings for a new client. Each call reads the credential files again. */
     MongoClientSettings settings() {
         long connectMillis = Math.max(CONNECT_MILLIS_MIN, options.timeout().toMillis());
         MongoClientSettings.Builder settings = MongoClientSettings.builder()

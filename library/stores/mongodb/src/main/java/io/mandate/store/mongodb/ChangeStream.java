@@ -31,10 +31,16 @@ final class ChangeStream implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeStream.class);
     private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(100), Duration.ofSeconds(5));
 
-    /** How long the server holds a request without changes, and so how long the thread outlives the last watch. */
+    /**
+     * How long the server waits for changes before it sends an empty response. The thread can outlive the last watch by
+     * that long.
+     */
     private static final Duration AWAIT = Duration.ofSeconds(2);
 
-    /** Selects only record names, and skips leases, or every process would receive every renewal. */
+    /**
+     * Reduces each event to the record's name, and drops the events of lease records. Otherwise every process would
+     * receive every renewal.
+     */
     private static final List<Bson> PIPELINE = List.of(
             Aggregates.match(Filters.not(Filters.regex("documentKey._id", "^lease/"))),
             Aggregates.project(Projections.include("documentKey")));
@@ -129,7 +135,10 @@ final class ChangeStream implements AutoCloseable {
                 .cursor();
     }
 
-    /** Returns after an event that names no record, such as the drop of the collection, which ends a stream. */
+    /**
+     * Notifies the watches of each change, while any watch exists. Returns early after an event that names no record,
+     * such as the drop of the collection, because such an event ends the stream.
+     */
     private void follow(MongoCursor<BsonDocument> events) {
         while (isWanted()) {
             BsonDocument event = events.tryNext();

@@ -10,7 +10,7 @@ interface ClientSource extends AutoCloseable {
     /** The client for the next request. */
     MongoClient client();
 
-    /** The server has refused the login or the rights of this client. May block. */
+    /** Reports that the server has refused this client's login or its privileges. May block. */
     default void refused(MongoClient client) {}
 
     @Override

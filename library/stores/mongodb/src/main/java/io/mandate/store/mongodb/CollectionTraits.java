@@ -38,7 +38,10 @@ final class CollectionTraits {
         this.documents = documents;
     }
 
-    /** The name of a unique index that has room for only one document without fields. */
+    /**
+     * Returns the name of a unique index that admits only one document without the indexed fields, if there is such an
+     * index.
+     */
     Optional<String> uniqueIndexOfEmptyDocuments() {
         return indexes().stream()
                 .filter(index -> Boolean.TRUE.equals(index.get("unique")) && !Boolean.TRUE.equals(index.get("sparse")))
@@ -57,7 +60,7 @@ final class CollectionTraits {
         return filter.isArray() ? filter.asArray().stream().anyMatch(CollectionTraits::hasNull) : filter.isNull();
     }
 
-    /** Whether different strings can be the same {@code _id}. */
+    /** Whether the {@code _id} index has a collation, under which different strings can count as the same id. */
     boolean collatesIds() {
         return indexes().stream().anyMatch(index -> "_id_".equals(index.get("name")) && index.containsKey("collation"));
     }

@@ -24,7 +24,11 @@ final class Deployment {
 
     private Deployment() {}
 
-    /** @throws StoreException if the deployment is unsafe */
+    /**
+     * Checks the deployment and the store's collection, and logs a warning for each weakness.
+     *
+     * @throws StoreException if the deployment or the collection is unsafe
+     */
     static void examine(MongoClient client, MongoOptions options, Duration timeout) {
         String store = options.store();
         MongoDatabase admin = Majority.database(client, "admin", timeout);

@@ -124,7 +124,7 @@ final class DocumentDraft {
                         encode(new Document("value", value)).asDocument().get("value"));
     }
 
-    /** Unlike {@link BsonDocument#equals}, it minds the order of fields. */
+    /** Whether two values are equal, including the order of their fields, which {@link BsonDocument#equals} ignores. */
     static boolean identical(BsonValue one, BsonValue other) {
         if (one instanceof BsonDocument first && other instanceof BsonDocument second) {
             return List.copyOf(first.keySet()).equals(List.copyOf(second.keySet()))

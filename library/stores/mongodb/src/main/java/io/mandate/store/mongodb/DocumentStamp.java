@@ -36,7 +36,12 @@ final class DocumentStamp {
         this.operations = new ArrayList<>(operations);
     }
 
-    /** Refuses the term as {@link Fence#admit} does, or begins the stamp of its write. */
+    /**
+     * Checks the term against the document's fence, and returns the stamp for the term's write. It throws as
+     * {@link Fence#admit} does if the fence refuses the term.
+     *
+     * @param document the stored document, or null if it is missing
+     */
     static DocumentStamp admit(String resource, @Nullable BsonDocument document, Term term) {
         BsonValue field = document == null ? null : document.get(FIELD);
         if (field == null) {

@@ -70,7 +70,10 @@ final class Failures {
         return causes(failure).anyMatch(cause -> cause instanceof MongoSecurityException || has(cause, UNAUTHORIZED));
     }
 
-    /** Whether a transaction that failed before its commit may succeed if it runs again; also behind a framework. */
+    /**
+     * Whether a transaction that failed before its commit may succeed if it runs again. The causes are searched too,
+     * because a framework may wrap the driver's exception.
+     */
     static boolean isTransient(Throwable failure) {
         return !(failure instanceof GuardException)
                 && causes(failure)

@@ -36,7 +36,7 @@ class FenceCollection {
         this.resource = resource;
     }
 
-    /** The fence that a document of a guard has; {@link Fence#NONE} for null. */
+    /** Parses a stored fence. Returns {@link Fence#NONE} for null, which means that no fence is stored. */
     static Fence parse(String resource, @Nullable BsonDocument fence) {
         if (fence == null) {
             return Fence.NONE;
@@ -54,7 +54,10 @@ class FenceCollection {
                 named ? fence.getNumber("writer").longValue() : Fence.WRITER_UNKNOWN);
     }
 
-    /** Refuses the term, or holds the fence until the session's transaction ends. */
+    /**
+     * Updates the fence for the term, which locks the fence until the session's transaction ends. Throws if the fence
+     * refuses the term.
+     */
     void advance(ClientSession session, Term term) {
         Fence own = Fence.of(term);
         Bson ofTerm = Filters.and(

@@ -63,8 +63,8 @@ final class GuardCollections {
     }
 
     /**
-     * Creates what is missing, outside of any transaction. It checks first, because a change of a collection waits for
-     * all its transactions, also for a paused leader's transaction.
+     * Creates the missing collections and their index, outside of any transaction. It checks what exists first, because
+     * a schema change waits for all open transactions on the collection, including that of a paused leader.
      */
     void create() {
         if (created) {

@@ -33,7 +33,10 @@ final class GuardedTransaction {
      */
     static final int RUNS_MAX = 10;
 
-    /** MongoDB answers a repeated commit with the outcome of the first one, also after a failover. */
+    /**
+     * The maximum number of attempts to commit. Retrying is safe, because MongoDB answers a repeated commit with the
+     * outcome of the first one, even after a failover.
+     */
     private static final int COMMITS_MAX = 3;
 
     private static final TransactionOptions SNAPSHOT = TransactionOptions.builder()
@@ -213,7 +216,8 @@ final class GuardedTransaction {
                 collections.writers().withdraw(session);
             }
         } catch (MongoException | IllegalStateException unreachableOrClosed) {
-            // The server, or the next leader, ends the transaction; the verdict on the write stands.
+            // Ignore the failure. The server or the next leader ends the transaction, and the outcome that is reported
+            // for the write remains correct.
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

@@ -43,7 +43,10 @@ import org.jspecify.annotations.Nullable;
 public final class MongoDocumentGuard implements Guard<Document> {
     private static final int RETENTION_DEFAULT = 100;
 
-    /** This many results take up to 5 MB, and a write request must hold the document twice within 16 MB. */
+    /**
+     * The maximum number of remembered operations. Their results take up to 5 MB, and a write request must hold the
+     * document twice within MongoDB's limit of 16 MB.
+     */
     private static final int RETENTION_MAX = 1_000;
 
     private final @Nullable MongoClient client;

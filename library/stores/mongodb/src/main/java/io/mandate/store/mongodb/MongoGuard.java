@@ -53,7 +53,7 @@ public final class MongoGuard implements Guard<ClientSession> {
     private final NestedWrites nested;
     private final WriteQueues queues;
 
-    /** The term that has last taken the fence in a transaction of the caller's. */
+    /** The fence of the last term that advanced it in a transaction which the application had started. */
     private volatile Fence lastOfCaller = Fence.NONE;
 
     MongoGuard(MongoClient client, GuardOptions options, GuardCollections collections) {
@@ -193,8 +193,8 @@ public final class MongoGuard implements Guard<ClientSession> {
     }
 
     /**
-     * Runs one of the guard's own requests, and translates a failure that is not transient. Otherwise it would be taken
-     * for a failure of the work, which is passed on unchanged.
+     * Runs one of the guard's own requests, and translates a failure that is not transient. Otherwise the driver's
+     * exception would look like an exception of the application's work, which is passed on unchanged.
      */
     private <T extends @Nullable Object> T own(Term term, Supplier<T> request) {
         try {

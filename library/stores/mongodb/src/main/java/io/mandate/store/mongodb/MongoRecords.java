@@ -103,9 +103,10 @@ final class MongoRecords implements CasStore, RequestTimeout.Owner {
     }
 
     /**
-     * MongoDB promises the result of a linearizable read for a single document only, and each such read costs a write
-     * to a majority. So one of them only yields a time that is after all acknowledged writes, and the documents come
-     * from a causally consistent read of what a majority has at that time or later.
+     * Reads all matching documents, including the effects of all acknowledged writes. MongoDB guarantees a linearizable
+     * read only for a single document, and each such read costs a write to a majority. So this method makes one
+     * linearizable read, only to get a cluster time that is after all acknowledged writes. The documents then come from
+     * a causally consistent majority read at that time or later.
      */
     private static List<BsonDocument> findAll(MongoClient client, MongoCollection<BsonDocument> records, Bson filter) {
         try (ClientSession first = client.startSession(

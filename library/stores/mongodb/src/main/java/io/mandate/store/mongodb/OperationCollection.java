@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class OperationCollection {
     static final String NAME = "mandate_operation";
 
-    /** Long enough for a retry after an outage that lasts a whole weekend. */
+    /** The default retention, which is long enough for a retry after an outage that lasts a whole weekend. */
     static final Duration RETENTION_DEFAULT = Duration.ofDays(7);
 
     private static final Duration RETENTION_MIN = Duration.ofSeconds(1);
@@ -53,7 +53,7 @@ final class OperationCollection {
         }
     }
 
-    /** Null if the operation was not done. */
+    /** Returns an operation's stored result, or null if the operation was not done or its record has been deleted. */
     @Nullable
     String result(ClientSession session, String operationId) {
         BsonDocument done = operations.find(session, byId(operationId)).first();

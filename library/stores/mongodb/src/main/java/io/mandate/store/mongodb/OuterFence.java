@@ -43,7 +43,10 @@ final class OuterFence {
         this.stored = stored;
     }
 
-    /** The fence's stored name. It is the same for ids that MongoDB takes for equal, and with every driver. */
+    /**
+     * Returns the resource name under which a document's fence is stored. Ids that MongoDB considers equal get the same
+     * name, and the name does not depend on the driver's version.
+     */
     static String resource(MongoNamespace namespace, BsonValue id) {
         return "document " + text(id) + " of collection " + namespace.getCollectionName();
     }
@@ -78,7 +81,10 @@ final class OuterFence {
         return exact.stripTrailingZeros().toPlainString();
     }
 
-    /** Whether a collation could take another id for this one, which would have another fence. */
+    /**
+     * Whether an id contains a string. Under a collation, another spelling could then name the same document, but would
+     * have a different fence.
+     */
     static boolean hasText(BsonValue id) {
         return text(id).contains("\"");
     }

@@ -24,7 +24,12 @@ final class OwnClient implements ClientSource {
     private volatile MongoClient client;
     private boolean closed;
 
-    /** @param settings with the login as it is now; throws {@link IllegalArgumentException} if that cannot be read */
+    /**
+     * Creates the first client.
+     *
+     * @param settings supplies the client's settings with the current credentials, and throws
+     *     {@link IllegalArgumentException} if they cannot be read
+     */
     OwnClient(Supplier<MongoClientSettings> settings) {
         MongoClientSettings first = settings.get();
         this.settings = settings;

@@ -15,7 +15,10 @@ import org.bson.Document;
 final class PlainCollections {
     private PlainCollections() {}
 
-    /** The first fault and its remedy. Empty also if this user may not list collections. */
+    /**
+     * Describes the first of the named collections that is not ordinary, with the remedy. Returns empty if all are
+     * ordinary or missing, or if this user may not list collections.
+     */
     static Optional<String> fault(MongoDatabase database, List<String> names) {
         List<Document> present;
         try {
@@ -44,7 +47,7 @@ final class PlainCollections {
             return Optional.of("is capped, so MongoDB deletes its oldest documents");
         }
         return options.containsKey("collation")
-                ? Optional.of("has a collation, which can take two names for one")
+                ? Optional.of("has a collation, which can treat two different names as equal")
                 : Optional.empty();
     }
 }

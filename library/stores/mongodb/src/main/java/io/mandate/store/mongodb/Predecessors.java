@@ -36,7 +36,12 @@ final class Predecessors {
      */
     private static final long UNSEEN_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** A transaction that the server has not ended; its session has an {@code id}, and its user's {@code uid}. */
+    /**
+     * An open transaction, as the server lists it.
+     *
+     * @param session the session's {@code id}, and the {@code uid} of its user
+     * @param transaction the transaction's number within the session
+     */
     private record Open(BsonDocument session, long transaction) {
         boolean isOf(Writer writer) {
             return session.getBinary("id").equals(writer.session().getBinary("id"))
@@ -54,7 +59,11 @@ final class Predecessors {
     private final AtomicReference<Wait> wait = new AtomicReference<>(new Wait(Fence.NONE, 0));
     private final AtomicBoolean warned = new AtomicBoolean();
 
-    /** @param fences is read outside of transactions */
+    /**
+     * Creates the object for one resource.
+     *
+     * @param fences the resource's fence, which this class reads outside of transactions
+     */
     Predecessors(MongoDatabase admin, FenceCollection fences, WriterCollection writers, String resource) {
         this.admin = admin;
         this.fences = fences;
@@ -78,8 +87,9 @@ final class Predecessors {
         if (earlier.stream().anyMatch(writer -> writer.token() < committed.token())) {
             writers.forgetCallersBelow(committed.token());
         }
-        // Abort the writers of this election and of the fence's election. Those of any other election count only after
-        // a move, because before the first write nothing else makes their tokens comparable.
+        // Abort the writers of this term's election and of the election that the fence names. Abort the writers of
+        // other elections only if this term's election was moved, because before the term's first write only a move
+        // makes their tokens comparable with its token.
         boolean moved = StoredElections.creationOf(term) != term.token();
         List<Writer> holders = earlier.stream()
                 .filter(writer -> writer.token() >= committed.token())

@@ -33,7 +33,10 @@ final class Requests implements AutoCloseable {
     /** Added to the timeout so that the driver fails first, because its exception describes each server's state. */
     private static final long GRACE_MILLIS = 100;
 
-    /** What is sent. The collection's timeout is what is left of the request's. */
+    /**
+     * The driver calls of one request. The collection that they receive has the request's remaining time as its
+     * timeout.
+     */
     interface Request<A> {
         A on(MongoClient client, MongoCollection<BsonDocument> records);
     }
@@ -62,7 +65,11 @@ final class Requests implements AutoCloseable {
         return timeout;
     }
 
-    /** @param request in messages, such as "write a record" */
+    /**
+     * Runs a request on a worker thread, once the deployment has been checked.
+     *
+     * @param request describes the request in error messages, such as "write a record"
+     */
     <A> CompletableFuture<A> ask(boolean forLease, String request, Request<A> send) {
         Asked<A> asked = new Asked<>();
         unanswered.add(asked);

@@ -48,7 +48,7 @@ final class StoredDocument {
         return new BsonDocument("_id", new BsonDocument("$eq", id));
     }
 
-    /** Null if the document is missing. */
+    /** Reads the document with the given read concern. Returns null if the document is missing. */
     @Nullable
     BsonDocument find(ReadConcern concern) {
         List<BsonDocument> found =
@@ -62,7 +62,10 @@ final class StoredDocument {
         return found.isEmpty() ? null : found.get(0);
     }
 
-    /** Reads with the local read concern. Rely on the result only once a write that expects it reaches a majority. */
+    /**
+     * Reads the document with the local read concern, and returns null if it is missing. The result may be stale or
+     * rolled back, so rely on it only after a write that is conditional on it has reached a majority.
+     */
     @Nullable
     BsonDocument find(Term term) {
         try {
@@ -72,16 +75,16 @@ final class StoredDocument {
         }
     }
 
-    /** Writes only the guard's field. False if the document is no longer the one that was seen. */
+    /** Writes only the field {@code _mandate}. Returns false if the document has changed since it was read. */
     boolean stamp(Term term, BsonDocument seen, BsonDocument stamp) {
         return send(term, () -> matched(documents.updateOne(asSeen(seen), Updates.set(DocumentStamp.FIELD, stamp))));
     }
 
     /** Replaces the document. Returns false if it has changed since it was read. */
     boolean replace(Term term, BsonDocument seen, BsonDocument next) {
-        // Use an update pipeline for documents that a plain replacement would mishandle. There, MongoDB interprets a
-        // name with $ as an operator and an empty timestamp as the current time, and an empty name crashes the router
-        // of 8.0.23.
+        // Use an update pipeline for documents that a plain replacement would mishandle. In a plain replacement,
+        // MongoDB interprets a field name with $ as an operator and an empty timestamp as the current time, and an
+        // empty field name crashes the router of version 8.0.23.
         boolean special = next.keySet().stream().anyMatch(name -> name.isEmpty() || name.startsWith("$"))
                 || next.containsValue(new BsonTimestamp(0, 0));
         return send(
@@ -92,7 +95,10 @@ final class StoredDocument {
                                 : documents.replaceOne(asSeen(seen), next)));
     }
 
-    /** False if the document exists. The filter matches none, so this is an insert that {@link UniqueIds} checks. */
+    /**
+     * Inserts the document, and returns false if it already exists. The insert is an upsert whose filter matches no
+     * document, so that a router makes the check that {@link UniqueIds} describes.
+     */
     boolean create(Term term, BsonDocument first) {
         Bson none = Filters.and(byId(), Filters.type(DocumentStamp.FIELD, BsonType.MAX_KEY));
         return send(term, () -> {

@@ -8,11 +8,12 @@ import com.mongodb.client.model.UpdateOptions;
  * and neither an insert nor {@code updateOne} notices.
  *
  * <p>A router refuses an upsert by {@code updateMany} whose filter lacks a part of the shard key (MongoDB's manual,
- * "db.collection.updateMany()"). So such an upsert by {@code _id} is checked in the same step as it writes: also if the
- * collection was sharded a moment ago, for any user, and under the Stable API. Time series refuse it too.
+ * "db.collection.updateMany()"). An upsert by {@code _id} therefore checks the shard key atomically with its write.
+ * That works even if the collection was sharded a moment ago, needs no special privilege, and is allowed under the
+ * Stable API. A time series collection refuses such an upsert too.
  */
 final class UniqueIds {
-    /** The router's refusal. */
+    /** The error code with which a router refuses an upsert whose filter lacks a part of the shard key. */
     static final int SHARD_KEY_NOT_FOUND = 61;
 
     private UniqueIds() {}

@@ -38,7 +38,8 @@ final class WriterCollection {
     /**
      * A session that may hold the fence.
      *
-     * @param transaction its number; empty if the session is the guard's own
+     * @param transaction the number of the guarded transaction in an application's session, or empty if the guard has
+     *     opened the session itself
      */
     record Writer(BsonDocument session, String election, long token, OptionalLong transaction) {}
 

@@ -39,8 +39,8 @@ final class S3Records implements CasStore, RequestTimeout.Owner {
     private static final long TTL_MILLIS_MIN = 5_000;
 
     /**
-     * What S3 answers if an object is missing, or has another version than the expected one, or if another write to it
-     * is under way. Nothing was written then.
+     * The error codes of a refused conditional write: the object has another version than expected, another write to it
+     * is under way, or it is missing. Nothing was written in these cases.
      */
     private static final Set<String> REFUSALS = Set.of("PreconditionFailed", "ConditionalRequestConflict", "NoSuchKey");
 

@@ -27,14 +27,14 @@ final class AnswerText implements BodySubscriber<String> {
     private long bytesLeft;
     private Flow.@Nullable Subscription subscription;
 
-    /** @param bytes after which the body counts as complete */
+    /** @param bytes the number of bytes after which the body counts as complete, and the connection is closed */
     private AnswerText(long bytes) {
         this.bytesLeft = bytes;
     }
 
     /**
-     * Returns the subscriber for a response's body, as a {@link java.net.http.HttpResponse.BodyHandler} does. If an
-     * error that closes the connection states no length, only the first part of its body is read.
+     * Returns the subscriber for a response's body, as a {@link java.net.http.HttpResponse.BodyHandler} does. If a
+     * response with one of the statuses above has no {@code Content-Length}, only the first part of its body is read.
      */
     static BodySubscriber<String> of(ResponseInfo head) {
         int status = head.statusCode();

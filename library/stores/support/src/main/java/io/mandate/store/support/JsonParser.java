@@ -25,7 +25,11 @@ final class JsonParser {
         this.text = text;
     }
 
-    /** @throws IllegalArgumentException if the text is no JSON; says where */
+    /**
+     * Parses a complete JSON document.
+     *
+     * @throws IllegalArgumentException if the text is not JSON; the message gives the position
+     */
     static Json parse(String text) {
         JsonParser parser = new JsonParser(text);
         Json value = parser.value();
@@ -80,7 +84,7 @@ final class JsonParser {
         return skip('"') ? Json.ofText(string()) : numberOrLiteral();
     }
 
-    /** Parses what stands between commas, and the end. */
+    /** Parses the comma-separated members of an object or elements of an array, and then the closing bracket. */
     private void parts(char end, Runnable part) {
         if (++depth > DEPTH_MAX) {
             throw new IllegalArgumentException("it has more than " + DEPTH_MAX + " levels");

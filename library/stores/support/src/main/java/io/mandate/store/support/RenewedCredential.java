@@ -46,8 +46,8 @@ public final class RenewedCredential<T> {
     private static final Duration PAUSE_IF_ENDED = Duration.ofSeconds(10);
 
     /**
-     * Limits the calls to the source, which every request would ask while a server refuses all credentials. Azure's
-     * token service allows five calls per second.
+     * The rate limit for calls to the source. Without it, every request would call the source while a server refuses
+     * all credentials. Azure's token service allows five calls per second.
      */
     private static final int FETCHES_PER_SECOND_MAX = 4;
 

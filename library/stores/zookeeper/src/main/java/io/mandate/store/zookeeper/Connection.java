@@ -46,7 +46,10 @@ import org.slf4j.LoggerFactory;
 final class Connection implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
-    /** ZooKeeper derives the names of its threads from the name of the thread that creates it. */
+    /**
+     * The name of the threads that create clients. A ZooKeeper client names its own threads after the thread that
+     * creates it.
+     */
     private static final String THREAD = "mandate-zookeeper";
 
     /**
@@ -63,7 +66,10 @@ final class Connection implements AutoCloseable {
     /** How long a connection must last to count as a success, because a login is refused only after connecting. */
     private static final long SUCCESS_NANOS = 2_000_000_000;
 
-    /** The limit of lease requests in flight, and of others. Servers answer in order, so it bounds a renewal's wait. */
+    /**
+     * The limit of lease requests in flight, and separately of other requests. A server answers in order, so the limit
+     * bounds how long a renewal waits behind other requests.
+     */
     private static final int UNDER_WAY_MAX = 32;
 
     private static final long DIGESTS_PAUSE_NANOS = 1_000_000_000;
@@ -279,7 +285,8 @@ final class Connection implements AutoCloseable {
         try {
             while (!closing.await(DIGESTS_PAUSE_NANOS, TimeUnit.NANOSECONDS)) {
                 Link present = link();
-                // There is a link only if the file could be read once, and then reading it cannot fail.
+                // This read cannot throw. A link exists only if the file was read successfully before, and a later
+                // failure returns the last valid lines.
                 if (present != null && !present.logins.equals(digests.read())) {
                     lost(present, KeeperState.Disconnected);
                 }

@@ -33,9 +33,10 @@ final class Digests {
     }
 
     /**
-     * Blocks while a file is read.
+     * Returns the current {@code user:password} pairs, and blocks while it reads the file. If the file has become
+     * unusable, it returns the last valid pairs.
      *
-     * @throws StoreException if the file could never be used
+     * @throws StoreException if the file is unusable, and has never been read successfully
      */
     List<String> read() {
         return file == null ? fixed : file.lines();

@@ -20,7 +20,11 @@ final class Failures {
         return code == null ? Code.SYSTEMERROR : code;
     }
 
-    /** @param request such as "read /mandate/keys/1" */
+    /**
+     * Returns the exception for a request that failed with a result code.
+     *
+     * @param request describes the request in the message, such as "read /mandate/keys/1"
+     */
     StoreException of(Code code, String request) {
         String problem = switch (code) {
             case NOAUTH ->

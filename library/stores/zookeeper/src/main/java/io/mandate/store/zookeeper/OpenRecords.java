@@ -46,7 +46,7 @@ final class OpenRecords {
     private final String store;
     private final List<String> directories;
 
-    /** The logins for which a search is under way or over. */
+    /** The logins for which a scan is running or has finished, or null if the next connection must start a scan. */
     private @Nullable List<String> searchedFor;
 
     private int failures;
@@ -57,7 +57,10 @@ final class OpenRecords {
         this.directories = DIRECTORIES.stream().map(name -> root + "/" + name).toList();
     }
 
-    /** Called with each new connection. Searches in the background, once for the same logins. */
+    /**
+     * Starts a scan in the background, unless one has been started for the same logins. Called with each new
+     * connection.
+     */
     void begin(ZooKeeper client, List<String> logins) {
         synchronized (this) {
             if (logins.equals(searchedFor)) {
@@ -68,7 +71,7 @@ final class OpenRecords {
         new Search(client, logins).next();
     }
 
-    /** Whether the next connection searches again. */
+    /** Counts a failed scan, and returns whether the next connection will scan again. */
     private synchronized boolean mayRepeat() {
         if (++failures >= FAILURES_MAX) {
             return false;
@@ -127,7 +130,11 @@ final class OpenRecords {
             }
         }
 
-        /** Describes who can change the znode but should not. Other named users count as an administrator's choice. */
+        /**
+         * Describes who can change the znode but should not: anyone, or a holder of another password of this client's
+         * user. Returns empty if there is nobody. Other named users are ignored, because an administrator has chosen
+         * them.
+         */
         private Optional<String> stranger(List<ACL> acl) {
             List<ACL> writers = acl.stream()
                     .filter(entry -> (entry.getPerms() & ~ZooDefs.Perms.READ) != 0)

@@ -58,7 +58,10 @@ final class RecordWatches implements Watcher {
         paths.forEach(this::watchNextChange);
     }
 
-    /** Events without a path are about the connection, which {@link #begin} is told of. */
+    /**
+     * Sets the next watch on a znode that has changed. Events without a path concern the connection and are ignored,
+     * because {@link #begin} is called for each new connection.
+     */
     @Override
     public void process(WatchedEvent event) {
         if (event.getPath() != null) {

@@ -11,7 +11,10 @@ import org.apache.zookeeper.data.Stat;
  * @param writes the writes since the creation: {@code dataVersion}
  */
 record ZnodeVersion(long transaction, int writes) {
-    /** Means "whatever the version is" in a request to ZooKeeper. A znode has it after 2^32 - 1 writes. */
+    /**
+     * The write count that means "any version" in a request to ZooKeeper. A znode's count reaches this value after 2^32
+     * - 1 writes.
+     */
     private static final int ANY = -1;
 
     static ZnodeVersion of(Stat stat) {
@@ -25,7 +28,7 @@ record ZnodeVersion(long transaction, int writes) {
                 Long.parseLong(text.substring(0, point), 16), Integer.parseInt(text.substring(point + 1)));
     }
 
-    /** Whether ZooKeeper can compare with this version. */
+    /** Whether a conditional write can expect this version. It cannot if the write count is {@link #ANY}. */
     boolean isComparable() {
         return writes != ANY;
     }
@@ -36,7 +39,8 @@ record ZnodeVersion(long transaction, int writes) {
     }
 
     /**
-     * Whether this version belongs to an earlier znode than the one just written, which was deleted and created again.
+     * Whether the znode that was just written was created after this version, which means that the znode of this
+     * version was deleted and created again.
      */
     boolean isOfEarlierZnode(Stat written) {
         return written.getCzxid() > transaction;

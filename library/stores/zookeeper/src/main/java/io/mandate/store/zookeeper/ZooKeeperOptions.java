@@ -189,13 +189,13 @@ public record ZooKeeperOptions(
                 servers, root, timeout, digest, creatorOnly, properties, digestFile, timeoutFollowsTtl);
     }
 
-    /** The servers without a path. */
+    /** Returns the connect string without its chroot path. */
     String addresses() {
         int path = servers.indexOf('/');
         return path < 0 ? servers : servers.substring(0, path);
     }
 
-    /** The path of the records from the top of the ensemble; empty for the top itself. */
+    /** Returns the absolute path of the records, including the chroot path, or an empty string if that is {@code /}. */
     String path() {
         String application = servers.substring(addresses().length());
         return (application.equals("/") ? "" : application) + (root.equals("/") ? "" : root);

@@ -40,7 +40,11 @@ final class ZooKeeperRecords implements CasStore, RequestTimeout.Owner {
     private static final int ANY_VERSION = -1;
     private static final byte[] NO_CONTENT = {};
 
-    /** @param stat of the znode; null if it was not written */
+    /**
+     * The result of a write.
+     *
+     * @param stat the znode's metadata after the write, or null if it was not written
+     */
     private record Written(Code code, @Nullable Stat stat) {
         Stat requireStat() {
             return Objects.requireNonNull(stat);
@@ -99,7 +103,10 @@ final class ZooKeeperRecords implements CasStore, RequestTimeout.Owner {
                                 (passed, found) -> found));
     }
 
-    /** Commits a no-op transaction, so that following reads are current. Even a failed check is committed. */
+    /**
+     * Commits a no-op transaction, so that following reads are current. The transaction only checks that the root
+     * exists, and ZooKeeper commits it even if that check fails.
+     */
     private CompletableFuture<Boolean> readBarrier(ZooKeeper client) {
         CompletableFuture<Code> checked = new CompletableFuture<>();
         client.multi(
@@ -220,7 +227,10 @@ final class ZooKeeperRecords implements CasStore, RequestTimeout.Owner {
         return replaced;
     }
 
-    /** Writes twice in one transaction, so that nobody sees the version -1, which ZooKeeper cannot compare. */
+    /**
+     * Writes twice in one transaction, so that the znode skips the version -1. ZooKeeper reads -1 as "any version", so
+     * no conditional write could expect it.
+     */
     private static CompletableFuture<Written> setTwice(
             ZooKeeper client, String path, ZnodeVersion expected, byte[] content) {
         CompletableFuture<Written> replaced = new CompletableFuture<>();
