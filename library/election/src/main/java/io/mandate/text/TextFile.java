@@ -20,7 +20,7 @@ import java.util.List;
  * guessed. Each method throws an {@link IllegalArgumentException} that names the file and its fault. Immutable.
  */
 public final class TextFile {
-    /** Stands in {@link #lenientText} for bytes that are no character. */
+    /** The character that {@link #lenientText} substitutes for bytes that are invalid in the text's encoding. */
     public static final char UNREADABLE = '\uFFFD';
 
     private final String origin;
@@ -39,7 +39,7 @@ public final class TextFile {
     }
 
     /**
-     * A text that is not from a file.
+     * Returns a text for bytes that are not from a file.
      *
      * @param origin its name in messages, such as "standard input"
      */
@@ -47,7 +47,7 @@ public final class TextFile {
         return new TextFile(origin, bytes.clone());
     }
 
-    /** The content of a file that need not be text. */
+    /** Reads the bytes of a file that need not be text. The file may have at most {@code bytesMax} bytes. */
     public static byte[] bytes(Path file, int bytesMax) {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(bytesMax + 1);
@@ -65,7 +65,10 @@ public final class TextFile {
         }
     }
 
-    /** Without a byte order mark, UTF-16 shows in the zero byte of a first character from ASCII (YAML 1.2, §5.2). */
+    /**
+     * Detects the encoding from the first two bytes. Without a byte order mark, UTF-16 is recognised by the zero byte
+     * that a first ASCII character has (YAML 1.2, §5.2).
+     */
     private static Charset charsetOf(byte[] bytes) {
         if (bytes.length < 2) {
             return UTF_8;
@@ -78,28 +81,39 @@ public final class TextFile {
         return (first == 0xFF && second == 0xFE) || (first != 0 && second == 0) ? UTF_16LE : UTF_8;
     }
 
-    /** The text without its byte order mark. Bytes that are no character are refused. */
+    /**
+     * Returns the text without its byte order mark. Throws if it has a NUL, or bytes that are invalid in its encoding.
+     */
     public String text() {
         String text = lenientText();
         requireReadable(Long.MAX_VALUE);
         return text;
     }
 
-    /** The lines of {@link #text} without their ends. In UTF-8 they may have zero bytes, as some secrets do. */
+    /**
+     * Returns the lines without their terminators. Unlike {@link #text}, this allows NUL characters in UTF-8, because
+     * some secrets have them.
+     */
     public List<String> lines() {
         String text = charset.equals(UTF_8) ? decoded() : lenientText();
         requireReadable(Long.MAX_VALUE);
         return text.lines().toList();
     }
 
-    /** The first line without its end, such as a password; blanks are part of it. What follows may be any bytes. */
+    /**
+     * Returns the first line, such as a password, without its terminator but with any blanks. The rest of the file may
+     * have any bytes.
+     */
     public String firstLine() {
         String line = withoutZeros(decoded().lines().findFirst().orElse(""));
         requireReadable(1);
         return line;
     }
 
-    /** As {@link #text}, with {@link #UNREADABLE} for such bytes: for formats whose comments may be in any encoding. */
+    /**
+     * As {@link #text}, but replaces invalid bytes with {@link #UNREADABLE}. This is for file formats whose comments
+     * may be in any encoding.
+     */
     public String lenientText() {
         return withoutZeros(decoded());
     }
@@ -109,7 +123,7 @@ public final class TextFile {
         return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 
-    /** Refuses bytes that are no character, unless they come after the line {@code lastLine}. */
+    /** Throws if the text has bytes that are invalid in its encoding, unless they come after line {@code lastLine}. */
     private void requireReadable(long lastLine) {
         CharBuffer readable = CharBuffer.allocate(bytes.length);
         if (charset.newDecoder().decode(ByteBuffer.wrap(bytes), readable, true).isError()) {
@@ -128,7 +142,7 @@ public final class TextFile {
         return text;
     }
 
-    /** The refusal of an {@link #UNREADABLE} character in a line, counted from 1. */
+    /** Returns the exception that reports an {@link #UNREADABLE} character in a line. Lines are counted from 1. */
     public IllegalArgumentException unreadableIn(long line) {
         return new IllegalArgumentException(origin + ", line " + line + ", has bytes that are not " + charset
                 + ", perhaps Latin-1 or Windows-1252: save it as UTF-8");

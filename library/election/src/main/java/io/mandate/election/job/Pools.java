@@ -12,7 +12,10 @@ final class Pools {
     /** The default size of HikariCP, which stands in for a size that is unknown or unlimited. */
     private static final int USUAL_SIZE = 10;
 
-    /** The getters of HikariCP, DBCP, Tomcat's pool and Druid, c3p0 and UCP, and H2's pool. */
+    /**
+     * The names of the getters for the maximum size in HikariCP, DBCP, Tomcat's pool and Druid, c3p0 and UCP, and H2's
+     * pool.
+     */
     private static final List<String> GETTERS =
             List.of("getMaximumPoolSize", "getMaxTotal", "getMaxActive", "getMaxPoolSize", "getMaxConnections");
 
@@ -51,7 +54,7 @@ final class Pools {
             }
             return source;
         } catch (SQLException | RuntimeException unknown) {
-            // A routing data source may have no tenant yet.
+            // Unwrapping can fail, as on a routing data source that has no tenant yet. Treat the source as the pool.
             return source;
         }
     }

@@ -22,18 +22,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Follows the transactions on one connection of a guarded job's run, and lets none commit a write without the fence.
- * {@link RunStatements} decides for each statement whether the transaction is fenced or watched.
+ * {@link RunStatements} decides at each statement whether the transaction passes the fence ({@link Fenced}), or is only
+ * checked for writes ({@link Watched}). A <em>unit</em> is the transaction of the slot or of a piece.
  */
 final class RunConnection {
     sealed interface State {}
 
-    /** The transaction has done nothing but these settings, so the fence may commit it and begin it again. */
+    /**
+     * The transaction has done nothing except make these settings. So the guard may commit the transaction while it
+     * passes the fence, and then make the settings again in a new transaction.
+     */
     record Fresh(List<Lanes.Settings> settings) implements State {}
 
     /** The transaction has no fence, and the server is asked before the commit whether it has written. */
     record Watched(WriteProbe probe, Rule rule, String latest) implements State {}
 
-    /** @param unit null unless this is the transaction of the slot or of a piece */
+    /**
+     * The transaction has passed the fence.
+     *
+     * @param unit null unless this is the transaction of the slot or of a piece
+     */
     record Fenced(
             GuardedTransaction transaction,
             int lane,
@@ -63,10 +71,10 @@ final class RunConnection {
     /** Whether the slot or a piece has used this connection. */
     boolean hasHadUnit;
 
-    /** Whether the work of the slot or of a piece is running. */
+    /** Whether the work of the slot or of a piece is running on this connection. */
     boolean inOperation;
 
-    /** Ends this connection's use of the run's {@link RunTurn}. */
+    /** Runs when this connection is closed, and ends the connection's use of the run's {@link RunTurn}. */
     Runnable closed = () -> {};
 
     RunConnection(RunThread thread, DataSource source, Connection real) {
@@ -77,7 +85,10 @@ final class RunConnection {
         this.isOfJobsDatabase = fence.database.isOwn(source);
     }
 
-    /** Makes this the transaction of the slot or a piece, and runs work unless an operation with this id is done. */
+    /**
+     * Makes the current transaction the unit of the slot or of a piece, and runs the work in it, unless the operation
+     * with this id has already committed.
+     */
     void once(String operationId, GuardedAction<Connection> work) throws Exception {
         Fenced fenced = beginUnit(operationId);
         if (fenced == null) {
@@ -97,7 +108,10 @@ final class RunConnection {
         }
     }
 
-    /** Makes this the transaction of a piece, which only finds out whether an operation with this id is done. */
+    /**
+     * Returns whether the operation with this id has committed. The current transaction becomes the unit of a piece for
+     * this check, but runs no work.
+     */
     boolean isDone(String operationId) throws Exception {
         Fenced fenced = beginUnit(operationId);
         if (fenced == null || fenced.transaction.isRecorded(operationId)) {
@@ -107,10 +121,14 @@ final class RunConnection {
         return false;
     }
 
-    /** Passes the fence, or returns null if reading has shown that the operation is done. */
+    /**
+     * Passes the fence, and makes the current transaction the run's unit. Returns null instead if a read without the
+     * fence has shown that the operation has already committed.
+     */
     private @Nullable Fenced beginUnit(String operationId) throws Exception {
         hasHadUnit = true;
-        // An attempt's first piece passes the fence in any case, which shows whether a database takes writes.
+        // A repeated attempt skips committed pieces without the fence. Its first piece passes the fence in any case,
+        // because that shows whether the database accepts writes.
         if (fence.unit != null && fence.run.attempt() > 1 && RunThread.unwatched(() -> isKnownAsDone(operationId))) {
             return null;
         }
@@ -121,8 +139,8 @@ final class RunConnection {
     }
 
     /**
-     * Fails a resumed slot if the guard may have dropped the records of its commits, which happens when later slots
-     * have run since its first attempt.
+     * Fails a resumed slot if the guard may have dropped the operation records of the slot's earlier commits. That can
+     * happen when later slots have run since the slot's first attempt.
      */
     private void requireRecords(GuardedTransaction transaction) throws SQLException {
         Run run = fence.run;
@@ -133,7 +151,10 @@ final class RunConnection {
         }
     }
 
-    /** Asks on the piece's own connection, because another connection may lead to a different tenant. */
+    /**
+     * Returns true if a read without the fence shows that the operation has committed, and false if that is not known.
+     * The read uses the piece's own connection, because another connection may lead to a different tenant.
+     */
     private boolean isKnownAsDone(String operationId) throws SQLException {
         try {
             return state instanceof Fresh fresh
@@ -147,7 +168,10 @@ final class RunConnection {
         }
     }
 
-    /** Returns false if a wrapper of the data source has begun the transaction, because its settings are unknown. */
+    /**
+     * Returns whether the transaction can be ended and begun again with the same settings. It cannot if a wrapper of
+     * the data source has begun it, because the wrapper's settings are unknown.
+     */
     private boolean canBeginAgain(Fresh fresh) throws SQLException {
         return !(fresh.settings.isEmpty() && Boolean.TRUE.equals(DriverInternals.hasBegunTransaction(real)));
     }
@@ -176,7 +200,10 @@ final class RunConnection {
         return lanes.enterLate(lane, fence.run.term(), real);
     }
 
-    /** To be called before anything that may change the connection's schema. */
+    /**
+     * Remembers the schema in which the transaction has passed the fence. Call this before anything that may change the
+     * connection's schema.
+     */
     void beforeSetting() throws SQLException {
         if (state instanceof Fenced fenced) {
             fenced.home.remember();
@@ -250,7 +277,10 @@ final class RunConnection {
         ended(false);
     }
 
-    /** Returns whether the rollback has succeeded. */
+    /**
+     * Rolls back after a failure, and returns whether the rollback has succeeded. An error of the rollback is added to
+     * the failure as suppressed.
+     */
     boolean rollBackAfter(Exception failure) {
         try {
             rollBack();
@@ -262,8 +292,8 @@ final class RunConnection {
     }
 
     /**
-     * Rolls back first, because some drivers and pools commit at the close. A close by the work of a slot or piece is
-     * ignored.
+     * Closes the connection. A fenced transaction is rolled back first, because some drivers and pools commit at the
+     * close. A close by the work of a slot or piece is ignored.
      */
     void close() throws SQLException {
         if (inOperation && !real.isClosed()) {

@@ -20,8 +20,8 @@ final class RunFence {
     /** The transaction of the slot, or of a piece. */
     static final class Unit {
         /**
-         * How long the tasks of a failed unit stay refused. A task that lives longer may be doing unrelated work by
-         * then.
+         * How long writes stay refused for the tasks that a failed unit has handed to other threads. A task that lives
+         * longer may be doing unrelated work by then.
          */
         private static final long AFTERMATH_NANOS = 60_000_000_000L;
 
@@ -35,7 +35,10 @@ final class RunFence {
             isOpen = false;
         }
 
-        /** Whether a retry would repeat a write that commits apart from this unit. */
+        /**
+         * Returns whether a retry of this unit would repeat a write that another transaction commits now. That is so
+         * while the unit is open, and for {@link #AFTERMATH_NANOS} after it has failed.
+         */
         boolean mayBeRepeated() {
             if (isOpen) {
                 return true;
@@ -53,17 +56,21 @@ final class RunFence {
     /** Whether the run's own thread is within {@link Unguarded#run}. */
     final AtomicBoolean isDeclared = Unguarded.declarationOfThisThread();
 
-    /** False within a piece, which lasts until the listeners of its transaction have run. */
+    /**
+     * Whether the job has pieces and none of them is running. A piece counts as running until the listeners of its
+     * transaction have run.
+     */
     volatile boolean isBetweenPieces;
 
     volatile boolean isOver;
     volatile @Nullable Unit unit;
 
-    /** A transaction whose rollback has failed. */
+    /** The run's latest fenced transaction whose rollback has failed; null if there is none. */
     volatile @Nullable GuardedTransaction lost;
 
     /**
-     * Why a transaction could not get a connection or pass the fence. The job's work cannot have caused this failure.
+     * Why a transaction could not get a connection or pass the fence; null if no such failure is recorded. The job's
+     * work cannot have caused this failure.
      */
     volatile @Nullable Exception failureToBegin;
 
@@ -93,7 +100,10 @@ final class RunFence {
         lanes.clear(lane);
     }
 
-    /** Remembers a refusal, because a run that catches it would otherwise succeed without that write. */
+    /**
+     * Returns the exception that refuses a statement, and remembers the first such refusal. A run that catches the
+     * exception would otherwise succeed without that write.
+     */
     synchronized UnguardedWriteException refuse(String statement, String why, @Nullable SQLException cause) {
         UnguardedWriteException refused = new UnguardedWriteException(
                 "job '" + run.job() + "' may not run \"" + SqlText.beginning(statement) + "\": " + why, cause);
@@ -112,8 +122,9 @@ final class RunFence {
     }
 
     /**
-     * Classifies a failure for the schedule. It is an outage only if the run could not begin a transaction and has
-     * begun none before, because one tenant's database that is down must not stop the other tenants. An outage that
+     * Wraps a failure so that the schedule can tell how to retry: as a {@link DatabaseOutageException}, as a
+     * {@link SetbackException}, or not at all. It is an outage only if the run could not begin a transaction and has
+     * begun no unit before, because one tenant's database that is down must not stop the other tenants. An outage that
      * begins within a transaction counts as a setback, and the next attempt detects the outage.
      */
     Exception explained(Exception failure) {

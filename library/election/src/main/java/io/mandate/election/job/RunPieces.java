@@ -125,7 +125,11 @@ final class RunPieces implements Pieces {
         return kind + "/" + run.slot() + (run.requested() ? "-requested/" : "/") + name;
     }
 
-    /** @param steps gets the id of the piece's record */
+    /**
+     * Checks that the piece may run, runs its steps, and notes whether they have succeeded.
+     *
+     * @param steps runs the piece, and receives the operation id of the piece's record
+     */
     private void piece(String name, int itsRecords, GuardedAction<String> steps) {
         if (RunThread.ownRun() != fence) {
             throw fence.refuse("piece " + name, "this is not the thread of its run. Run the pieces one by one", null);
@@ -135,7 +139,8 @@ final class RunPieces implements Pieces {
             requireAllowed(name, itsRecords);
             fence.requireNoRefusal();
             if (Thread.interrupted()) {
-                // JDBC ignores an interruption, so a hand-over would otherwise wait for all pieces.
+                // Check for an interruption before each piece. JDBC ignores it, so a hand-over would otherwise wait for
+                // all pieces.
                 throw new InterruptedException();
             } else if (RunSignals.of(run).filter(RunSignals::yields).isPresent()) {
                 throw new GuardException(
@@ -151,7 +156,10 @@ final class RunPieces implements Pieces {
         }
     }
 
-    /** Fails a run that has caught failures and gone on, so that a retry makes up for what is missing. */
+    /**
+     * Fails the run if its work has caught the failure of a piece and gone on, so that a retry runs the missing pieces.
+     * Also fails the run if its term has ended.
+     */
     void requireComplete() {
         if (!unfinished.isEmpty()) {
             throw new GuardException(
@@ -174,7 +182,7 @@ final class RunPieces implements Pieces {
         }
         if (records + itsRecords > PIECES_MAX) {
             throw new IllegalStateException(
-                    piece + "exceeds the limit of " + PIECES_MAX + " pieces in a run: make them larger");
+                    piece + "exceeds the limit of " + PIECES_MAX + " pieces in a run: use fewer, larger pieces");
         }
         if (!fence.isBetweenPieces) {
             throw new IllegalStateException(piece + "begins within another piece: let that one return first");

@@ -19,9 +19,10 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the statements on one connection of a guarded job's run. While the slot or a piece is open, other transactions
- * may only read. At all other times they are fenced, and otherwise left alone. A statement's text determines when the
- * server is asked whether the transaction has written. The text alone decides only where a {@link WriteProbe} cannot.
+ * Sends the statements on one connection of a guarded job's run. While the transaction of the slot or of a piece is
+ * open, the run's other transactions may only read. At all other times they must pass the fence before they write, but
+ * are not restricted further. A statement's text determines when a {@link WriteProbe} asks the server whether the
+ * transaction has written. Only where the server cannot be asked does the text alone decide whether a statement writes.
  */
 final class RunStatements {
     private static final CallerWarning LEAVES_FENCE = new CallerWarning(
@@ -46,8 +47,8 @@ final class RunStatements {
     private final Connection real;
 
     /**
-     * Whether the connection was borrowed within {@code Unguarded.run}, as it is from a data source that the
-     * application has excluded from the guards.
+     * Whether the connection was borrowed within {@code Unguarded.run}. That is also the case for a connection from a
+     * data source that the application has excluded from the guards.
      */
     private final boolean isLeftOut = Unguarded.isDeclared();
 
@@ -63,7 +64,11 @@ final class RunStatements {
         this.real = connection.real;
     }
 
-    /** @param statement null for a savepoint, which needs a transaction */
+    /**
+     * Sends a statement through {@code send}, under the {@link Rule} that applies to its transaction.
+     *
+     * @param statement the JDBC statement; null for a savepoint, which is always set within a transaction
+     */
     Object send(String sql, @Nullable Statement statement, Callable<Object> send) throws Exception {
         hasBegunBySql = hasBegunBySql && !real.getAutoCommit();
         if (hasBegunBySql && !SqlText.isScript(sql) && SqlText.endsTransaction(sql, real)) {
@@ -88,7 +93,8 @@ final class RunStatements {
                     ? sendAlone(rule, sql, statement, send)
                     : sendWithin(rule, sql, false, send);
         } else if (!real.getAutoCommit()) {
-            // Check for writes now: afterwards the server could not tell guarded writes from this statement's.
+            // Check for earlier writes before this unguarded statement. Afterwards the server could not tell them from
+            // the statement's own writes.
             connection.settle();
             if (!(connection.state instanceof Fenced)) {
                 connection.state = new Watched(WriteProbe.NONE, rule, sql);
@@ -122,7 +128,10 @@ final class RunStatements {
         return rule == Rule.FENCED && isLeftOut && !connection.isOfJobsDatabase ? Rule.FREE : rule;
     }
 
-    /** Remembers a setting that may end with the transaction, as every setting does on PostgreSQL behind a pooler. */
+    /**
+     * Remembers a setting that may end with the transaction, so that it can be made again if the guard restarts the
+     * transaction. On PostgreSQL behind a pooler, every setting ends with the transaction.
+     */
     void noteSetting(String sql, Lanes.Settings again) throws SQLException {
         if (connection.state instanceof Fresh fresh
                 && !real.getAutoCommit()
@@ -132,12 +141,12 @@ final class RunStatements {
         }
     }
 
-    /** Gives a statement with auto-commit a transaction, within which it can be fenced or taken back. */
+    /** Sends an auto-commit statement in a transaction of its own, so that it can be fenced or rolled back. */
     private Object sendAlone(Rule rule, String sql, Statement statement, Callable<Object> send) throws Exception {
         if (SqlText.onlyReads(sql, real) && (readOnly || !WriteProbe.canFollow(real, statement, sql))) {
             return send.call();
         }
-        // Rows that are fetched later would be gone after the commit.
+        // Fetch all rows at once, because rows that are fetched later would be gone after the commit.
         int fetchSize = statement.getFetchSize();
         statement.setFetchSize(0);
         real.setAutoCommit(false);
@@ -179,7 +188,8 @@ final class RunStatements {
 
     private Object sendWithin(Rule rule, String sql, boolean isAlone, Callable<Object> send) throws Exception {
         boolean reads = SqlText.onlyReads(sql, real) && !(SqlText.isScript(sql) && SqlText.endsTransaction(sql, real));
-        // PostgreSQL refuses the fence in a read-only transaction, and tells at the commit if the hint was ignored.
+        // On PostgreSQL, treat a transaction with the read-only hint as reading, because the server would refuse the
+        // fence in it. If the driver has ignored the hint, the probe finds the writes before the commit.
         reads |= rule == Rule.FENCED
                 && readOnly
                 && !isAlone

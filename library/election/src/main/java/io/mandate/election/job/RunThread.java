@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * What a thread does for the run of a guarded job, and so what it may write. A thread works for a run only if it is the
  * run's own, was handed a task by it, or belongs to its {@link RunPool}, as the threads of its parallel streams do.
  *
- * @param handedIn the unit within which the task was handed over, if any
+ * @param handedIn the unit (the transaction of the slot or a piece) within which this thread's task was handed over;
+ *     null if there was none
  */
 record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn) {
     enum Role {
@@ -17,7 +18,10 @@ record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn) {
         STREAM
     }
 
-    /** What applies to a transaction other than that of the slot or piece. */
+    /**
+     * What a transaction other than the slot's or piece's own may do: write without a guard, write after it has passed
+     * the fence, or only read.
+     */
     enum Rule {
         FREE,
         FENCED,
@@ -27,7 +31,7 @@ record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn) {
     private static final ThreadLocal<@Nullable RunThread> CURRENT = new ThreadLocal<>();
     private static final ThreadLocal<@Nullable Boolean> UNWATCHED = new ThreadLocal<>();
 
-    /** Returns null unless this thread works for a run, and its connections are watched. */
+    /** Returns this thread's part in a run; null if it works for no run, or is within {@link #unwatched}. */
     static @Nullable RunThread current() {
         RunThread known = CURRENT.get();
         if (known == null && RunPool.ownerOfThisThread() instanceof RunFence fence) {
@@ -36,7 +40,7 @@ record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn) {
         return known == null || UNWATCHED.get() != null ? null : known;
     }
 
-    /** Returns the run whose own thread this is. */
+    /** Returns the run whose own thread this is; null on any other thread, and within {@link #unwatched}. */
     static @Nullable RunFence ownRun() {
         RunThread thread = current();
         return thread != null && thread.role == Role.OWN ? thread.fence : null;
@@ -47,7 +51,10 @@ record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn) {
         return with(CURRENT, new RunThread(fence, Role.OWN, null), work);
     }
 
-    /** Makes a call whose connections are not watched: those of the guard, and those behind a watched connection. */
+    /**
+     * Makes a call during which the connections that this thread opens are not watched. This is for the guard's own
+     * connections, and for the connections that a watched connection wraps.
+     */
     static <T extends @Nullable Object> T unwatched(Callable<T> call) throws Exception {
         return with(UNWATCHED, true, call);
     }
@@ -64,8 +71,8 @@ record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn) {
     }
 
     /**
-     * Returns a task that works for this thread's run on any thread. A task from a transaction listener is returned
-     * unchanged, because it may run late.
+     * Wraps a task so that it works for this thread's run on whichever thread executes it. A task that a transaction
+     * listener submits is returned unchanged, because it may run late.
      */
     static <T> Callable<T> handOver(Callable<T> task) {
         RunThread giver = current();
@@ -79,7 +86,7 @@ record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn) {
             return task;
         }
         RunThread taker = giver.role == Role.TASK ? giver : new RunThread(giver.fence, Role.TASK, unit);
-        // A saturated executor may run the task on the run's own thread.
+        // A saturated executor may run the task on the run's own thread, which then keeps its role.
         return () -> ownRun() != null ? task.call() : with(CURRENT, taker, task);
     }
 
@@ -87,7 +94,10 @@ record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn) {
         return Unguarded.isDeclared() || (role == Role.STREAM && fence.isDeclared.get());
     }
 
-    /** A write is refused only while a rollback can undo the slot or piece, or has undone it. */
+    /**
+     * Returns the rule for this thread's transactions other than the slot's or piece's own. Their writes are refused
+     * only while a rollback can undo the slot or piece, or has undone it, because a retry would then repeat them.
+     */
     Rule rule() {
         if (isDeclared()) {
             return Rule.FREE;

@@ -6,8 +6,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a run's turn in the {@link PoolShare} for as long as the run's own thread has a transaction or a connection of
- * the job's data source. So a job in pieces queues again for each piece. Thread-safe.
+ * Holds a run's turn, which is its permission from the {@link PoolShare} to use the connection pool. The turn is held
+ * only while the run's own thread has a transaction or a connection of the job's data source, so a job in pieces queues
+ * again for each piece. Thread-safe.
  */
 final class RunTurn {
     private final Run run;
@@ -24,7 +25,8 @@ final class RunTurn {
     }
 
     /**
-     * Waits for a turn unless the run has one, and returns what ends this use of it. Only the run's thread calls this.
+     * Waits for a turn unless the run has one, and returns an action that ends this use of the turn. The turn is given
+     * back when its last use ends. Only the run's thread calls this.
      *
      * @param beforeWork as in {@link RunSignals#waits}
      */

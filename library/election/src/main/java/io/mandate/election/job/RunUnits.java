@@ -8,7 +8,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Begins the transactions of one run's slot or pieces, each behind the fence. Confined to the run's thread. */
+/**
+ * Begins the transactions of one run's slot or pieces, each of which first passes the fence. Confined to the run's
+ * thread.
+ */
 record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTransaction) {
     @FunctionalInterface
     private interface UnitWork {
@@ -51,7 +54,7 @@ record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTr
             throw failure;
         } finally {
             endOfUse.run();
-            // After a failed rollback, a framework may keep the connection.
+            // End the unit here too, because after a failed rollback a framework may never close the connection.
             Optional.ofNullable(fence.unit).ifPresent(unit -> unit.end(false));
             fence.isBetweenPieces = fence.inPieces;
         }

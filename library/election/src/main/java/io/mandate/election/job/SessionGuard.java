@@ -55,7 +55,7 @@ public final class SessionGuard {
             } catch (SQLFeatureNotSupportedException reason) {
                 throw new GuardException(TermSessions.unfit(reason), reason);
             } catch (SQLException | RuntimeException checkedAtFirstUse) {
-                // The database may be down, and a routing data source may have no tenant yet.
+                // Leave the check to the first use: the database may be down, or a routing source have no tenant yet.
             }
         }
         return new SessionGuard(new Settings(null, JdbcGuardOptions.LOCK_TIMEOUT_DEFAULT, true, true));
@@ -71,7 +71,8 @@ public final class SessionGuard {
     }
 
     /**
-     * Returns a guard whose new leader waits so long for the sessions of its predecessor, before its connection fails.
+     * Returns a guard with this limit on how long a new leader waits for the sessions of its predecessor. After the
+     * timeout, the new leader's connection fails.
      *
      * @param timeout whole seconds from 1 s to one hour; the default is 10 s
      */
@@ -81,14 +82,14 @@ public final class SessionGuard {
     }
 
     /**
-     * Returns a guard whose new leader ends the sessions of its predecessor after 50 ms, which is the default, or only
-     * waits for them.
+     * Returns a guard whose new leader ends the sessions of its predecessor after 50 ms (true, the default), or only
+     * waits for them (false).
      */
     public SessionGuard endStaleSessions(boolean end) {
         return new SessionGuard(new Settings(settings.schema(), settings.timeout(), end, settings.createsTables()));
     }
 
-    /** Returns a guard that creates missing tables, which is the default, or leaves that to a migration. */
+    /** Returns a guard that creates missing tables (true, the default), or leaves that to a migration (false). */
     public SessionGuard createTables(boolean create) {
         return new SessionGuard(new Settings(settings.schema(), settings.timeout(), settings.endsSessions(), create));
     }
@@ -104,17 +105,17 @@ public final class SessionGuard {
 
     /**
      * Runs work on this thread under this guard. Tasks that the work {@linkplain #handOver hands over} stay guarded
-     * after it has returned. Calls may be nested, and each term then fences by itself. Within a run of a
-     * {@link JdbcJob}, which has its own fence, the work is just called.
+     * after it has returned. Calls may be nested, and the work is then guarded under each of the terms. Within a run of
+     * a {@link JdbcJob}, which has its own fence, the work is just called.
      */
     public <T extends @Nullable Object> T call(Term term, Callable<T> work) throws Exception {
         return TermSessions.call(term, settings, false, work);
     }
 
     /**
-     * As {@link #call}, for a lock that is released when the work returns. If the lock still holds at that time, no
-     * holder was replaced. The tasks that remain then go on without the guard, so that the next holder does not end
-     * them.
+     * As {@link #call}, for a lock that is released when the work returns. If the lock is still held at that time, its
+     * holder was not replaced. Tasks that were handed over and are still running then go on without the guard, so that
+     * the next holder does not end their sessions.
      */
     public <T extends @Nullable Object> T callWithinLock(Term term, Callable<T> work) throws Exception {
         return TermSessions.call(term, settings, true, work);

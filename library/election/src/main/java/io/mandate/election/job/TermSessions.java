@@ -15,11 +15,11 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The database sessions of one call under a {@link SessionGuard}, and of the tasks that it hands over. Those threads
- * find this object through a thread-local. Thread-safe.
+ * The database sessions of one call under a {@link SessionGuard}, and of the tasks that it hands over. The threads of
+ * the call and of the tasks find this object through a thread-local. Thread-safe.
  */
 final class TermSessions {
-    /** The SQL functions refuse a stale term with the same state. */
+    /** The SQLState with which a stale term is refused. The guard's SQL functions use the same state. */
     private static final String REFUSED = "MN001";
 
     private static final ThreadLocal<@Nullable TermSessions> INNERMOST = new ThreadLocal<>();
@@ -28,10 +28,16 @@ final class TermSessions {
     private final SessionFence fence;
     private final @Nullable TermSessions outer;
 
-    /** Keyed by the driver's connection, because a pool wraps that connection anew for each borrowing. */
+    /**
+     * The sessions that have a mark. They are keyed by the driver's connection, because a pool wraps that connection
+     * anew for each borrowing.
+     */
     private final Map<Connection, MarkedSession> marked = new ConcurrentHashMap<>();
 
-    /** A database's refusal of the term. A refused term has ended, so further borrowings fail without using a pool. */
+    /**
+     * A database's refusal of the term; null until there is one. A refused term has ended, so further borrowings fail
+     * without using a pool.
+     */
     private volatile @Nullable GuardException refusal;
 
     /** Whether the guard is lifted, because the work has returned while its lock was still held. */
@@ -120,7 +126,9 @@ final class TermSessions {
     }
 
     /**
-     * Makes sure that a borrowed connection's session has a mark. Returns null if this borrowing has none to remove.
+     * Makes sure that a borrowed connection's session has a mark, and returns the session. Returns null if this
+     * borrowing is not responsible for removing a mark, as when it is nested in another borrowing or the guard is
+     * lifted.
      *
      * @throws SQLException if the term is refused, or the database cannot be guarded
      */
@@ -128,7 +136,7 @@ final class TermSessions {
     MarkedSession mark(Connection borrowed, DataSource source, SessionFence.Connections more) throws SQLException {
         requireNoRefusal();
         try {
-            // A lazy proxy borrows its connection only now.
+            // Mark without the guard, because a lazy proxy borrows its real connection only now.
             return isLifted ? null : unguarded(() -> markOrAdopt(borrowed, source, more));
         } catch (GuardException refused) {
             refusal = refused;
@@ -152,7 +160,7 @@ final class TermSessions {
         MarkedSession session = new MarkedSession(term, fence, mark, physical, source, more, borrowed);
         marked.put(physical, session);
         if (isLifted) {
-            // A concurrent lift() may have missed this session.
+            // Remove the mark again, because a concurrent lift() may have missed this session.
             marked.remove(physical);
             fence.unmark(borrowed, mark);
             return null;
@@ -160,14 +168,14 @@ final class TermSessions {
         return session;
     }
 
-    /** Prepares a session for its pool, just before its connection is closed. */
+    /** Removes a session's mark if possible, just before its connection is closed and goes back to its pool. */
     void release(MarkedSession session, boolean hasChosenSchema) {
         if (session.release(hasChosenSchema)) {
             marked.remove(session.physical, session);
         }
     }
 
-    /** Cleans the sessions that this thread has given back to their pools with a mark. */
+    /** Removes the marks from the sessions that this thread has given back to their pools still marked. */
     private void sweep() {
         marked.values().removeIf(MarkedSession::cleanIfLeftByThisThread);
     }

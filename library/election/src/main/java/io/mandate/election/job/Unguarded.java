@@ -6,7 +6,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Declares that writes leave the guarded transaction on purpose, as those of an audit log do. Such writes can happen
  * twice, and a replaced leader can make them. Writes that join the guarded transaction stay guarded. Under a
- * {@link SessionGuard}, the declaration frees the connections that the work borrows, and the tasks that it hands over.
+ * {@link SessionGuard}, the declaration exempts from the guard the connections that the work borrows, and the tasks
+ * that it hands over.
  */
 public final class Unguarded {
     private static final ThreadLocal<AtomicBoolean> DECLARED = ThreadLocal.withInitial(AtomicBoolean::new);
@@ -14,8 +15,9 @@ public final class Unguarded {
     private Unguarded() {}
 
     /**
-     * Runs work on this thread, and allows it to write outside the guarded transaction. Put this call around the other
-     * transaction, and not within it, because JPA writes at the commit.
+     * Runs work on this thread, and allows it to write outside the guarded transaction. If the writes have a
+     * transaction of their own, put this call around that transaction and not within it, because JPA writes at the
+     * commit.
      */
     public static void run(Runnable work) {
         boolean before = DECLARED.get().getAndSet(true);
@@ -45,7 +47,10 @@ public final class Unguarded {
         return DECLARED.get().get();
     }
 
-    /** Returns the flag behind {@link #isDeclared}, which the threads of a parallel stream read too. */
+    /**
+     * Returns this thread's flag for {@link #isDeclared}. The threads of a run's parallel streams read the flag of the
+     * run's own thread.
+     */
     static AtomicBoolean declarationOfThisThread() {
         return DECLARED.get();
     }

@@ -39,7 +39,9 @@ final class MemberErrors {
         }
     }
 
-    /** Logs why a request failed, unless the store failed: that happens, and the request is sent again. */
+    /**
+     * Logs why a request failed, unless the cause is a {@link StoreException}, which is expected and leads to a retry.
+     */
     void logUnlessStoreFailed(String event, Throwable failure) {
         Throwable cause = Causes.unwrap(failure);
         if (!(cause instanceof StoreException)) {
@@ -47,7 +49,7 @@ final class MemberErrors {
         }
     }
 
-    /** The operation succeeded: its next failure is logged again. */
+    /** Notes that the operation of this event has succeeded, so that its next failure is logged again. */
     void solved(String event) {
         reasons.remove(event);
     }

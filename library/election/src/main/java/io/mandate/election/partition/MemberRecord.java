@@ -75,8 +75,8 @@ record MemberRecord(int weight, int capacity, String zone, boolean draining, Sor
     }
 
     /**
-     * Empty if the text is no record of this version: before a member has written one, its key's value is its name.
-     * Unknown fields are ignored.
+     * Parses a record, and ignores unknown fields. The result is empty if the text is not a record that this version
+     * can read. That is normal at first: until a member has written its record, the value of its key is its name.
      */
     static Optional<MemberRecord> parse(String text) {
         String[] fields = text.split("\t", -1);

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * term has ended, the member campaigns again. Confined to the loop.
  */
 final class MemberRegistration {
-    /** Is called on the loop. */
+    /** Learns on the loop when the member becomes registered, and when it loses its registration. */
     interface Listener {
-        /** The other members see this member. */
+        /** Called when the member's record is in the store, so that the other members see this member. */
         void registered();
 
         void unregistered();
@@ -46,7 +46,7 @@ final class MemberRegistration {
     private int failuresInARow;
     private boolean closed;
 
-    /** @param name of the election, which {@code election} has joined */
+    /** @param name the name of {@code election}, whose leader has the member's name */
     MemberRegistration(
             LeaseStore store,
             Scheduler loop,
@@ -143,7 +143,10 @@ final class MemberRegistration {
                 }));
     }
 
-    /** Returns whether the record is in the store. */
+    /**
+     * Writes the text to the first key of the election, if that key is this member's. Completes with true if the key
+     * then has the text.
+     */
     private CompletionStage<Boolean> write(Optional<Entry> first, long creation, String text) {
         if (first.isEmpty() || first.get().creation() != creation) {
             return CompletableFuture.completedFuture(false);
@@ -155,7 +158,7 @@ final class MemberRegistration {
                         .thenApply(CasResult.Written.class::isInstance);
     }
 
-    /** Gives the name back. Completes when its key is deleted. */
+    /** Leaves the election, so that the member's name is free again. Completes when the member's key is deleted. */
     CompletableFuture<Void> close() {
         closed = true;
         Leadership led = leadership;

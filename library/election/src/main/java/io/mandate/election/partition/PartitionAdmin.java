@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class PartitionAdmin {
-    /** Only operators change settings, so collisions are rare. */
+    /** The limit of tries to write the settings. Only operators change them, so collisions are rare. */
     private static final int TRIES_MAX = 10;
 
     private final LeaseStore store;
@@ -61,7 +61,8 @@ public final class PartitionAdmin {
     }
 
     private CompletableFuture<WorkloadState> state(boolean since) {
-        // A member has one lease for its name and its partitions.
+        // First end the leases of dead members. That also removes them as owners, because a member has one lease for
+        // its name and its partitions.
         return ElectionQueue.living(store, () -> store.list(keys.members(), LeaseStore.LIST_MAX), members -> members)
                 .thenCompose(living -> reader.read())
                 .thenCompose(read -> {
@@ -80,7 +81,7 @@ public final class PartitionAdmin {
                 .toList();
     }
 
-    /** The entry of each partition's owner. */
+    /** Reads the entry of each partition's owner, in the order of the partitions; empty where there is no owner. */
     private CompletionStage<List<Optional<Entry>>> owners(int partitions) {
         CompletionStage<List<Optional<Entry>>> all = CompletableFuture.completedStage(new ArrayList<>());
         for (int from = 0; from < partitions; from += LeaseStore.BATCH_MAX) {

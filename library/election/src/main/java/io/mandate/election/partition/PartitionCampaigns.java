@@ -18,8 +18,8 @@ interface PartitionCampaigns {
      * @param owned is called when a term begins, before its work
      * @param over is called when the work of a term has returned
      * @param threads records the threads on which the work runs
-     * @return completes when the work has ended: it returned or failed, the member resigned, or, without a thread, the
-     *     term ended
+     * @return completes when the work has ended: it has returned or failed, the member has resigned, or, for
+     *     asynchronous work, the term has ended
      */
     CompletableFuture<Void> campaign(
             Election election, Function<Term, Partition> owned, Runnable over, WorkThreads threads);

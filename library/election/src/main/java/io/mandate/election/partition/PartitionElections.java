@@ -29,10 +29,10 @@ import org.slf4j.LoggerFactory;
 final class PartitionElections {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionMembership.class);
 
-    /** Is called on the loop. */
+    /** Learns on the loop when a partition has been released. */
     interface Listener {
         /**
-         * Nothing of the partition runs here any more, and its key is deleted.
+         * Called when no work of the partition runs here any more, and this member's key in its election is deleted.
          *
          * @param early whether the work returned or failed without being asked to finish
          */
@@ -47,12 +47,12 @@ final class PartitionElections {
     private final Listener listener;
     private final Map<Integer, Election> elections = new HashMap<>();
     private final Set<Integer> resigned = new HashSet<>();
-    /** Terms whose work has begun and not returned. */
+    /** The terms whose work has begun and not returned, by partition. */
     private final ConcurrentSkipListMap<Integer, Term> terms = new ConcurrentSkipListMap<>();
 
     private CompletableFuture<Void> standbyCalls = CompletableFuture.completedFuture(null);
 
-    /** @param builders for the election of a name */
+    /** @param builders returns the builder for the election with a given name */
     PartitionElections(
             PartitionMembershipOptions options,
             PartitionCampaigns campaigns,
@@ -77,7 +77,7 @@ final class PartitionElections {
                         .whenComplete((closed, unused) -> loop.execute(() -> released(partition, failure))));
     }
 
-    /** Runs on the work's thread. */
+    /** Records that the work of a term begins, and returns the partition for that work. Runs on the work's thread. */
     private Partition begin(int partition, Term term) {
         terms.put(partition, term);
         return new Partition(options.keys().workload(), partition, term);
@@ -107,7 +107,7 @@ final class PartitionElections {
         listener.released(partition, early);
     }
 
-    /** Passes on the partitions for which this member is the standby; one call after another. */
+    /** Tells the work for which partitions this member is the standby. The calls run on the executor, one at a time. */
     void standBy(List<Integer> partitions) {
         standbyCalls = standbyCalls
                 .thenRunAsync(() -> campaigns.standBy(partitions), options.executor())

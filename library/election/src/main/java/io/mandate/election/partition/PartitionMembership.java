@@ -34,8 +34,9 @@ import org.slf4j.LoggerFactory;
  * members. This class is thread-safe.
  */
 public final class PartitionMembership implements AutoCloseable {
-    // How it works: Membership decides, and this class executes its effects on the loop. MemberRegistration registers
-    // the member's name, PartitionElections runs the elections and the work. All state is confined to the loop.
+    // How it works: the state machine Membership decides, and this class executes its effects on the event loop.
+    // MemberRegistration registers the member's name, PartitionElections runs the elections and the work. All state is
+    // confined to the loop.
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionMembership.class);
 
@@ -202,7 +203,8 @@ public final class PartitionMembership implements AutoCloseable {
         try {
             text = effect.plan().text();
         } catch (IllegalStateException tooLong) {
-            // No answer: the membership reads the workload again after its timeout, and keeps its partitions.
+            // Report nothing to the state machine. It keeps its partitions, and reads the workload again after its
+            // timeout.
             errors.log("plan-too-long", tooLong);
             return;
         }
@@ -222,7 +224,7 @@ public final class PartitionMembership implements AutoCloseable {
         });
     }
 
-    /** Handles an answer on the loop: null if the request failed. */
+    /** Passes an answer to the handler on the loop. The handler gets null if the request has failed. */
     private <A> void handle(CompletionStage<A> answer, Consumer<@Nullable A> handler) {
         answer.whenComplete((value, failure) -> loop.execute(() -> {
             if (failure != null) {
@@ -232,7 +234,7 @@ public final class PartitionMembership implements AutoCloseable {
         }));
     }
 
-    /** Runs on any thread, since the loop may have ended with the last election. */
+    /** Finishes closing the membership. Runs on any thread, since the loop may have ended with the last election. */
     private void end() {
         LOG.info("member-left workload={} member={}", LogText.word(keys.workload()), LogText.word(options.member()));
         options.runtime().endLoop(loop);

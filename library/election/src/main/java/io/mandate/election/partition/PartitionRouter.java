@@ -71,7 +71,7 @@ public final class PartitionRouter implements AutoCloseable {
     private volatile Map<String, MemberRecord> members = Map.of();
     private volatile long tokenOffset;
     private volatile boolean closed;
-    /** Whether the plan's number of partitions was read since the members have changed. */
+    /** Whether the plan's number of partitions was compared with this router's since the members last changed. */
     private volatile boolean compared;
     /** Why this router must not answer; empty if it may. */
     private volatile String refusal = "";
@@ -127,7 +127,10 @@ public final class PartitionRouter implements AutoCloseable {
         readNext();
     }
 
-    /** Sends one request at a time. Changes during a request are read by the next request, however many they are. */
+    /**
+     * Sends the next read, unless one is in flight. All changes that are reported during a read are covered by the
+     * reads that follow it, however many changes there are.
+     */
     private void readNext() {
         if (closed || reading) {
             return;
@@ -164,7 +167,7 @@ public final class PartitionRouter implements AutoCloseable {
                 readNext();
             } else {
                 failed.run();
-                // No change and no poll cuts the pause short.
+                // Leave the flag "reading" set until the pause is over, so that no change or poll shortens it.
                 loop.schedule(RETRIES.pause(failuresInARow++, random).toNanos(), () -> {
                     reading = false;
                     readNext();
@@ -173,7 +176,7 @@ public final class PartitionRouter implements AutoCloseable {
         }));
     }
 
-    /** Logs once for each outage, in which the owners may be out of date. */
+    /** Logs when an outage of the store begins and when it ends. In between, the cached owners may be out of date. */
     private void logOutage(@Nullable Throwable failure) {
         if (failure != null && failuresInARow == 0) {
             LOG.warn(
@@ -283,7 +286,7 @@ public final class PartitionRouter implements AutoCloseable {
      */
     public Optional<PartitionOwner> owner(int partition) {
         Entry owner = owners.get(partition);
-        // The refusal is set before the owners are, so it is read after them.
+        // Check the refusal after reading the owner, because the loop sets the refusal before the owners.
         requireSamePartitions();
         return Optional.ofNullable(owner).map(entry -> toOwner(partition, entry));
     }

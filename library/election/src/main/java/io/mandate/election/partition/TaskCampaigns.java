@@ -33,7 +33,7 @@ final class TaskCampaigns implements PartitionCampaigns {
                         .thenCompose(left -> left));
     }
 
-    /** Never throws, so that the term is always released. */
+    /** Starts the task. An exception is returned as a failed stage, so that the term is always released. */
     private CompletionStage<?> begin(Partition partition, WorkThreads threads) {
         threads.entered();
         try {
@@ -50,7 +50,7 @@ final class TaskCampaigns implements PartitionCampaigns {
     private static CompletableFuture<Void> released(Leadership leadership, Throwable failure) {
         boolean ended = leadership.term().ended().isDone();
         CompletableFuture<Void> left = leadership.release();
-        // A failure after the end of the term is its consequence, not a failure of the work.
+        // Ignore a failure after the term has ended: it results from that end, and is no fault of the work.
         return failure == null || ended ? left : left.thenCompose(released -> CompletableFuture.failedFuture(failure));
     }
 

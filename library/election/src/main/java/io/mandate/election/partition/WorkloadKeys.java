@@ -15,10 +15,10 @@ import io.mandate.election.store.Entry;
  * orders/assignment/settings         what operators have set
  * </pre>
  *
- * @param workload its name
+ * @param workload the name of the workload
  */
 record WorkloadKeys(String workload) {
-    /** Leaves space for the rest of an election's name. */
+    /** The longest name of a workload, in bytes. It leaves space for the suffixes of the workload's election names. */
     static final int WORKLOAD_BYTES_MAX = 100;
 
     static final int MEMBER_BYTES_MAX = 100;

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 /** Reads the plan, the members and the settings of a workload. Thread-safe. */
 final class WorkloadReader {
     /**
-     * What was read; the plan was read first.
+     * The plan, the members and the settings of a workload. The plan was read before the other two.
      *
      * @param planVersion 0 if there is no plan yet
      * @param members by name, in the order in which they joined

@@ -10,14 +10,15 @@ import java.util.TreeSet;
 
 /**
  * The settings that operators have made for a workload. As text, each setting is a line, with its fields separated by
- * tabs. The bounds apply to changes only: more settings, written by another version, are still obeyed.
+ * tabs. The limits on pins and drained members apply only to additions: if another version has written more, all of
+ * them are obeyed.
  *
- * @param paused whether only partitions without an owner are assigned
+ * @param paused whether rebalancing is paused, so that only partitions without an owner are assigned
  * @param pins the member of each pinned partition
  * @param drained members that must not own partitions
  */
 record WorkloadSettings(boolean paused, SortedMap<Integer, String> pins, SortedSet<String> drained) {
-    /** All settings are in one value of the store. */
+    /** The limit of pins. Pins and drained members are limited because all settings must fit into one stored value. */
     static final int PINS_MAX = 400;
 
     static final int DRAINED_MAX = 100;
@@ -37,7 +38,11 @@ record WorkloadSettings(boolean paused, SortedMap<Integer, String> pins, SortedS
         return new WorkloadSettings(pauses, pins, drained);
     }
 
-    /** @throws IllegalArgumentException if the bound is exceeded */
+    /**
+     * Returns a copy in which the partition is pinned to the member.
+     *
+     * @throws IllegalArgumentException if a new pin would exceed {@link #PINS_MAX}
+     */
     WorkloadSettings pinned(int partition, String member) {
         TreeMap<Integer, String> next = new TreeMap<>(pins);
         next.put(partition, member);
@@ -54,7 +59,11 @@ record WorkloadSettings(boolean paused, SortedMap<Integer, String> pins, SortedS
         return new WorkloadSettings(paused, next, drained);
     }
 
-    /** @throws IllegalArgumentException if the bound is exceeded */
+    /**
+     * Returns a copy in which the member is drained if {@code drains} is true, and otherwise is not.
+     *
+     * @throws IllegalArgumentException if a newly drained member would exceed {@link #DRAINED_MAX}
+     */
     WorkloadSettings drained(String member, boolean drains) {
         TreeSet<String> next = new TreeSet<>(drained);
         if (drains) {
@@ -79,7 +88,7 @@ record WorkloadSettings(boolean paused, SortedMap<Integer, String> pins, SortedS
         return String.join("\n", lines);
     }
 
-    /** Unknown lines are ignored. */
+    /** Parses the stored text of the settings, and ignores unknown lines. */
     static WorkloadSettings parse(String text) {
         boolean paused = false;
         TreeMap<Integer, String> pins = new TreeMap<>();

@@ -138,8 +138,9 @@ public final class KeyLayout {
     }
 
     /**
-     * Returns the further prefixes to list after a key was found. A plan leads to the prefixes of its partitions, and
-     * the listing of a job leads to the prefixes of that job. For any other key, the list is empty.
+     * Returns the further prefixes to list after a key was found. For a workload's plan, these are the prefixes of its
+     * partitions. For a job's key in the index of an election's jobs, they are the prefixes of that job. For any other
+     * key, the list is empty.
      *
      * @since 0.1
      */

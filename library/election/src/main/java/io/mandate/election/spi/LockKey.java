@@ -32,7 +32,7 @@ final class LockKey {
     private final String holder;
     private long version;
     private long creation;
-    /** The latest end that was sent to the store. */
+    /** The latest of all expiry times that this acquisition has sent to the store, whether or not they were written. */
     private Instant latestEnd = Instant.EPOCH;
     /** Whether a request to create the key was not answered. It may take effect at any time, even after a release. */
     private boolean mayAppear;
@@ -79,7 +79,7 @@ final class LockKey {
     private boolean tryToAcquire(Instant end) {
         Entry present = await(store.read(key)).orElse(null);
         if (present != null && present.value().equals(end + holder)) {
-            // An earlier try has created it.
+            // An earlier try has created the key, although its answer was lost.
             version = present.version();
             creation = present.creation();
             return true;
@@ -88,8 +88,8 @@ final class LockKey {
             if (endOf(present).isAfter(clock.instant())) {
                 return false;
             }
-            // A delete cannot be conditional on the version, so this write first decides the race with a holder that
-            // extends the lock.
+            // The lock has expired, but its holder may be extending it. A delete cannot be conditional on the version,
+            // so overwrite the key by compare-and-set first, and delete it only if that write wins.
             if (write(present.version(), Instant.EPOCH)) {
                 await(store.delete(key, creation));
             }
@@ -135,7 +135,10 @@ final class LockKey {
         return sweeps.begin(latestEnd, mayAppear, () -> releaseIfOurs(notBefore));
     }
 
-    /** Returns false if the key has changed meanwhile. Runs on any thread, so it uses no field that changes. */
+    /**
+     * Releases the lock if the key belongs to this acquisition. Completes with false if the key has changed between the
+     * read and the write, and with true if nothing is left to do. Runs on any thread, so it uses no field that changes.
+     */
     private CompletionStage<Boolean> releaseIfOurs(Instant notBefore) {
         return store.read(key).thenCompose(found -> {
             Entry ours = found.filter(entry -> entry.value().contains(holder)).orElse(null);
@@ -161,7 +164,7 @@ final class LockKey {
             creation = written.entry().creation();
             return true;
         }
-        // A write of this acquisition took effect, and its answer was lost.
+        // If the key is still ours, an earlier write took effect and its answer was lost. Write again at that version.
         return result instanceof CasResult.Refused refused
                 && refused.present() != null
                 && refused.present().value().contains(holder)

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * {@link TermEnd#OVERDUE} at the lock's expiry time, unless it has ended before. Thread-safe.
  */
 final class LockTerm implements TermState {
-    /** The end of a lock on both clocks; the earlier one counts. */
+    /** The expiry time of a lock on the wall clock and on the monotonic clock; whichever comes first counts. */
     record Expiry(InstantSource clock, Instant wallTime, long startNanos, Duration length) {
         static Expiry at(InstantSource clock, Instant wallTime) {
             return new Expiry(clock, wallTime, System.nanoTime(), Duration.between(clock.instant(), wallTime));
@@ -112,7 +112,7 @@ final class LockTerm implements TermState {
     @Override
     public void requireValid(Duration margin) {
         if (margin.isNegative()) {
-            throw new IllegalArgumentException("a margin of " + margin + " is below zero");
+            throw new IllegalArgumentException("a margin of " + margin + " is below zero: pass zero or more");
         }
         Duration remaining = remaining();
         if (remaining.isZero()) {

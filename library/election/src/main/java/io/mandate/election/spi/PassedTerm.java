@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  * deadline is unknown here, so it counts as valid until a guard refuses its token. Thread-safe.
  */
 final class PassedTerm implements TermState {
-    /** Stands for the unknown rest of the term. */
+    /** The remaining time that a valid term reports, since its real remaining time is unknown. */
     private static final Duration REMAINING = Duration.ofHours(1);
 
     private final String election;
@@ -23,7 +23,10 @@ final class PassedTerm implements TermState {
     private final Instant locked;
     private final CompletableFuture<TermEnd> end = new CompletableFuture<>();
 
-    /** @param locked when a keyed lock was taken; the epoch for every other term */
+    /**
+     * @param locked for a keyed lock, when its text was made, which stands for the time of acquisition;
+     *     {@link Instant#EPOCH} for every other term
+     */
     PassedTerm(String election, String candidate, long token, TermOrigin origin, Instant locked) {
         this.election = election;
         this.candidate = candidate;
@@ -63,8 +66,9 @@ final class PassedTerm implements TermState {
     }
 
     /**
-     * For a keyed lock, the deadline minus {@link #remaining} is the time of acquisition, which the expiry of fences
-     * needs.
+     * Returns an artificial deadline. For a keyed lock it is {@code locked} plus {@link #remaining}, because the guards
+     * subtract the remaining time from the deadline to learn whether the lock is so old that its fence may have been
+     * deleted.
      */
     @Override
     public Instant deadline() {

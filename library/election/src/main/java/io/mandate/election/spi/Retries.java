@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Retries an operation of a {@link TimedLock} with backoff, on the caller's thread, while the store fails. The store's
- * request timeout is tuned for lease renewals, and is too short for a scheduled job that would miss its run if the lock
- * failed. Thread-safe.
+ * Retries an operation of a {@link TimedLock} with backoff, on the caller's thread, while the store fails. One try is
+ * not enough: the store's request timeout is short, to suit lease renewals, and a scheduled job misses its run if the
+ * lock fails. Thread-safe.
  */
 final class Retries {
     static final Duration FIRST_PAUSE = Duration.ofMillis(50);
@@ -40,7 +40,7 @@ final class Retries {
         return repeat(end, operation, () -> Thread.currentThread().isInterrupted());
     }
 
-    /** As {@link #untilInterrupted}, for what interrupted work must still do. */
+    /** As {@link #untilInterrupted}, but goes on after an interruption, because interrupted work must still unlock. */
     boolean despiteInterruption(Instant end, BooleanSupplier operation) {
         return repeat(end, operation, () -> false);
     }

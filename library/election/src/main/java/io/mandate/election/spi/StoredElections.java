@@ -72,9 +72,9 @@ public final class StoredElections {
     }
 
     /**
-     * Reads which of the given locks this process cannot acquire, because a move has taken them to a store that it does
-     * not follow. The result maps each such name to a text that names the move. It is empty if the caller has no
-     * permission to read the store's moves.
+     * Reads which of the given locks this process cannot acquire, because a move has taken them to a store that this
+     * process does not follow. The result maps each such name to a text that names the move. It is empty if the caller
+     * has no permission to read the store's moves.
      *
      * @since 0.1
      */
@@ -97,8 +97,9 @@ public final class StoredElections {
     }
 
     /**
-     * Reads whether a move of this name to the store has looked for the holders of its locks. Moves of release 0.0.4
-     * have not. The result is false if the store's moves cannot be read.
+     * Reads whether the move with this name, whose target is this store, has searched its source for locks that are
+     * still held. Moves that release 0.0.4 has made have not searched. The result is false if the store's moves cannot
+     * be read.
      *
      * @since 0.1
      */

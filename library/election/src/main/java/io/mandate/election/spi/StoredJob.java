@@ -25,7 +25,7 @@ public final class StoredJob {
     }
 
     /**
-     * Puts a job together.
+     * Returns the view of a job that is built from its stored records.
      *
      * @param records the values under the {@linkplain KeyLayout.Job#key keys} of the job and of its partitions, by name
      * @throws IllegalArgumentException if the job's own record is missing, or a value is no record that this version

@@ -21,8 +21,8 @@ final class Sweeps {
     private static final Backoff POLLS = Backoff.between(Retries.FIRST_PAUSE, Duration.ofMinutes(10));
 
     /**
-     * The number of failures at which the pauses stop growing. Further failures are not counted, so that the first poll
-     * after a long outage comes soon.
+     * The number of failures at which the pauses stop growing. Further failures are not counted, because the same count
+     * determines the pause before a poll, and the first poll after a long outage should come soon.
      */
     private static final int FAILURES_COUNTED = 6;
 
@@ -36,12 +36,13 @@ final class Sweeps {
     }
 
     /**
-     * Returns whether the release will be tried.
+     * Starts to release a lock in the background. Returns false, and starts nothing, if the lock has expired, the store
+     * is closed, or too many releases are pending.
      *
      * @param end when the lock ends anyway
      * @param mayAppear whether a delayed request may still create the lock; the release is then repeated after a
      *     success, at growing intervals
-     * @param release does not block, and answers whether the store is rid of the lock
+     * @param release makes one try without blocking, and completes with true if nothing is left to release
      */
     boolean begin(Instant end, boolean mayAppear, Supplier<CompletionStage<Boolean>> release) {
         Sweep sweep = new Sweep(end, mayAppear, release);

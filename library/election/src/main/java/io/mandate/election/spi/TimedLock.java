@@ -49,7 +49,7 @@ public final class TimedLock {
             }
             LockTerm.Expiry expiry = LockTerm.Expiry.at(clock, end);
             if (end.isBefore(state.deadline())) {
-                // The write may take effect without an answer.
+                // Shorten the term before the write, because the write may take effect without an answer.
                 state.moveTo(expiry);
             }
             if (key.moveEnd(end, state.deadline())) {

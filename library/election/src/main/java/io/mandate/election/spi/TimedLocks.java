@@ -38,12 +38,12 @@ import org.slf4j.LoggerFactory;
 public final class TimedLocks {
     private static final Logger LOG = LoggerFactory.getLogger(TimedLocks.class);
 
-    /** Enough for the name of any host. */
+    /** The longest name of a holder, in bytes. It is enough for the name of any host. */
     private static final int HOLDER_BYTES_MAX = 256;
 
     /**
-     * The limit of tries to read the origins. It exceeds the tries that the {@link OriginReader} needs to learn that
-     * the store's user may not read or write them.
+     * The limit of tries to read the store's origins, which show whether a lock has moved. It exceeds the tries that
+     * the {@link OriginReader} needs to learn that the store's user may not read or write the origins.
      */
     private static final int ORIGIN_TRIES_MAX = 12;
 
@@ -59,7 +59,7 @@ public final class TimedLocks {
     private final AtomicBoolean warnedOfFormerStore = new AtomicBoolean();
     private final OriginReader origins;
 
-    /** The same locks in the other store of a move that this process follows. */
+    /** The locks of this kind in the other store of a move that this process follows; null until they are needed. */
     private volatile @Nullable TimedLocks twin;
 
     private TimedLocks(LeaseStore store, String kind, String holder, InstantSource clock, Duration retryTimeout) {
@@ -119,8 +119,8 @@ public final class TimedLocks {
         CompletableFuture<Boolean> returned = new CompletableFuture<>();
         pair.ifPresent(found -> found.useUntil(returned));
         try {
-            // Find the lock's store first. All instances try at the same instant, and if they tried in different
-            // stores, each instance would mistake another instance's key for a holder.
+            // During a move, first find the store in which the lock lives. All instances try at the same instant, and
+            // if they tried in different stores, each instance would mistake another instance's key for a holder.
             LeaseStore home = pair.map(found -> found.findHome(store, kind + "/" + name)
                             .toCompletableFuture()
                             .join())
@@ -171,7 +171,10 @@ public final class TimedLocks {
         return there;
     }
 
-    /** Releases the key if no verdict can be reached. */
+    /**
+     * Decides whether the term of an acquired key may begin, since the lock may be moving to another store. Releases
+     * the key and throws if that cannot be decided.
+     */
     private Clearance.Verdict clear(LockKey key, String lock) {
         try {
             return key.await(new Clearance(store, lock, Clearance.Kind.TIMED_LOCK)

@@ -66,7 +66,7 @@ public final class RequestLimits {
     public static void requireLimit(int limit) {
         if (limit < 1 || limit > LeaseStore.LIST_MAX) {
             throw new IllegalArgumentException("a list of " + limit + " entries is not between 1 and "
-                    + LeaseStore.LIST_MAX + " entries long: ask for fewer");
+                    + LeaseStore.LIST_MAX + " entries long: choose a limit in that range");
         }
     }
 
@@ -85,7 +85,7 @@ public final class RequestLimits {
         }
         if (expectedVersion < 0) {
             throw new IllegalArgumentException(
-                    "an expected version of " + expectedVersion + " is below 0, which stands for no such key");
+                    "an expected version of " + expectedVersion + " is below 0: pass 0 if the key must not exist");
         }
     }
 

@@ -96,13 +96,16 @@ public final class RequestSlots {
 
     private final class Lane {
         private final int waitingMax;
-        /** How many parts of the timeout a request may wait. */
+        /** How long a request may wait in the queue, in {@link #TIMEOUT_PARTS parts} of the timeout. */
         private final int waitParts;
 
         private final Set<Request> waiting = new LinkedHashSet<>();
         private int free;
 
-        /** One thread sends at a time, in a loop: an answer that completes at once must not deepen the stack. */
+        /**
+         * Whether a thread is in the loop that sends waiting requests. Only one thread sends at a time, so an answer
+         * that completes at once does not lead to a recursive call.
+         */
         private boolean sending;
 
         Lane(int count, int waitingMax, int waitParts) {

@@ -33,7 +33,8 @@ public final class RequestTimeout {
     private final Duration least;
     private final LongSupplier nanoTime;
 
-    // Until when each TTL counts, by its milliseconds. Guarded by this, as is followsTtl.
+    // The TTLs that were requested, and those that were renewed. Each maps a TTL in milliseconds to the nanoTime until
+    // which it counts. Both maps and followsTtl are guarded by this.
     private final NavigableMap<Long, Long> asked = new TreeMap<>();
     private final NavigableMap<Long, Long> renewed = new TreeMap<>();
 

@@ -42,11 +42,11 @@ public record StoreGuarantees(
         }
         if (ttlMillis < ttlMillisMin) {
             throw new IllegalArgumentException("a TTL of " + ttlMillis + " ms is too short for " + store
-                    + ", which keeps leases of " + ttlMillisMin + " ms and longer");
+                    + ", which keeps leases of " + ttlMillisMin + " ms and longer: raise the TTL");
         }
         if (ttlMillis % ttlMillisStep != 0) {
             throw new IllegalArgumentException("a TTL of " + ttlMillis + " ms cannot be kept by " + store
-                    + ", which counts in steps of " + ttlMillisStep + " ms; it would be rounded");
+                    + ", which counts in steps of " + ttlMillisStep + " ms; it would be rounded: use whole steps");
         }
     }
 }

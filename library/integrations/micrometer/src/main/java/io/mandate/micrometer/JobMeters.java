@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records the runs, failures and skipped slots of one runtime's jobs as Micrometer meters. All counters of a job are
  * registered at zero with the job's first event, so that monitoring sees their first increment. The partitions of a job
- * share its meters, and each has four gauges of its own on the instance that has it.
+ * share its meters, and each has four gauges of its own on the instance that runs the partition.
  */
 final class JobMeters {
     private static final String PREFIX = RuntimeMeters.PREFIX + "job.";

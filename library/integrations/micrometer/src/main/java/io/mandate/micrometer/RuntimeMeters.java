@@ -110,7 +110,10 @@ final class RuntimeMeters implements ElectionMonitor {
                 counter("guard.refusals", "Writes that a resource refused for their token", tags));
     }
 
-    /** Removes the gauges. A registry keeps the first gauge of a name, so a later binder could not replace them. */
+    /**
+     * Removes the gauges. A registry keeps the first gauge of a name, so if they stayed, a later binder could not
+     * register its own.
+     */
     void removeGauges() {
         gauges.forEach(registry::remove);
         jobs.removeGauges();

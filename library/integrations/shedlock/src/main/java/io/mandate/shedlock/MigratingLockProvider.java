@@ -55,8 +55,8 @@ public final class MigratingLockProvider implements ExtensibleLockProvider {
     private static final class BothLocks implements SimpleLock {
         private final SimpleLock second;
         /**
-         * The old provider's lock. An extension replaces it, because the caller keeps using this object if the second
-         * lock cannot be extended.
+         * The old provider's lock. An extension replaces this field, because the caller keeps using this object if the
+         * new provider's lock then cannot be extended.
          */
         private volatile SimpleLock first;
 

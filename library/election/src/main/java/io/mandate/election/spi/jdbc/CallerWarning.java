@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
  * @since 0.1
  */
 public final class CallerWarning {
-    /** Further places are not logged. */
+    /** The limit of places that are remembered. Further places are not logged. */
     private static final int PLACES_MAX = 1_000;
 
     private final Class<?> logger;

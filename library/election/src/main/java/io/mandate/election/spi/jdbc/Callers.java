@@ -18,7 +18,10 @@ public final class Callers {
 
     private Callers() {}
 
-    /** Names the innermost method that belongs to no known library, with its line unless it is a proxy's. */
+    /**
+     * Returns the name of the innermost method on the stack that belongs to no known library. The name includes the
+     * file and line if they are known, which they are not for a proxy's method.
+     */
     public static String inApplication() {
         return StackWalker.getInstance()
                 .walk(frames -> frames.filter(frame -> isOfApplication(frame.getClassName()))
@@ -28,8 +31,9 @@ public final class Callers {
     }
 
     /**
-     * Returns whether a persistence library is reserving ids. On a database without sequences it does so in a
-     * transaction of its own, which is harmless when it is repeated or late.
+     * Returns whether a persistence library is reserving ids on this thread. On a database without sequences, the
+     * library does so in a transaction of its own. That transaction is harmless even if it is repeated, or comes from a
+     * replaced leader.
      */
     public static boolean isIdGenerator() {
         return StackWalker.getInstance()

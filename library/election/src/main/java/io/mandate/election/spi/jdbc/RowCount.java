@@ -63,7 +63,10 @@ public enum RowCount {
         return rows;
     }
 
-    /** Reads all results, because an error may be in any of them. */
+    /**
+     * Returns the number in the statement's last result set, or -1 if there is none. Reads all results, because an
+     * error may be in any of them.
+     */
     private static int lastNumber(PreparedStatement statement) throws SQLException {
         int number = -1;
         boolean hasRows = statement.execute();

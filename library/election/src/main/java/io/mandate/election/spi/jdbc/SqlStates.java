@@ -23,16 +23,22 @@ public final class SqlStates {
     private static final String READ_ONLY = "25006";
     private static final String UNAVAILABLE = "08006";
 
-    /** mssql-jdbc appends the server's "state" to S000, a number that only tells where an error was raised. */
+    /**
+     * Matches mssql-jdbc's generic states: S000 followed by the server's "state", a number that only shows where an
+     * error was raised.
+     */
     private static final Pattern OF_SQL_SERVER = Pattern.compile("S0\\d{3,}");
 
-    /** A broken or refused connection; a server that is stopping, starting or full; the same on H2. */
+    /**
+     * Matches the states of an outage: a broken or refused connection (08), a server that is stopping or starting (57P)
+     * or full (53300), and H2's codes for such cases.
+     */
     private static final Pattern OUTAGES = Pattern.compile("08.*|57P.*|53300|90067|90098|90121");
 
     /** MariaDB's code for an ended session. Its state, 70100, is also the state of a cancelled statement. */
     private static final int CONNECTION_KILLED = 1927;
 
-    /** The most causes to search, in case they form a cycle. Frameworks wrap an SQLException fewer times. */
+    /** The limit of causes to search, in case they form a cycle. No framework wraps an SQLException this often. */
     private static final int CAUSES_MAX = 16;
 
     private SqlStates() {}
@@ -60,14 +66,15 @@ public final class SqlStates {
         if (message.startsWith(String.format(Locale.ROOT, "ORA-%05d", code))) {
             return ofOracle(code, state);
         }
-        // MariaDB's driver throws the JDK's own exceptions, with the server's state.
+        // Only the general state is refined, by MySQL's codes. MariaDB's driver cannot be recognised by its exceptions,
+        // because it throws the JDK's own classes with the server's state.
         return state.equals(GENERAL) ? ofMySql(code, state) : state;
     }
 
     /**
-     * Returns whether the failure or one of its causes says that the database is away: there is no connection, the
-     * server is starting, stopping or full, or it has ended the session. Conflicts and lock timeouts are no outages,
-     * and a pool's timeout is one only if its state or its cause says so.
+     * Returns whether the failure or one of its causes says that the database is unavailable: there is no connection,
+     * the server is starting, stopping or full, or it has ended the session. Conflicts and lock timeouts are not
+     * outages. A pool's timeout is an outage only if its state or its cause says so.
      *
      * @since 0.1
      */
@@ -88,7 +95,8 @@ public final class SqlStates {
         return switch (code) {
             // With innodb_snapshot_isolation, MariaDB refuses to lock a row that is newer than the snapshot.
             case 1020 -> CONFLICT;
-            // Connector/J says 40001 instead, and programs rely on the retry that follows.
+            // A lock wait has timed out. Connector/J reports 40001 for it, which is not mapped here, because programs
+            // rely on the retry that follows that state.
             case 1205 -> LOCK_TIMEOUT;
             default -> state;
         };
@@ -107,7 +115,7 @@ public final class SqlStates {
             case 515, 547 -> "23000";
             // Values that are too long, too large, or cannot be converted.
             case 220, 245, 2628, 8115, 8152 -> "22000";
-            // A deadlock; conflicts of SNAPSHOT, and of tables in memory.
+            // A deadlock, or a conflict under SNAPSHOT isolation or on a memory-optimized table.
             case 1205, 3960, 3961, 41301, 41302, 41305, 41325 -> CONFLICT;
             case 1222 -> LOCK_TIMEOUT;
             case 3906 -> READ_ONLY;
@@ -115,7 +123,8 @@ public final class SqlStates {
             case 3930 -> "25P02";
             // A killed session; a database that is offline, or in a failover of an availability group or of Azure.
             case 596, 942, 976, 978, 983, 4060, 6005, 40197, 40501, 40613 -> UNAVAILABLE;
-            // With xopenStates=true, the driver says 42000 for the same.
+            // Other errors get the general state. The driver's own generic state is S000n, or 42000 with
+            // xopenStates=true.
             default -> state.equals("42000") || OF_SQL_SERVER.matcher(state).matches() ? GENERAL : state;
         };
     }

@@ -13,13 +13,16 @@ import java.util.concurrent.CompletableFuture;
  * expires only while another client observes it for its whole duration, which a one-off caller, such as an attempt to
  * lock without waiting, would never do. Confined to the loop.
  *
- * <p>The holder dates each renewal by its wall clock. If the date is recent by this machine's wall clock, the lease is
- * taken to live. Otherwise it is observed until it is renewed, or until {@link Leases} may end it by this machine's
+ * <p>The holder dates each renewal by its wall clock. If the date is recent by this machine's wall clock, the lease
+ * counts as alive. Otherwise it is observed until it is renewed, or until {@link Leases} may end it by this machine's
  * monotonic clock. So the comparison of two clocks only decides whether to wait. If they disagree, a caller waits for
  * one renewal in vain, or a dead holder is found out later; no lease ends earlier.
  */
 final class AbandonedLeases {
-    /** A holder renews three times in a TTL. Polling more often recognises a living holder soon after a renewal. */
+    /**
+     * How often a lease is polled in one TTL. A holder renews three times in a TTL, and polling more often than that
+     * recognises a living holder soon after a renewal.
+     */
     private static final int POLLS_PER_TTL = 12;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -27,11 +30,11 @@ final class AbandonedLeases {
     private final Leases leases;
     private final Records records;
     private final Scheduler loop;
-    /** By lease: all callers share one observation. */
+    /** The pending verdict for each lease that is being observed, by lease id. All callers share one observation. */
     private final Map<Long, CompletableFuture<Boolean>> observed = new HashMap<>();
     /**
-     * Until when a lease counts as alive that was seen to be renewed, although its renewal dates do not look recent.
-     * Each entry stays for as long as that renewal lasts.
+     * The leases that were seen to be renewed although their renewal dates do not look recent, each with the time until
+     * which it counts as alive. An entry stays for as long as the renewal that was seen lasts.
      */
     private final Map<Long, Moment> seenAliveUntil = new HashMap<>();
 
@@ -66,7 +69,11 @@ final class AbandonedLeases {
         return Math.abs(ageMillis) <= lease.lastsMillis() || seenAliveUntil.containsKey(lease.leaseId());
     }
 
-    /** @param before the lease at the last poll of this observation; empty at the first */
+    /**
+     * Reads the lease, and either completes its verdict or schedules the next poll.
+     *
+     * @param before the lease at the last poll of this observation; empty at the first
+     */
     private void poll(long leaseId, Optional<LeaseRecord> before) {
         leases.hasEnded(leaseId).whenComplete((ended, failure) -> {
             Optional<LeaseRecord> found = leases.lastKnown(leaseId);

@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
-/** Makes sure that an adapter keeps the contract of {@link CasStore}: what it throws fails the stage. Thread-safe. */
+/**
+ * Wraps an adapter and enforces the contract of {@link CasStore}: an exception that the adapter throws becomes a failed
+ * stage. Thread-safe.
+ */
 final class CheckedCasStore implements CasStore {
     private final CasStore adapter;
     private final CasGuarantees guarantees;

@@ -41,7 +41,7 @@ final class ClosedConnections {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** A lease as it was after its connection was closed, and when its grace is over. */
+    /** A lease's record as it was read after its connection had closed, and the time at which its grace period ends. */
     private record Grace(LeaseRecord lease, Moment end) {}
 
     private static final class Observed {
@@ -63,7 +63,10 @@ final class ClosedConnections {
     private final Map<Long, Observed> observed = new LinkedHashMap<>();
     private boolean polling;
 
-    /** @param changed gets a lease that has ended, or whose holder has lost its connection and lives */
+    /**
+     * @param changed receives the id of a lease whose connection has closed, once the lease has ended or its holder has
+     *     turned out to be alive
+     */
     ClosedConnections(Records records, Leases leases, Scheduler loop, LongConsumer changed) {
         this.records = records;
         this.leases = leases;
@@ -71,7 +74,10 @@ final class ClosedConnections {
         this.changed = changed;
     }
 
-    /** Observes the connection of a lease that was just read, if it has one, for some seconds. */
+    /**
+     * Polls the connection of a lease that was just read, for {@link #INTEREST_NANOS}. Does nothing for a lease that is
+     * bound to no connection.
+     */
     void observe(long leaseId) {
         if (isBound(leaseId)) {
             Moment now = loop.now();

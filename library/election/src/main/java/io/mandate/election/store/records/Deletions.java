@@ -17,7 +17,7 @@ import java.util.Set;
  * changes before that. If that renewal is itself lost later, forgotten keys may be back, and the lease must end.
  */
 final class Deletions {
-    /** A key that was deleted in this epoch, or may have been. */
+    /** A key that was deleted, or may have been, and the store's epoch at that time. */
     record Deletion(String key, long creation, long leaseId, long epoch) {
         Deletion(Entry entry, long epoch) {
             this(entry.key(), entry.creation(), entry.leaseId(), epoch);
@@ -54,7 +54,10 @@ final class Deletions {
         }
     }
 
-    /** The renewals that a lease's record must show from now on, or else forgotten keys may be back. */
+    /**
+     * Returns the renewal count that the lease's record must have at least. A lower count means that the record was
+     * rolled back, so keys whose deletion was forgotten may be back.
+     */
     long reliedOn(long leaseId) {
         OfLease lease = leases.get(leaseId);
         return lease == null ? 0 : lease.reliedOn;

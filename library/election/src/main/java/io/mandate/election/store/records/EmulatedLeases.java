@@ -171,8 +171,8 @@ public final class EmulatedLeases implements LeaseStore, RequestTimeout.Owner {
     }
 
     /**
-     * Sends a request from the loop, once the store has passed the probe. The request is always a new task, so a caller
-     * never re-enters a step that is running.
+     * Sends a request from the loop, once the store has passed the {@link StoreProbe}. The request always runs as a new
+     * task of the loop, so a caller that is on the loop never re-enters the step that is running.
      */
     private <A> CompletionStage<A> onLoop(Supplier<CompletionStage<A>> request) {
         CompletableFuture<A> answer = new CompletableFuture<>();
@@ -218,7 +218,10 @@ public final class EmulatedLeases implements LeaseStore, RequestTimeout.Owner {
                 keys.compareAndSet(key, expectedVersion, value, leaseId).thenCompose(swap -> confirm(swap, leaseId)));
     }
 
-    /** A lease that lives after the write lived during the write, because an ended lease never lives again. */
+    /**
+     * Checks after a write that the key's lease is still alive, and fails otherwise. A lease that is alive after the
+     * write was alive during the write, because an ended lease never comes back.
+     */
     private CompletionStage<CasResult> confirm(CasResult swap, long leaseId) {
         if (leaseId == 0 || !(swap instanceof CasResult.Written written) || leases.hasTimeLeftHere(leaseId)) {
             return CompletableFuture.completedFuture(swap);
@@ -257,8 +260,9 @@ public final class EmulatedLeases implements LeaseStore, RequestTimeout.Owner {
     }
 
     /**
-     * Renews a lease, and repeats its deletions from earlier epochs, because the first renewal after a failover finds
-     * the new epoch. The renewal does not wait for these deletions.
+     * Renews a lease, and then deletes again those of its keys that were deleted in an earlier epoch (see
+     * {@link Deletions}). This is done here because the first renewal after a failover finds the new epoch. The renewal
+     * does not wait for these deletions.
      */
     private CompletionStage<Optional<Long>> renew(long leaseId, Holder holder) {
         return leases.renew(leaseId, holder).thenApply(ttl -> {

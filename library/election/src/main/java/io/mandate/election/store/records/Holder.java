@@ -6,14 +6,14 @@ package io.mandate.election.store.records;
  * less often.
  */
 enum Holder {
-    /** Writes three times in a TTL. */
+    /** The holder leads an election, and writes its lease three times in a TTL. */
     LEADING(1),
     /**
-     * Waits directly behind a leader, and writes once in a TTL. If both it and the leader die, the third candidate
-     * leads after about two TTLs.
+     * The holder waits directly behind a leader, and writes its lease once in a TTL. If both this holder and the leader
+     * die, the third candidate leads after about two TTLs.
      */
     NEXT(1.75),
-    /** Waits behind others that wait, and writes once in four TTLs. */
+    /** The holder waits behind other waiting candidates, and writes its lease once in four TTLs. */
     WAITING(5);
 
     private final double ttls;

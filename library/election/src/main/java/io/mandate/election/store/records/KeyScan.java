@@ -25,10 +25,13 @@ import org.slf4j.LoggerFactory;
 final class KeyScan {
     private static final Logger LOG = LoggerFactory.getLogger(KeyScan.class);
 
-    /** A listing that fails so often is taken to be forbidden. */
+    /**
+     * The limit of tries to list the records. After that, the scan assumes that listing is forbidden, and reads all
+     * possible records.
+     */
     private static final int LISTING_TRIES_MAX = 3;
 
-    /** The failed reads in a row that end the scan. With their pauses, they take two minutes. */
+    /** The number of consecutive failed reads after which the scan fails. With their pauses, they take two minutes. */
     private static final int READ_TRIES_MAX = 40;
 
     private static final long PAUSE_NANOS = 100_000_000;
@@ -59,7 +62,7 @@ final class KeyScan {
         return result;
     }
 
-    /** Sends no further request. From any thread. */
+    /** Cancels the scan, so that it reads no further batch. May be called on any thread. */
     void stop() {
         result.cancel(false);
     }

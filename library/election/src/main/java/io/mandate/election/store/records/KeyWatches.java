@@ -22,30 +22,30 @@ import org.jspecify.annotations.Nullable;
  * <p>A key may change, or its lease may end. Nobody reports the end of a lease whose holder has died, so each client
  * polls one lease for a watch: the watched key's lease or, in a directory where the client has keys of its own, the
  * lease of the key created before its keys. So every lease is observed by one other client, and not by all. The client
- * that finds a lease ended removes its key, which the others see.
+ * that finds a lease ended removes that lease's key, and the other clients see the removal.
  *
  * <p>A record is polled often after it has changed, and then less and less, down to once for each renewal of the
- * observed lease. If the store itself watches, only leases are polled.
+ * observed lease. If the store reports changes of records itself, only leases are polled.
  *
  * <p>The adapter is told that a watch is urgent, unless this client already leads or is not next in the queue.
  */
 final class KeyWatches implements Keys.Listener {
-    /** The longest pause: a resignation is not noticed later, however long leases last. */
+    /** The longest pause between polls, so that a resignation is noticed within this time even if leases are long. */
     private static final long POLL_NANOS_MAX = 5_000_000_000L;
 
     private static final long POLL_NANOS_MIN = 25_000_000;
 
-    /** Between polls of a record in which no lease is observed. */
+    /** The longest pause between polls of a record in which no lease is observed. */
     private static final long POLL_NANOS_WITHOUT_LEASE = 1_000_000_000;
 
-    /** The pause before a poll is the time since the last change, divided by this. */
+    /** The pause before a poll is the time since the record last changed, divided by this number. */
     private static final int POLLS_SINCE_CHANGE = 4;
 
-    /** A waiting candidate's renewal is expected to be visible after the TTL divided by this number. */
+    /** A waiting candidate's renewal is expected to be visible after a lag of the TTL divided by this number. */
     private static final int LAGS_PER_TTL = 20;
     /**
-     * A leader's renewal is expected to be visible after the TTL divided by this number. With the drift bound, that
-     * leaves 0.09 TTLs for the requests of a take-over that must finish within 1.2 TTLs.
+     * A leader's renewal is expected to be visible after a lag of the TTL divided by this number. With the drift bound,
+     * that leaves 0.09 TTLs for the requests of a take-over that must finish within 1.2 TTLs.
      */
     private static final int LEADER_LAGS_PER_TTL = 10;
 
@@ -104,7 +104,9 @@ final class KeyWatches implements Keys.Listener {
                             .isPresent();
         }
 
-        /** Whether only this client's own key is watched: others hardly ever change it. */
+        /**
+         * Whether the watch covers a single key, and that key is this client's. Other clients hardly ever change it.
+         */
         boolean isOfOwnKey() {
             return !prefix.endsWith("/")
                     && last.size() == 1
@@ -116,11 +118,11 @@ final class KeyWatches implements Keys.Listener {
         final String name;
         final Set<KeyWatch> watches = new LinkedHashSet<>();
         final Watch ofStore;
-        /** Read by the threads of the store. */
+        /** Whether any watch of this record is urgent. Volatile, because the store's threads read it. */
         volatile boolean urgent = true;
 
         Moment changed = loop.now();
-        /** Null while a poll is under way. */
+        /** When the next poll is due; null while a poll is under way. */
         @Nullable
         Moment due = changed;
 
@@ -247,8 +249,9 @@ final class KeyWatches implements Keys.Listener {
     }
 
     /**
-     * Sends the polls that are due soon together with a read. This is skipped if many records are watched, because each
-     * of many lists in a row would have to go through all these records.
+     * Sends the polls that are due soon, so that they share a request with the read that the caller is about to send.
+     * This is skipped if many records are watched, because a caller that lists many times in a row would then iterate
+     * over all these records each time.
      */
     void pollWithRead() {
         if (watched.size() <= RIDING_RECORDS_MAX) {
@@ -292,9 +295,10 @@ final class KeyWatches implements Keys.Listener {
     }
 
     /**
-     * Reads the leader's lease too if the observed candidate is next in the queue and has missed a renewal, because
-     * then nobody may be observing the leader. The leader's TTL counts from when this client first sees the lease, so
-     * the client should see it now.
+     * Handles the poll of an observed lease, and has its connection observed for early take-over. If the observed
+     * candidate is next in the queue and has missed a renewal, nobody may be observing the leader, so this also reads
+     * the leader's lease. The leader's TTL counts from when this client first sees that lease, so an early read
+     * shortens the failover.
      */
     private void polled(WatchedRecord record, Entry observed) {
         connections.observe(observed.leaseId());
@@ -336,8 +340,9 @@ final class KeyWatches implements Keys.Listener {
     }
 
     /**
-     * The TTL counts from when a renewal is seen. So the leases of a leader and of the next candidate are polled just
-     * after each renewal is due. A wall clock that disagrees with the holder's only shifts the polls.
+     * Returns the pause before the next poll of a lease. The TTL counts from when a renewal is seen, so the leases of a
+     * leader and of the next candidate are polled just after each renewal is due. Other leases are polled once in a
+     * TTL. If this machine's wall clock disagrees with the holder's, that only shifts the polls.
      */
     private long pauseNanos(LeaseRecord lease) {
         long ttlNanos = lease.ttlMillis() * NANOS_PER_MILLI;
@@ -348,15 +353,15 @@ final class KeyWatches implements Keys.Listener {
     }
 
     /**
-     * Returns the time until one lag after the holder's next expected write. A poll in the second half of the lag
-     * counts as the poll for that write.
+     * Returns the time until the holder's next write should be visible, which is {@code lagNanos} after that write is
+     * due. If the current poll is less than half a lag early for a write, it counts as the poll for that write.
      */
     private long untilAfterWriteNanos(LeaseRecord lease, long intervalNanos, long lagNanos) {
         long sinceWriteNanos = loop.now().wallNanos() - lease.writtenAtMillis() * NANOS_PER_MILLI;
         return lagNanos / 2 + Math.floorMod(lagNanos / 2 - sinceWriteNanos, intervalNanos);
     }
 
-    /** Plans the next poll once for all changes of a run of the loop. */
+    /** Schedules the next poll in a separate task, so that all changes in one iteration of the loop share that work. */
     private void plan() {
         if (!planning) {
             planning = true;

@@ -41,7 +41,10 @@ final class Keys {
         void found(String name, KeysRecord keys);
     }
 
-    /** Most records of which the last content is remembered, so that their leases are read with them. */
+    /**
+     * The limit of records whose last content is remembered. For a remembered record, the leases of its keys are known
+     * in advance, and can be read in the same request as the record.
+     */
     private static final int REMEMBERED_MAX = 4_096;
 
     /** The most entries that a record may have for its content to be remembered. */
@@ -52,7 +55,7 @@ final class Keys {
 
     private static final long TIMEOUT_NANOS_MIN = 5_000_000_000L;
 
-    /** The longest pause after a collision, in latencies. */
+    /** The longest pause after a collision with another writer, as a multiple of the store's latency. */
     private static final int BACKOFF_LATENCIES_MAX = 16;
 
     private record Found(VersionedRecord record, KeysRecord keys) {
@@ -62,7 +65,7 @@ final class Keys {
     }
 
     /**
-     * The decision about a key.
+     * The outcome of applying one change to a record: the answer for its caller, and the record's new keys.
      *
      * @param next the keys afterwards; null if nothing changes
      */
@@ -101,7 +104,10 @@ final class Keys {
             return true;
         }
     };
-    /** Remembered records that nobody else had changed when this client last came back to put a key there. */
+    /**
+     * The names of the remembered records that no other client had changed when this client last read them to write a
+     * key with a lease. Only for these records does such a write use the cached copy.
+     */
     private final Set<String> unshared = new HashSet<>();
 
     Keys(Records records, Leases leases, Scheduler loop, RandomGenerator random, Listener listener) {
@@ -117,7 +123,7 @@ final class Keys {
                 .thenApply(keys -> Optional.ofNullable(keys.find(key)));
     }
 
-    /** The entries of the prefix' directory whose keys begin with the prefix, in the order of their creation. */
+    /** Reads the entries in the directory of the prefix whose keys begin with the prefix, in order of creation. */
     CompletableFuture<List<Entry>> list(String prefix) {
         return readLiving(KeysRecord.nameFor(prefix), entry -> entry.key().startsWith(prefix), Set.of())
                 .thenApply(keys -> keys.list(prefix));
@@ -128,7 +134,7 @@ final class Keys {
         return Optional.ofNullable(remembered.get(name)).map(Found::keys);
     }
 
-    /** Reads a record, for the listener. */
+    /** Reads a record, and passes its keys to the listener unless that version is already remembered. */
     CompletableFuture<KeysRecord> find(String name) {
         return readRecord(name).thenApply(Found::keys);
     }
@@ -164,16 +170,17 @@ final class Keys {
     }
 
     /**
-     * The keys of a record without those whose lease has ended, as they were at one moment: when the record was last
-     * read. A lease that is found to have ended after the record was read may have lived at that moment. So the record
-     * is read again until no further lease is found to have ended: then the ended leases had ended before the last
-     * read, and the other leases lived after it.
+     * Reads the keys of a record, without those whose lease has ended, as they were at one moment: when the record was
+     * last read. A lease that is found to have ended after the record was read may have been alive at that moment. So
+     * the record is read again until no further lease is found to have ended. Then the ended leases had ended before
+     * the last read, and the other leases were alive after it.
      *
-     * <p>The leases are read together with the record if the record still has the remembered version that named these
-     * leases: then the keys were the same at the moment when the leases were read.
+     * <p>To save a round trip, the leases of the remembered version of the record are read together with the record.
+     * That result is used only if the record still has this version, because its keys were then the same when the
+     * leases were read.
      *
      * @param wanted the keys whose leases matter
-     * @param endedBefore leases that had ended before
+     * @param endedBefore the leases that are known to have ended before this read
      */
     private CompletableFuture<KeysRecord> readLiving(String name, Predicate<Entry> wanted, Set<Long> endedBefore) {
         Found before = remembered.get(name);
@@ -247,7 +254,9 @@ final class Keys {
                 .whenComplete((deleted, failure) -> over.complete(null));
     }
 
-    /** Removes the keys of ended leases from the record of a key, so that others see a change. */
+    /**
+     * Removes the keys of ended leases from the record that holds the given key, so that other clients see a change.
+     */
     void removeEnded(String key) {
         change(key, 0, found -> new Decision<>(true, found.keys));
     }
@@ -258,7 +267,7 @@ final class Keys {
         return change.answer;
     }
 
-    /** Writes one record. It exists while there are changes. */
+    /** Writes the queued changes of one record. A writer exists only while its record has changes to write. */
     private final class RecordWriter {
         private final String name;
         private List<Change<?>> waiting = new ArrayList<>();
@@ -273,7 +282,7 @@ final class Keys {
             waiting.add(change);
             if (!writing) {
                 writing = true;
-                // Changes of the same run of the loop are made together.
+                // Begin in a separate task, so that changes from the same iteration of the loop share one write.
                 loop.execute(this::begin);
             }
         }
@@ -316,7 +325,10 @@ final class Keys {
             });
         }
 
-        /** Writers that collided wait for different times, so that they do not collide again. */
+        /**
+         * Counts a collision, and returns the pause before the retry. It is random, so that the writers which have
+         * collided do not collide again.
+         */
         private long backoffNanos() {
             refusals++;
             long latencyNanos = records.latencyNanos();
@@ -325,7 +337,9 @@ final class Keys {
                     .toNanos();
         }
 
-        /** Completes with false if another client has written meanwhile. */
+        /**
+         * Applies the changes in one write. Completes with false if another client has written the record meanwhile.
+         */
         private CompletableFuture<Boolean> write(List<Change<?>> changes) {
             Set<Long> named = new HashSet<>();
             changes.forEach(change -> named.add(change.leaseId));
@@ -437,9 +451,9 @@ final class Keys {
         }
 
         /**
-         * Checks one random lease of another client in the record. The keys of a dead process stay until somebody
-         * checks its lease, so each write does this, and writes to other names in the record clean up rarely used
-         * names.
+         * Checks one random lease of another client in the record, which ends the lease if it has expired. The keys of
+         * a dead process stay until somebody checks its lease. Each write calls this method, so the keys of a rarely
+         * used election are cleaned up by the writes of other elections in the same record.
          */
         private void checkOneLease(KeysRecord keys) {
             List<Long> others = leasesOf(keys, entry -> !leases.isHeldHere(entry.leaseId()), Set.of()).stream()

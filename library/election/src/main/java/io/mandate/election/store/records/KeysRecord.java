@@ -27,10 +27,10 @@ record KeysRecord(long writes, List<Entry> entries) {
     /** What the names of these records begin with. */
     static final String PREFIX = "keys/";
 
-    /** What is in a record that was never written. */
+    /** The content of a record that was never written. */
     static final KeysRecord EMPTY = new KeysRecord(0, List.of());
 
-    /** The bits of a version below the epoch. */
+    /** The number of low bits of a version that count writes. The bits above them hold the epoch. */
     private static final int COUNTER_BITS = 40;
 
     private static final String KIND = "mandate-keys-2";
@@ -42,7 +42,7 @@ record KeysRecord(long writes, List<Entry> entries) {
     /** The name of the record that holds a key or a prefix. */
     static String nameFor(String key) {
         int hash = RequestLimits.directory(key).hashCode();
-        // Similar names have similar hash codes. (A. Appleby: MurmurHash3, finalizer.)
+        // Mix the bits, because similar names have similar hash codes (A. Appleby: MurmurHash3, finalizer).
         hash = (hash ^ (hash >>> 16)) * 0x85ebca6b;
         hash = (hash ^ (hash >>> 13)) * 0xc2b2ae35;
         hash ^= hash >>> 16;
@@ -59,7 +59,7 @@ record KeysRecord(long writes, List<Entry> entries) {
         return null;
     }
 
-    /** The entries of the prefix' directory whose keys begin with the prefix. */
+    /** Returns the entries in the directory of the prefix whose keys begin with the prefix. */
     List<Entry> list(String prefix) {
         int directory = RequestLimits.directory(prefix).length();
         return entries.stream()
@@ -72,7 +72,7 @@ record KeysRecord(long writes, List<Entry> entries) {
     }
 
     /**
-     * Writes an existing key or a new one; {@link #find} returns its entry.
+     * Returns a copy in which the key is replaced or added, with a new version; {@link #find} returns its entry.
      *
      * @param epoch the store's epoch; the new version is larger than all versions of earlier epochs
      */
@@ -102,7 +102,10 @@ record KeysRecord(long writes, List<Entry> entries) {
         return writer.toString();
     }
 
-    /** The first key with a lease in each directory, and its value: the leaders, if the keys are candidates. */
+    /**
+     * Returns a summary for people who inspect the store: each directory with the value of its first key that has a
+     * lease. If the keys are candidates, these values are the names of the leaders.
+     */
     String summary() {
         StringBuilder summary = new StringBuilder();
         List<String> directories = new ArrayList<>();
@@ -123,7 +126,7 @@ record KeysRecord(long writes, List<Entry> entries) {
     }
 
     /**
-     * The keys that a record holds.
+     * Parses the content of a record.
      *
      * @throws IllegalArgumentException if the record is of another kind
      */

@@ -8,10 +8,11 @@ package io.mandate.election.store.records;
  * @param ttlMillis the TTL that was asked for
  * @param lastsMillis how long the lease lasts after this write: the TTL, or longer for a holder that waits
  * @param renewals counts the renewals, so that each one changes the record
- * @param lives false for what is left of a lease that has ended
- * @param writtenAtMillis since 1970 by the holder's wall clock, when it sent this write; 0 if it has not said so. Only
- *     a hint for {@link AbandonedLeases}. It is optional: clients that do not know it leave it out and read past it, so
- *     that they share elections with clients that know it
+ * @param lives true while the lease is alive; false once it has been ended, and the record may be reused
+ * @param writtenAtMillis when the holder sent this write, in milliseconds since 1970 by its wall clock; 0 if unknown.
+ *     It is only a hint, for {@link AbandonedLeases} and for the timing of polls. The field is optional: clients that
+ *     do not know it omit it when they write and ignore it when they read, so they can share elections with clients
+ *     that know it
  * @param connection the connection that the lease is bound to for early take-over; optional in the same way
  */
 record LeaseRecord(
@@ -28,7 +29,7 @@ record LeaseRecord(
     record Connection(String name, long graceMillis) {
         static final Connection NONE = new Connection("", 0);
 
-        /** Without a name there is no connection, and so no grace. */
+        /** Sets the grace to 0 if the name is empty, which means that there is no connection. */
         Connection {
             graceMillis = name.isEmpty() ? 0 : graceMillis;
         }
@@ -73,7 +74,7 @@ record LeaseRecord(
     }
 
     /**
-     * The lease that a record holds.
+     * Parses the content of a record.
      *
      * @throws IllegalArgumentException if the record is of another kind
      */

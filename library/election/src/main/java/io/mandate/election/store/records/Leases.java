@@ -28,24 +28,28 @@ import java.util.random.RandomGenerator;
  * renewal and this end exclude each other. No clock is compared with another machine's clock.
  *
  * <p>Why an ended lease never lives again: records are reused and not deleted, and a lease id consists of the record's
- * number and the count of its earlier leases. A late renewal writes at a version that has been replaced. It reads the
- * record again, finds its own ended lease or another lease, and changes neither. So an ended lease can be replaced at
- * once, and the number of records does not grow with the number of past leases.
+ * number and a generation, which grows with each lease of that record. A late renewal expects a version that has been
+ * replaced, so it is refused. It then reads the record again, finds its own ended lease or another lease, and changes
+ * neither. So an ended lease can be replaced at once, and the number of records does not grow with the number of past
+ * leases.
  *
  * <p>A candidate that leads nothing takes a longer lease and renews it less often (see {@link Holder}). The record
  * states the duration, and observers honour it. Only a lease that its holder has bound to a connection ends sooner:
  * {@link ClosedConnections}.
  */
 final class Leases {
-    /** Most leases at a time: one for each process that uses the store. Part of the format. */
+    /**
+     * The limit of concurrent leases, of which each process that uses the store needs one. The number is part of the
+     * stored format.
+     */
     static final int LEASES_MAX = 16_384;
 
-    /** New leases are searched for among this many records, and then among twice as many, and so on. */
+    /** A grant looks for a free record among this many records, then among twice as many, and so on. */
     private static final int RECORDS_AT_FIRST = 16;
 
     private static final int PROBES = 4;
 
-    /** The count of leases in a new record begins at random below this. */
+    /** The generation of the lease ids in a new record begins at a random number below this. */
     private static final long FIRST_GENERATIONS = 1L << 40;
 
     /**
@@ -66,7 +70,10 @@ final class Leases {
      */
     private static final int ROUNDS_MAX = 20;
 
-    /** Only the holder and the clients that end it write a lease, so collisions are rare. */
+    /**
+     * The limit of attempts to write a lease's record. Only the holder and the clients that end the lease write it, so
+     * collisions are rare.
+     */
     private static final int ATTEMPTS_MAX = 10;
 
     private static final double NANOS_PER_MILLI = 1_000_000;
@@ -75,9 +82,10 @@ final class Leases {
     private record Seen(String version, LeaseRecord lease, Moment since) {}
 
     /**
-     * A lease as this process wrote it last, and when it sent the write: the next renewal need not read first.
+     * A lease as this process wrote it last, and when it sent the write. With it, the next renewal need not read first.
      *
-     * @param replaced the largest {@link LeaseRecord#renewals} that a write was sent to replace, answered or not
+     * @param replaced the largest {@link LeaseRecord#renewals} count that a renewal has tried to overwrite, whether or
+     *     not that renewal was answered
      */
     private record Held(String version, LeaseRecord lease, Moment sent, long replaced) {
         Held replacing(LeaseRecord next) {
@@ -102,7 +110,7 @@ final class Leases {
     private final Scheduler loop;
     private final double driftBound;
     private final RandomGenerator random;
-    /** By record number, so at most {@link #LEASES_MAX}. */
+    /** The last seen state of each lease record, by record number. So it has at most {@link #LEASES_MAX} entries. */
     private final Map<Long, Seen> seen = new HashMap<>();
 
     private final Deletions deletions;
@@ -110,14 +118,14 @@ final class Leases {
     /** The latest epoch in which a lease was read. */
     private long epoch;
 
-    /** By record number. */
+    /** The leases that this client holds, by record number. */
     private final Map<Long, Held> held = new HashMap<>();
     /** The connections that this client's leases are bound to, by lease id. */
     private final Map<Long, LeaseRecord.Connection> connections = new HashMap<>();
 
     /**
-     * Leases that were found to have ended. The ids of one record do not tell which lease is later, because somebody
-     * may have deleted the record between two leases.
+     * The ids of the leases that were found to have ended. They must be remembered one by one: the ids of one record do
+     * not show which lease is later, because somebody may have deleted the record between two leases.
      */
     private final Set<Long> ended = Collections.newSetFromMap(new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
@@ -128,7 +136,9 @@ final class Leases {
         }
     });
 
-    /** @param driftBound how much faster this machine's clocks may run than a holder's, or slower */
+    /**
+     * @param driftBound how much faster or slower this machine's clocks may run than another client's, as a fraction
+     */
     Leases(Records records, Deletions deletions, Scheduler loop, double driftBound, RandomGenerator random) {
         this.records = records;
         this.deletions = deletions;
@@ -154,7 +164,10 @@ final class Leases {
         return note(number, records.read(nameOf(number)));
     }
 
-    /** For this client's own leases, which must not wait behind its keys. */
+    /**
+     * Reads a lease record with priority. This is for the client's own leases, which must not wait behind requests for
+     * keys.
+     */
     private CompletableFuture<Seen> pollFirst(long number) {
         return note(number, records.readFirst(nameOf(number)));
     }
@@ -206,7 +219,10 @@ final class Leases {
         return (long) lastsNanos - loop.now().nanosSince(last.since);
     }
 
-    /** After which time this client may end a lease that is not renewed; empty if it has not seen the lease. */
+    /**
+     * Returns the time until this client may end the lease, unless it is renewed; empty if the client has not seen the
+     * lease alive.
+     */
     OptionalLong untilOverNanos(long leaseId) {
         Seen last = seen.get(numberOf(leaseId));
         return last == null || last.lease.leaseId() != leaseId || !last.lease.lives()
@@ -214,7 +230,7 @@ final class Leases {
                 : OptionalLong.of(untilOverNanos(last));
     }
 
-    /** Whether a lease was found to have ended: then it has for ever. */
+    /** Returns whether a lease was found to have ended, without a request. An ended lease never comes back. */
     boolean isKnownToHaveEnded(long leaseId) {
         return ended.contains(leaseId);
     }
@@ -297,7 +313,10 @@ final class Leases {
                 .map(last -> new CasStore.Witness(nameOf(numberOf(leaseId)), last.version));
     }
 
-    /** Whether no observer can have ended a lease, because it was written here lately. It may have been revoked. */
+    /**
+     * Returns whether this client has written the lease so recently that no observer can have ended it. The lease may
+     * still have been revoked.
+     */
     boolean hasTimeLeftHere(long leaseId) {
         return heldHere(leaseId)
                 .filter(last -> last.isSettled() && !last.lease.isBound() && remainingMillis(last) > 0)
@@ -306,8 +325,8 @@ final class Leases {
 
     /**
      * Records a successful renewal unless a later renewal is recorded already, because answers may come in a different
-     * order than the writes. A lease that was not held here counts as unsettled, because other clients' writes to it
-     * are unknown.
+     * order than the writes. A lease that was not held here does not count as {@linkplain Held#isSettled settled},
+     * because other clients' writes to it are unknown.
      */
     private void renewed(String version, LeaseRecord lease, Moment sent) {
         Optional<Held> last = heldHere(lease.leaseId());
@@ -319,8 +338,8 @@ final class Leases {
 
     /**
      * Returns how long the lease still lasts, allowing for a clock that is slower than the observers' clocks. The
-     * elapsed time is the larger of both clocks' readings, because only the wall clock is sure to run while a machine
-     * is suspended.
+     * elapsed time is the larger of the readings of the monotonic clock and the wall clock, because only the wall clock
+     * is sure to run while a machine is suspended.
      */
     private double remainingMillis(Held last) {
         Moment now = loop.now();
@@ -371,7 +390,7 @@ final class Leases {
         });
     }
 
-    /** The next renewals of a lease name this connection. */
+    /** Sets the connection that the next renewals write into the lease's record, for early take-over. */
     void bind(long leaseId, LeaseRecord.Connection connection) {
         connections.put(leaseId, connection);
         connections.remove(leaseId, LeaseRecord.Connection.NONE);
@@ -382,8 +401,8 @@ final class Leases {
     }
 
     /**
-     * Renews a lease. For a holder that only waits, nothing is written as long as the last write is still suitable and
-     * lasts for at least another TTL.
+     * Renews a lease. For a holder that only waits, nothing is written as long as the last write lasts for at least
+     * another TTL, names the current connection, and is not for a longer duration than the holder's role allows.
      */
     CompletableFuture<Optional<Long>> renew(long leaseId, Holder holder) {
         Renewal renewal = new Renewal(holder, loop.now());
@@ -420,9 +439,11 @@ final class Leases {
     }
 
     /**
-     * On a slow store a renewal is sent again before it is answered, and the two writes exclude each other. If the
-     * loser read the record and wrote again, it would in turn defeat the next renewal, until the lease ran out. So it
-     * goes on from this client's last write, and is done if that write was sent after the loser was asked for.
+     * Continues a renewal whose write was refused. On a slow store, a second renewal is sent before the first is
+     * answered, and only one of the two writes can succeed. If the refused renewal read the record and wrote again, it
+     * would in turn make the next renewal fail, and so on until the lease ran out. So if this client's own write has
+     * won, the refused renewal builds on that write without a read. It needs no write at all if the winning write was
+     * sent after the holder had asked for the refused renewal.
      */
     private CompletableFuture<Optional<Long>> afterRefusal(LeaseRecord tried, Renewal renewal, int attempts) {
         Held last = heldHere(tried.leaseId()).orElse(null);

@@ -8,7 +8,7 @@ final class RecordText {
     private RecordText() {}
 
     /**
-     * Reads what follows the kind of a record.
+     * Checks the first field of a record, which names its kind, and returns a reader for the remaining fields.
      *
      * @throws IllegalArgumentException if the record is of another kind
      */

@@ -38,8 +38,8 @@ final class Records {
     private static final int LATENCY_PARTS = 8;
 
     /**
-     * The shortest time after which a request counts as unanswered. It exceeds what a request may take in an adapter:
-     * the longest timeout of a minute, plus a minute in the adapter's queue.
+     * The minimum of this class's own timeout for a request. It exceeds what a request may take in an adapter: the
+     * longest timeout of a minute, plus a minute in the adapter's queue.
      */
     private static final long ANSWER_NANOS_MIN = 130_000_000_000L;
 
@@ -50,7 +50,10 @@ final class Records {
 
     private static final int WINDOW_MAX = 256;
 
-    /** The window keeps the store's queue short enough for the store's shortest TTL, but assumes at least this TTL. */
+    /**
+     * The shortest TTL that the send window assumes. The window keeps the store's queue short enough for the store's
+     * shortest TTL, or for this TTL if it is longer.
+     */
     private static final long TTL_MILLIS_ASSUMED = 1_000;
 
     /** A write that has not been sent. */
@@ -89,12 +92,14 @@ final class Records {
         return latencyNanos;
     }
 
-    /** A record as it was at a moment after this call. */
+    /** Reads a record. The result is the record as it was at some moment after this call. */
     CompletableFuture<VersionedRecord> read(String name) {
         return ordinary.read(name);
     }
 
-    /** As {@link #read}, for the record of a lease that is to be granted, renewed or revoked. */
+    /**
+     * As {@link #read}, but bypasses the send window. This is for a lease that is to be granted, renewed or revoked.
+     */
     CompletableFuture<VersionedRecord> readFirst(String name) {
         return first.read(name);
     }
@@ -163,7 +168,7 @@ final class Records {
         }
     }
 
-    /** The reads of one urgency. */
+    /** A queue of reads that are sent in batches. There is one queue for urgent reads, and one for ordinary reads. */
     private final class Reads {
         private final boolean urgent;
         private final Map<String, CompletableFuture<VersionedRecord>> waiting = new LinkedHashMap<>();
@@ -193,7 +198,10 @@ final class Records {
             }
         }
 
-        /** One read is allowed in any case, so that reads do not wait for all writes. */
+        /**
+         * Returns whether another batch may be sent. One batch may be in flight even if the send window is full, so
+         * that reads do not wait for all writes.
+         */
         private boolean maySend() {
             return underWay < READS_UNDER_WAY_MAX && (urgent || underWay == 0 || window.room(loop.now()) > 0);
         }
@@ -239,7 +247,7 @@ final class Records {
         return ask(() -> store.closedAmong(connections));
     }
 
-    /** As {@link CasStore#watch}, but calls on the loop. */
+    /** As {@link CasStore#watch}, but runs the callback on the loop. */
     Watch watch(String name, Runnable changed, BooleanSupplier urgent) {
         return store.watch(name, () -> loop.execute(changed), urgent);
     }
@@ -255,7 +263,7 @@ final class Records {
         Scheduler.Timer limit = loop.schedule(
                 limitNanos,
                 () -> answer.completeExceptionally(new StoreException(
-                        store() + " has not answered for " + limitNanos / 1_000_000 + " ms: see whether it works")));
+                        store() + " has not answered for " + limitNanos / 1_000_000 + " ms: check that it runs")));
         request.get()
                 .whenComplete((value, failure) -> loop.execute(() -> {
                     limit.cancel();

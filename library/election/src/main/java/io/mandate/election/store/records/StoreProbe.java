@@ -16,7 +16,10 @@ final class StoreProbe {
     /** The number of probe records, among which concurrent clients choose at random. */
     private static final int PROBE_RECORDS = 16;
 
-    /** The number of further names for testing writes to missing records. Only a store that fails uses them up. */
+    /**
+     * The number of further record names for testing writes to missing records. Only a store that fails that test
+     * creates such records, and so uses the names up.
+     */
     private static final int MISSING_RECORDS = 4_096;
 
     private static final int ATTEMPTS_MAX = 10;
@@ -26,7 +29,7 @@ final class StoreProbe {
     private @Nullable CompletableFuture<Boolean> last;
     private boolean ignoresConditions;
 
-    /** A record that exists once the store has passed. */
+    /** The name of the record that was probed last. That record exists once the store has passed the probe. */
     private String probed = "";
 
     StoreProbe(Records records, RandomGenerator random) {
@@ -34,7 +37,10 @@ final class StoreProbe {
         this.random = random;
     }
 
-    /** Completes if the store has passed; it is asked again after a failure to answer. */
+    /**
+     * Returns a future that completes if the store passes the probe, and fails otherwise. The result is cached, except
+     * that a probe which failed without a verdict is repeated by the next call.
+     */
     CompletableFuture<Boolean> pass() {
         CompletableFuture<Boolean> present = last;
         if (present == null || (present.isCompletedExceptionally() && !ignoresConditions)) {
@@ -98,7 +104,8 @@ final class StoreProbe {
             if (found.isAbsent()) {
                 return write(name, version).thenApply(Optional::isPresent);
             }
-            // Only an accepted replacement creates such a record.
+            // The name is taken, so try another. Only a wrongly accepted write creates such a record, so the result is
+            // true if no free name is found.
             return attempts > 1 ? replaceMissing(version, attempts - 1) : CompletableFuture.completedFuture(true);
         });
     }

@@ -18,7 +18,7 @@ interface Clients {
         INTERCEPTORS
     }
 
-    /** Runs within {@code send}, after the interceptors. What it throws fails the record. */
+    /** A hook that runs within the producer's {@code send}, after the interceptors. If it throws, the record fails. */
     interface BeforeRecord {
         void forTopic(String topic);
     }
@@ -35,13 +35,16 @@ interface Clients {
 
     Routing routing();
 
-    /** Closes a client even on an interrupted thread, and does not throw: the outcome of a write is known by now. */
+    /**
+     * Closes a client, even on an interrupted thread. It does not throw, because the outcome of a write is known by
+     * then, and a failed close must not hide it.
+     */
     static void release(Runnable closing) {
         boolean interrupted = Thread.interrupted();
         try {
             closing.run();
         } catch (RuntimeException failed) {
-            // The client has logged it, and has freed what it could.
+            // Ignore the failure. The client has logged it, and has freed what it could.
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

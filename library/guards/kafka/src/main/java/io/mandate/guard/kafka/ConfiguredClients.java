@@ -24,7 +24,10 @@ final class ConfiguredClients implements Clients {
     /** The default timeout of requests and transactions, which limits how long a paused leader blocks consumers. */
     private static final int TIMEOUT_MILLIS = 10_000;
 
-    /** Fetches wait only briefly: the guard reads existing records, and closing a consumer waits for its last fetch. */
+    /**
+     * How long a fetch waits for records. It is short because the guard reads only existing records, and closing a
+     * consumer waits for its last fetch.
+     */
     private static final int FETCH_WAIT_MILLIS = 10;
 
     /**
@@ -113,7 +116,10 @@ final class ConfiguredClients implements Clients {
         return value.isEmpty() || value.equalsIgnoreCase(neutral);
     }
 
-    /** Returns the producer settings that the other client also knows, plus unknown ones, which plugins may need. */
+    /**
+     * Returns the settings for a consumer or admin client: the producer settings that are among its {@code names}, plus
+     * the settings that neither producer nor consumer knows, which plugins may need.
+     */
     private Map<String, Object> sharedWith(Set<String> names) {
         Set<String> ofProducer = ProducerConfig.configNames();
         Set<String> ofConsumer = ConsumerConfig.configNames();

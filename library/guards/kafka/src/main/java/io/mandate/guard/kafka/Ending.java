@@ -29,12 +29,13 @@ enum Ending {
     }
 
     /**
-     * Every committed transaction has written a fence, and the fences are numbered without gaps. So a transaction was
-     * aborted if its epoch lies between those of two neighbours, before that of the first fence, or after that of the
-     * latest.
+     * Derives how a transaction ended from the fence records. Every committed transaction has written a fence record
+     * with its epoch, and these records have consecutive versions. So a transaction was aborted if its epoch lies
+     * between the epochs of two consecutive versions, before the epoch of version 1, or after the epoch of the latest
+     * version.
      *
      * @param committed the epochs of the fences that are still in the topic, by their versions
-     * @param latestVersion of the resource's fence, or 0 if it has none
+     * @param latestVersion the version of the resource's latest fence record, or 0 if it has none
      */
     static Ending of(Epoch transaction, NavigableMap<Long, Epoch> committed, long latestVersion) {
         if (committed.containsValue(transaction)) {

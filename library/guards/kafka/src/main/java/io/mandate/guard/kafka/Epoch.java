@@ -24,7 +24,7 @@ record Epoch(long producerId, int number) {
         return producerId + ":" + number;
     }
 
-    /** Empty if the text is not what {@link #encode} returns. */
+    /** Parses an epoch. The result is empty if the text is not what {@link #encode} returns. */
     static Optional<Epoch> decode(String text) {
         int colon = text.indexOf(':');
         try {

@@ -81,7 +81,7 @@ final class FenceLog implements AutoCloseable {
         return topicId;
     }
 
-    /** The offset of the first open transaction, or else the end. */
+    /** Returns the last stable offset: the offset of the first open transaction, or else the end of the topic. */
     long stableEnd(Deadline deadline) {
         return end(IsolationLevel.READ_COMMITTED, deadline);
     }
@@ -132,7 +132,7 @@ final class FenceLog implements AutoCloseable {
         }
     }
 
-    /** Adds the records up to a stable offset. What it has added before a failure stays valid. */
+    /** Adds the records up to a stable offset to the index. If this fails, the part that was added stays valid. */
     void extend(TopicIndex index, long stableEnd, Deadline deadline) {
         visit(index.end(), stableEnd, deadline, record -> {
             index.add(record);
@@ -141,7 +141,7 @@ final class FenceLog implements AutoCloseable {
         index.extendTo(stableEnd);
     }
 
-    /** Returns whether the visitor has returned true for a record. */
+    /** Passes all records in an offset range to the visitor, and returns whether it has returned true for any. */
     private boolean visit(long from, long to, Deadline deadline, Predicate<ConsumerRecord<byte[], byte[]>> visitor) {
         boolean found = false;
         consumer.seek(partition, from);
@@ -156,13 +156,15 @@ final class FenceLog implements AutoCloseable {
         return found;
     }
 
-    /** Continues a reading up to this offset at least, and waits for the open transactions before that. */
+    /**
+     * Continues a reading at least up to the offset {@code end}, and waits for open transactions before that offset.
+     */
     void read(Reading reading, long end, Deadline deadline) {
         Deadline nextCheck = Deadline.after(CHECK_INTERVAL);
         Optional<OpenTransaction> open = Optional.empty();
         consumer.seek(partition, reading.position());
-        // Read until there is no lag, because compaction may meanwhile have replaced a record before the end by one
-        // after it.
+        // Read past the end until there is no lag. A record before the end may have been compacted away meanwhile,
+        // because a newer record with its key was written after the end.
         while (end > 0
                 && (reading.position() < end || consumer.currentLag(partition).orElse(1) > 0)) {
             if (deadline.hasPassed()) {

@@ -17,7 +17,10 @@ import java.util.List;
 record FenceRecord(Fence fence, long version, List<Writer> writers) {
     static final FenceRecord NONE = new FenceRecord(Fence.NONE, 0, List.of());
 
-    /** A lost commit response can be resolved until this many other sessions have written. Each adds about 25 bytes. */
+    /**
+     * The number of writers that a record keeps, at about 25 bytes each. The outcome of a commit whose response was
+     * lost can be found out until this many other sessions have written.
+     */
     static final int WRITERS_MAX = 8;
 
     private static final String FORMAT = "mandate-fence 1";
@@ -28,9 +31,9 @@ record FenceRecord(Fence fence, long version, List<Writer> writers) {
     /** The outcome of an earlier commit, as far as the latest fence record shows it. */
     enum Outcome {
         COMMITTED,
-        /** Another session has written that version. */
+        /** The commit has not taken effect, because another session has written the version that it tried to write. */
         OVERTAKEN,
-        /** Nobody has written that version so far. */
+        /** No session has yet written the version that the commit tried to write, so it may still take effect. */
         NOT_REACHED,
         FORGOTTEN
     }
@@ -81,8 +84,8 @@ record FenceRecord(Fence fence, long version, List<Writer> writers) {
     /**
      * Parses the text of a record.
      *
-     * @param term the {@link Fence#writer}, for which the text has no room
-     * @throws IllegalArgumentException if it is not what {@link #encode} returns
+     * @param term the {@link Fence#writer}, which is stored in a header because the text has no field for it
+     * @throws IllegalArgumentException if the text is not what {@link #encode} returns
      */
     static FenceRecord decode(String text, long term) {
         String[] lines = text.split("\n", 5);

@@ -22,8 +22,9 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * The compacted Kafka topic in which guards store each resource's fence and completed operations. This class rejects
- * topic settings that could lose a committed record, and a cluster's transaction version that could tear a transaction.
- * It accepts hidden replication settings, and a single replica in a cluster of one broker.
+ * topic settings that could lose a committed record, and a cluster's transaction version that could commit half a
+ * transaction. It accepts replication settings that the cluster does not show, and a single replica in a cluster of one
+ * broker.
  */
 final class FenceTopic {
     private static final Pattern LEGAL = Pattern.compile("(?!\\.{1,2}$)[a-zA-Z0-9._-]{1,249}");
@@ -91,7 +92,7 @@ final class FenceTopic {
     }
 
     /**
-     * Asks the cluster, checks what it says, and returns the topic's id.
+     * Checks that the settings of the topic and of the cluster are safe, and returns the topic's id.
      *
      * @throws UnknownTopicOrPartitionException if the broker that was asked does not know the topic
      */
@@ -172,7 +173,8 @@ final class FenceTopic {
     }
 
     /**
-     * Warns of too few replicas to survive a broker's loss. The guard may not be allowed to see the transaction log.
+     * Warns if the fence topic or Kafka's transaction log has too few replicas to survive the loss of a broker. The
+     * transaction log is checked only if the guard is allowed to see it.
      */
     private void advise(Admin admin, int brokers, int replicas, Map<String, String> settings) {
         if (replicas <= inSync(settings) && replicas < brokers) {

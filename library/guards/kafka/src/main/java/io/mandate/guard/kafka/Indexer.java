@@ -15,7 +15,10 @@ import org.apache.kafka.common.errors.InterruptException;
 final class Indexer {
     private static final int INTERVAL_OFFSETS_MIN = 64;
 
-    /** Scales the interval between indexes with their size, so that they take less than a tenth of the topic. */
+    /**
+     * The interval between two indexes is at least one offset for this many bytes of the index, so that indexes take
+     * less than a tenth of the topic.
+     */
     private static final int INDEX_BYTES_PER_OFFSET = 12;
 
     /** The number of offsets until the next attempt, if the index was too large for a record. */
@@ -42,8 +45,8 @@ final class Indexer {
     /**
      * The index for the next transaction, if one is due.
      *
-     * @param offsets how many this transaction fills in the fence topic
-     * @param state as the session has committed it
+     * @param offsets how many offsets this transaction takes in the fence topic
+     * @param state the resource's state after the session's last commit
      */
     Optional<ProducerRecord<byte[], byte[]>> next(int offsets, ResourceState state, Deadline deadline) {
         offsetsUntilNext -= offsets;
@@ -60,8 +63,8 @@ final class Indexer {
         } catch (KafkaException unread) {
             // Use the index as far as it got. It is still correct for the records that it covers.
         }
-        // This is safe even if the index has records that the state lacks: another producer then wrote them, so this
-        // one cannot commit.
+        // Drop the operations that the resource no longer retains. This is safe even if the index has records that the
+        // state lacks: another producer then wrote them, so this session cannot commit.
         index.dropOperationsBefore(resource, state.oldestOperationOffset());
         Optional<ProducerRecord<byte[], byte[]>> record = index.toRecord(log.partition());
         offsetsUntilNext = intervalAfter(record);

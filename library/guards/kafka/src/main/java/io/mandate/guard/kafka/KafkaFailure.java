@@ -75,7 +75,7 @@ final class KafkaFailure extends Exception {
         return cause == null ? this : cause;
     }
 
-    /** Whether a new session may succeed. */
+    /** Returns whether a retry with a new session may succeed. */
     boolean isTransient() {
         return !isDenied() && (aborted || has(RetriableException.class) || lostSession());
     }

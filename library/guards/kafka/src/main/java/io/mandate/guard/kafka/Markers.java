@@ -50,21 +50,22 @@ final class Markers {
     /** How long to wait for a marker or a response before querying the brokers for the cause of the delay. */
     private static final Duration GRACE_PERIOD = Duration.ofMillis(500);
 
-    /** After this timeout, the write is retried with new clients. */
+    /** How long a query to the brokers may take. After this timeout, the write is retried with new clients. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
 
-    /** What is known of a partition that the session has asked or written to. */
+    /** What is known of a partition that the session has queried or written to. */
     private static final class Known {
         /** The first offset of the session's last transaction in this partition, or -1. */
         long start = -1;
 
-        /** The id has no records from this offset on. */
+        /** The offset from which on the partition has no records of this transactional id. */
         long end = Long.MAX_VALUE;
 
         boolean needsProof = true;
 
         /**
-         * The partition leader's epoch as last seen, and, below, as seen before the last proof; -1 if it is unknown.
+         * The partition leader's epoch as last seen; -1 if it is unknown. The next field has the value that this field
+         * had at the last proof.
          */
         int leaderEpoch = -1;
 
@@ -81,8 +82,8 @@ final class Markers {
     /**
      * Starts with the fence topic verified, because the caller has read it to its end.
      *
-     * @param producerId empty if the cluster does not tell it
-     * @param fences finds out how an earlier transaction has ended
+     * @param producerId the id of the session's producer; empty if the cluster does not report it
+     * @param fences finds out from the fence records how an earlier transaction has ended
      */
     Markers(FenceLog log, String transactionalId, OptionalLong producerId, Function<Epoch, Ending> fences) {
         this.log = log;
@@ -94,8 +95,9 @@ final class Markers {
     }
 
     /**
-     * Waits until the brokers have the records of a transaction, and notes them. The producer would wait for a deleted
-     * partition until the deadline, so a slow answer makes this ask whether the session's partitions still exist.
+     * Waits until the brokers have the records of a transaction, and notes their offsets. If the answer is slow, it
+     * checks that the session's partitions still exist, because the producer would wait for a deleted partition until
+     * the deadline.
      */
     List<RecordMetadata> awaitWritten(List<Future<RecordMetadata>> sent, Deadline deadline) {
         try {
@@ -104,7 +106,7 @@ final class Markers {
             try {
                 requireExisting(partitions.keySet(), deadline.atMost(GRACE_PERIOD));
             } catch (TimeoutException unanswered) {
-                // The records may still arrive.
+                // Keep waiting, because the records may still arrive.
             }
         }
         List<RecordMetadata> records = sent.stream().map(deadline::await).toList();
@@ -127,9 +129,9 @@ final class Markers {
     }
 
     /**
-     * Returns once the id has no open transaction in these partitions and in that of the fences.
+     * Waits until the transactional id has no open transaction in these partitions or in the fence topic.
      *
-     * @throws BlockedException if one hangs, or if that cannot be found out
+     * @throws BlockedException if such a transaction hangs, or if the guard cannot find out whether it does
      */
     void await(Set<TopicPartition> targets, Deadline deadline) {
         Set<TopicPartition> unverified = new HashSet<>(targets);
@@ -219,8 +221,8 @@ final class Markers {
         if (asked.isEmpty()) {
             return;
         }
-        // Ask for the end offsets first, which only a leader answers, so that the client forgets a former leader. Any
-        // replica would describe its producers, even one that lags.
+        // Ask for the end offsets first. Only a partition's leader answers that, so the client learns of a new leader.
+        // The next request, describeProducers, would be answered by any replica, even one that lags.
         askForEnds(Set.copyOf(asked), deadline);
         var answers = log.admin().describeProducers(asked);
         for (TopicPartition partition : asked) {
@@ -295,7 +297,7 @@ final class Markers {
                 .<RuntimeException>map(partition -> new BlockedException(
                         "a transaction in " + partition + " has stayed open for the operation timeout, and the guard"
                                 + " may not ask whether it is one of '" + transactionalId + "', which a write would"
-                                + " decide",
+                                + " commit or abort along with its own records",
                         "grant Read on the topic, or run kafka-transactions.sh find-hanging and see "
                                 + OpenTransaction.GUIDE))
                 .orElseGet(() -> new TimeoutException("the last transaction has no marker in " + some(unverified)));

@@ -36,9 +36,9 @@ final class OffsetMarkers {
     }
 
     /**
-     * Returns once no transaction is open on these offsets, nor on those of the last call.
+     * Waits until no transaction is open on these offsets, or on the offsets that the previous call has sent.
      *
-     * @throws BlockedException if one stays open
+     * @throws BlockedException if a transaction stays open until the deadline
      */
     void await(List<KafkaDraft.Consumed> offsets, Deadline deadline) {
         if (offsets.isEmpty()) {
@@ -57,7 +57,10 @@ final class OffsetMarkers {
         sent = next;
     }
 
-    /** Waits until the coordinator has sent its markers, because the client warns of each offset that is withheld. */
+    /**
+     * Waits until the coordinator has sent the markers of the last commit. Otherwise the admin client would log a
+     * warning for each offset that {@code requireStable} omits.
+     */
     private void awaitCoordinator(Deadline deadline) {
         try {
             for (int round = 0; !sent.isEmpty() && isSendingMarkers(deadline) && !deadline.hasPassed(); round++) {

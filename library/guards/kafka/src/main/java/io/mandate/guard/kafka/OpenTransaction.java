@@ -59,7 +59,11 @@ record OpenTransaction(TopicPartition partition, Epoch epoch, long startOffset) 
         }
     }
 
-    /** @throws BlockedException if it is proved to hang, and to belong to this id */
+    /**
+     * Checks whether this transaction belongs to the given transactional id, and hangs.
+     *
+     * @throws BlockedException if both are proved
+     */
     void requireNotHanging(String transactionalId, Admin admin, Deadline deadline) {
         Optional<Ending> ending = endingIfHanging(transactionalId, admin, deadline);
         if (ending.isPresent()) {
@@ -69,9 +73,10 @@ record OpenTransaction(TopicPartition partition, Epoch epoch, long startOffset) 
 
     /**
      * Checks whether this transaction hangs, and if so returns how the coordinator ended it. A coordinator lists a
-     * partition from before the first record until after the marker. So a transaction hangs if it is open both before
-     * and after a moment at which the partition is not listed. A lagging former leader may still report it as open, so
-     * the last stable offset, which only the leader reports, must confirm it.
+     * partition as part of a transaction from before the first record is written there until after the marker is
+     * written. So a transaction hangs if it is open both before and after a moment at which the partition is not
+     * listed. A lagging former leader may still report it as open, so the last stable offset, which only the leader
+     * reports, must confirm it.
      *
      * @return empty unless it is proved to hang, and to belong to this id
      */

@@ -57,7 +57,10 @@ record Placement(List<ProducerRecord<byte[], byte[]>> records, Set<TopicPartitio
     private static final class Topic {
         private final List<PartitionInfo> all;
 
-        /** The partition for records without a key while some partitions have no leader; otherwise null. */
+        /**
+         * The partition for records without a key while some partitions have no leader; null if the producer may
+         * choose.
+         */
         private final @Nullable Integer refuge;
 
         Topic(List<PartitionInfo> all) {

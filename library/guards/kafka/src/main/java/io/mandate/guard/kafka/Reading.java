@@ -35,7 +35,7 @@ final class Reading {
         return index;
     }
 
-    /** How many offsets that were read were not in the stored index. */
+    /** Returns how far the reading has gone beyond the end of the stored index, in offsets. */
     long unindexed() {
         return index.end() - indexedEnd;
     }
@@ -51,7 +51,7 @@ final class Reading {
         index.add(record);
     }
 
-    /** Notes that the records from the position to before this offset have been added. */
+    /** Notes that all records before this offset have been added, and moves the position to the next needed offset. */
     void advanceTo(long offset) {
         while (wanted.element().to() <= offset) {
             wanted.remove();

@@ -38,7 +38,7 @@ final class ResourceState {
     /** The header of a fence record that holds the {@link Epoch} of its transaction. */
     private static final String EPOCH = "mandate-epoch";
 
-    /** The value for an operation that release 0.0.3 or earlier has written, without the {@link #KEPT} header. */
+    /** The retention count of an operation without the {@link #KEPT} header, as release 0.0.3 and earlier wrote it. */
     private static final long KEPT_UNKNOWN = 0;
 
     private record Operation(String result, long kept, long offset) {}
@@ -87,7 +87,7 @@ final class ResourceState {
         return latest;
     }
 
-    /** Whether this term has written last. */
+    /** Returns whether the latest fence record was written by this term. */
     boolean isOf(Term term) {
         return unreadable == null && latest.fence().equals(Fence.of(term));
     }

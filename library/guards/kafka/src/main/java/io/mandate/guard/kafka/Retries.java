@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Retries Kafka requests after transient failures, with randomised backoff, until a deadline. */
 final class Retries {
-    /** The pauses must grow beyond the time to start a session, or two writers could keep fencing each other. */
+    /**
+     * The pauses between tries. They must grow beyond the time to start a session, or two writers could keep fencing
+     * each other.
+     */
     private static final Backoff BACKOFF = Backoff.between(Duration.ofMillis(100), Duration.ofSeconds(4));
 
     interface Step<T extends @Nullable Object> {
@@ -20,7 +23,11 @@ final class Retries {
 
     private Retries() {}
 
-    /** @throws KafkaFailure the last one, if it is permanent, the time is up, or the thread is interrupted */
+    /**
+     * Runs the step until it succeeds, and returns its result.
+     *
+     * @throws KafkaFailure the last failure, if it is permanent, the time is up, or the thread is interrupted
+     */
     static <T extends @Nullable Object> T until(Deadline deadline, String resource, Step<T> step) throws KafkaFailure {
         for (int failures = 0; ; failures++) {
             try {

@@ -36,7 +36,7 @@ final class Session implements AutoCloseable {
      */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
-    /** Limits the search for whether a hanging transaction was committed or aborted. */
+    /** The timeout of the search that finds out whether a hanging transaction was committed or aborted. */
     private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(10);
 
     private final String id = randomId();
@@ -93,9 +93,10 @@ final class Session implements AutoCloseable {
     }
 
     /**
-     * Fences all earlier producers of the resource, ends their last transaction, and only then reads to the end.
+     * Starts a session. It fences all earlier producers of the resource, which ends their last transaction, and only
+     * then reads the fence topic to its end.
      *
-     * @param log closed with the session, but not if this fails
+     * @param log is closed with the session; if this method fails, the caller must close it
      */
     static Session begin(Clients clients, FenceLog log, Reading reading, Deadline deadline) {
         log.requireNotHanging(clients.transactionalId(), deadline);
@@ -134,7 +135,9 @@ final class Session implements AutoCloseable {
         return state.latest().next(admitted, id);
     }
 
-    /** Waits until earlier transactions have their markers in the draft's partitions, and returns its records. */
+    /**
+     * Waits until earlier transactions have their markers in the draft's partitions, and returns the records to send.
+     */
     List<ProducerRecord<byte[], byte[]>> prepare(KafkaDraft<?, ?> draft, Deadline deadline) {
         Placement placement;
         if (routing == Clients.Routing.INTERCEPTORS) {
@@ -191,7 +194,10 @@ final class Session implements AutoCloseable {
         return sent;
     }
 
-    /** Commits. An exception leaves the outcome unknown, because the retry of a successful commit may be fenced. */
+    /**
+     * Commits the transaction, and applies its records to the cached state. An exception leaves the outcome unknown:
+     * the client may have retried a commit that had succeeded, and that retry may have been fenced.
+     */
     void commit(Sent sent) {
         producer.commitTransaction();
         for (int i = 0; i < sent.own().size(); i++) {
@@ -208,12 +214,18 @@ final class Session implements AutoCloseable {
         }
     }
 
-    /** Whether the producer is about to get another id, which only a new session would learn. */
+    /**
+     * Returns whether the producer has used up its epochs, and so is about to get another producer id. Only a new
+     * session would learn that id.
+     */
     boolean isExhausted() {
         return exhausted;
     }
 
-    /** Searches the latest fences of the resource for those of a transaction and its neighbours. */
+    /**
+     * Finds out how a transaction ended, by searching the resource's latest fence records for the record of that
+     * transaction, or for those just before and after it.
+     */
     private Ending endingOf(Epoch transaction) {
         Deadline deadline = Deadline.after(SEARCH_TIMEOUT);
         NavigableMap<Long, Epoch> committed = new TreeMap<>();

@@ -89,7 +89,7 @@ final class TopicCreation {
             }
             deadline.await(admin.createTopics(List.of(best)).all());
         } catch (TopicExistsException expected) {
-            // Another candidate was faster.
+            // Another candidate has created the topic meanwhile.
         }
     }
 
@@ -154,8 +154,8 @@ final class TopicCreation {
     }
 
     /**
-     * Returns the value for {@code min.insync.replicas}: two, or more if the cluster's default is larger and a replica
-     * remains to spare. It never exceeds the number of replicas.
+     * Returns the value for {@code min.insync.replicas}: two, or more if the cluster's default is larger and writes can
+     * still go on after the loss of one replica. It never exceeds the number of replicas.
      */
     private static int inSync(Map<String, String> defaults, int replicas) {
         int usual = Integer.parseInt(defaults.getOrDefault(MIN_IN_SYNC_REPLICAS_CONFIG, "1"));

@@ -101,8 +101,8 @@ final class Transactions {
     }
 
     /**
-     * Reads up to the first open transaction, and replaces the session if the fence there passes the test. That fence
-     * is committed, but may not be the latest.
+     * Reads the fence topic up to the first open transaction, and begins a new session if the fence that was read
+     * passes the test. That fence is committed, but may not be the latest.
      *
      * @return the last fence that it has read
      */

@@ -109,7 +109,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                         || (Lifecycle.class.isAssignableFrom(type)
                                 && AnnotatedElementUtils.hasAnnotation(type, LeaderOnly.class)))) {
             throw new MandateConfigurationException(
-                    "Bean '" + name + "' is made too late for the leader to start it.",
+                    "Bean '" + name + "' is lazy, and is created too late for the leader to start it.",
                     "Declare it as " + type.getName() + ", or with @Lazy(false).");
         }
     }
@@ -159,8 +159,9 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
     }
 
     /**
-     * Whether it matters if the leader lacks this method. A job can request a hand-over, and a listener of leadership
-     * events may concern only its own instance.
+     * Returns whether the work of a leader-only method would be left undone if an instance without that method led.
+     * That is not so for a job, which can request a hand-over, or for a listener of leadership events, which may
+     * concern only its own instance.
      */
     private static boolean isEssential(Method method) {
         return !AnnotatedElementUtils.hasAnnotation(method, LeaderScheduled.class)

@@ -40,8 +40,8 @@ public final class ApplicationCandidate {
     private static final Logger LOG = LoggerFactory.getLogger(ApplicationCandidate.class);
 
     /**
-     * How long to wait for the interruption that follows the end of a term at once. An interruption that arrived later
-     * would disturb the stopping of the beans.
+     * How long the leader's thread waits for the interruption that immediately follows the end of its term. If the
+     * thread did not wait, the interruption could arrive while it stops the beans.
      */
     private static final long INTERRUPTION_MILLIS_MAX = 100;
 
@@ -118,13 +118,18 @@ public final class ApplicationCandidate {
         return work;
     }
 
-    /** Among equal priorities, an instance that has more of the leader's work is preferred as the leader. */
+    /**
+     * Returns how much leader work this instance has. Among candidates of equal priority, the one with the larger
+     * weight is preferred as the leader.
+     */
     private int weight() {
         return work.size()
                 + (int) jobs.stream().filter(LeaderJob::needsThisElection).count();
     }
 
-    /** Empty while this instance admits no calls. */
+    /**
+     * Admits a call to the current term. The result is empty if this instance does not lead or admits no more calls.
+     */
     Optional<Admission> admit() {
         return Optional.ofNullable(calls).flatMap(TermCalls::admit);
     }
@@ -185,13 +190,13 @@ public final class ApplicationCandidate {
             announced = true;
             announceGain(term);
             if (term.remaining().isZero()) {
-                // The interruption is on its way, unless a listener or a bean has swallowed it.
+                // Wait for the interruption, which comes unless a listener or a bean has already swallowed it.
                 TimeUnit.MILLISECONDS.sleep(INTERRUPTION_MILLIS_MAX);
             } else {
                 term.resignRequested().get();
             }
         } catch (InterruptedException over) {
-            // The clean-up below is the same as in a hand-over.
+            // The term has ended. The clean-up below is the same as in a hand-over.
         } finally {
             try {
                 current.beginCleanUp();

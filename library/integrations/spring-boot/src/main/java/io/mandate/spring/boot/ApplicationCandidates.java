@@ -131,7 +131,7 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
         CompletableFuture<Boolean> stopped = new CompletableFuture<>();
         running = stopped;
         if (all().stream().anyMatch(ApplicationCandidate::hasWork)) {
-            // An application without a web server must not end while it waits to lead.
+            // Keep the JVM alive: an application without a web server must not end while it waits to lead.
             Thread keepAlive = new Thread(stopped::join, "mandate-keep-alive");
             keepAlive.setDaemon(false);
             keepAlive.start();

@@ -11,8 +11,8 @@ import org.springframework.core.annotation.AliasFor;
 
 /**
  * Acts like {@code @Transactional} around a scheduled method, and repeats the method until its writes have committed
- * once for the slot. Both can change what existing code does; to guard a job as it is, use
- * {@link LeaderScheduled#guarded}.
+ * once for the slot. The transaction and the repetition can both change what existing code does; to guard a job as it
+ * is, use {@link LeaderScheduled#guarded}.
  *
  * <p>The method is a {@code void} method of a singleton bean, and has exactly one of {@link #cron}, {@link #fixedRate}
  * and {@link #fixedDelay}. It runs in one transaction, which any exception rolls back. If it has a parameter of type
@@ -55,7 +55,8 @@ public @interface GuardedJob {
     String election() default "";
 
     /**
-     * Whether the job has an election of its own, as in {@link LeaderScheduled#spread}. A change needs a move.
+     * Whether the job has an election of its own, as in {@link LeaderScheduled#spread}. To change this for an existing
+     * job, make a {@linkplain io.mandate.election.ElectionMove move}.
      *
      * @since 0.1
      */
@@ -63,7 +64,7 @@ public @interface GuardedJob {
     boolean spread() default false;
 
     /**
-     * The number of partitions, as in {@link LeaderScheduled#partitions}. Each commits once for each slot.
+     * The number of partitions, as in {@link LeaderScheduled#partitions}. Each partition commits once for each slot.
      *
      * @since 0.1
      */
@@ -82,8 +83,9 @@ public @interface GuardedJob {
     MissedRuns missedRuns() default MissedRuns.CATCH_UP;
 
     /**
-     * The policy for a run that has failed. By default it is retried until the next slot is due, and beyond that for as
-     * long as it cannot begin a transaction, or 3 times if it has lost its connection or a conflict.
+     * The policy for a run that has failed. By default the run is retried until the next slot is due. After that, it is
+     * still retried for as long as it cannot begin a transaction, and up to 3 times if it has lost its connection or a
+     * conflict with another transaction.
      */
     @AliasFor(annotation = LeaderScheduled.class)
     FailedRuns failedRuns() default FailedRuns.RETRY;

@@ -27,8 +27,9 @@ import org.springframework.util.function.SingletonSupplier;
 
 /**
  * The Spring AOP advisor for {@link LeaderOnly}. It starts a method only if this instance leads, and otherwise skips
- * the call or throws {@link NotLeaderException}. A partition of one of the election's jobs may call it on any instance.
- * Listeners for {@link LeadershipLostEvent} are the exception: they may start after the term has ended.
+ * the call or throws {@link NotLeaderException}. There are two exceptions. A partition of one of the election's jobs
+ * may call the method on any instance, and listeners for {@link LeadershipLostEvent} may start after the term has
+ * ended.
  */
 final class LeaderOnlyAdvisor extends AdmissionAdvisor {
     private static final long serialVersionUID = 1L;
@@ -66,7 +67,10 @@ final class LeaderOnlyAdvisor extends AdmissionAdvisor {
         return isCalledAtOnce(method) ? calls.proceedAtOnce(call, gate) : calls.proceed(call, gate);
     }
 
-    /** Whether a method would be deferred, and the application has turned that off. */
+    /**
+     * Returns whether the method would normally be called at each subscription to its result, but the application has
+     * turned that off.
+     */
     private boolean isCalledAtOnce(Method method) {
         return Calls.isDeferred(method)
                 && (!properties.get().deferReactive() || Frameworks.behavesLikeEarlierRelease());
@@ -80,7 +84,7 @@ final class LeaderOnlyAdvisor extends AdmissionAdvisor {
             @Nullable TermScope caller,
             CallerTransactions transactions) {
         Optional<Term> ofCaller = TermScope.of(candidate.name(), caller)
-                // A partition acts for the leader, but its instance has not started the leader's beans.
+                // Admit a job's partition as the leader, except to lifecycle beans, which run only on the leader.
                 .or(() -> TermScope.ofPartitionIn(candidate.name(), caller)
                         .filter(partition -> !Lifecycle.class.isAssignableFrom(type)));
         if (ofCaller.isEmpty()) {

@@ -59,8 +59,9 @@ public @interface LeaderScheduled {
     String election() default "";
 
     /**
-     * Whether the job has an election of its own, as {@code mandate.jobs.spread} gives to all jobs. The job keeps its
-     * slots and its history. To change this for a job that writes through a guard, make a move.
+     * Whether the job has an election of its own, so that it can run on another instance than the other jobs. The
+     * property {@code mandate.jobs.spread} turns this on for all jobs. The job keeps its slots and its history. To
+     * change this for a job that writes through a guard, make a {@linkplain io.mandate.election.ElectionMove move}.
      *
      * @see io.mandate.election.ScheduleBuilder#spread
      * @since 0.1

@@ -28,7 +28,10 @@ final class ApplicationConsole implements AutoCloseable {
         this.allowsActions = allowsActions;
     }
 
-    /** Serves the page, or what the page asks for. The page holds no data, so a link from anywhere may open it. */
+    /**
+     * Serves the page, or the data that the page requests. The page itself holds no data, so a link from any site may
+     * open it.
+     */
     Answer read(Exchange exchange) {
         return switch (exchange.parameter("ask")) {
             case "view" ->

@@ -12,8 +12,8 @@ import java.util.Set;
 
 /**
  * Gives the console the application's store bean, and the names of the elections and locks that this application uses.
- * Other applications may share the store, but a user who is logged in to this one has no rights to their jobs, so the
- * console neither shows nor controls those, unless {@link #NAMES} names their elections.
+ * Other applications may share the store, but a user who is logged in to this application has no rights to their jobs.
+ * So the console neither shows nor controls those jobs, unless {@link #NAMES} names their elections.
  *
  * @param further the names that {@link #NAMES} adds
  */
@@ -54,8 +54,9 @@ record ApplicationStore(
     public void close(LeaseStore opened) {}
 
     /**
-     * Reports a name without keys only if it comes from the property, because only those can be misspelt. Other names
-     * may rightly have no keys, as a free lock does.
+     * Returns the warning for a name that has no keys in the store, or an empty text if none is due. Only a name from
+     * the property gets a warning, because only such a name can be misspelt. Other names may rightly have no keys, as a
+     * free lock does.
      */
     @Override
     public String absenceOf(LeaseStore opened, int group, String name) {

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parts of an HTTP request that the console needs, independent of Spring MVC and WebFlux.
  *
- * @param uri as the application sees it, after the forwarded headers that it trusts
- * @param csrf the header and the token that Spring Security expects of an action, if any; may block
+ * @param uri the request's URI as the application sees it, after it has applied the forwarded headers that it trusts
+ * @param csrf supplies the header name and the token that Spring Security expects of an action, if any; may block
  */
 record Exchange(
         URI uri,

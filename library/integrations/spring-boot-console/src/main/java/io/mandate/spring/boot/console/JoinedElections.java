@@ -35,7 +35,10 @@ final class JoinedElections implements BeanPostProcessor, ElectionMonitor, Initi
         return bean;
     }
 
-    /** Records a name, except those of locks, which may be numerous, and of spread jobs, which are found by job. */
+    /**
+     * Records the name of an election or workload. It skips locks, which may be numerous, and the elections of spread
+     * jobs, which the console finds through their jobs.
+     */
     @Override
     public void campaigns(Subject subject) {
         int spread = subject.name().lastIndexOf("/jobs/");

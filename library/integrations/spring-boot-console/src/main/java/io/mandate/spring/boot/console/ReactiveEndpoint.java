@@ -41,7 +41,9 @@ class ReactiveEndpoint {
         return serve(exchange -> console.steer(exchange, election, name, action));
     }
 
-    /** Writes the answer, and leaves the actuator no body to encode. The handler may block. */
+    /**
+     * Runs the handler, which may block, and writes its answer directly, so that the actuator has no body to encode.
+     */
     private static Mono<WebEndpointResponse<Void>> serve(Function<Exchange, Answer> handler) {
         return Mono.deferContextual(context -> {
                     ServerWebExchange present = context.get(ServerWebExchange.class);

@@ -43,7 +43,7 @@ class ServletEndpoint {
         return serve(exchange -> console.steer(exchange, election, name, action));
     }
 
-    /** Writes the answer, and leaves the actuator no body to convert. */
+    /** Runs the handler, and writes its answer directly, so that the actuator has no body to convert. */
     private static WebEndpointResponse<Void> serve(Function<Exchange, Answer> handler) {
         ServletRequestAttributes present = (ServletRequestAttributes) RequestContextHolder.currentRequestAttributes();
         Answer answer = handler.apply(exchange(present.getRequest()));
@@ -56,7 +56,7 @@ class ServletEndpoint {
             response.getOutputStream().write(body);
             response.flushBuffer();
         } catch (IOException disconnected) {
-            // The browser has left, and nobody reads the answer.
+            // Ignore the failure: the browser has disconnected, so nobody would read the answer.
         }
         return new WebEndpointResponse<>(answer.status());
     }

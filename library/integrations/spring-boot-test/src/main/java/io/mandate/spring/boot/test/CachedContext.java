@@ -26,7 +26,9 @@ final class CachedContext implements SmartLifecycle {
     private @Nullable ApplicationCandidates candidates;
     private int testsUnderWay;
 
-    /** The elections that it led when another context stopped it; null unless it is stopped for that reason. */
+    /**
+     * The elections that this context led when another context stopped it; null unless it is stopped for that reason.
+     */
     private @Nullable List<String> led;
 
     /**
@@ -44,7 +46,10 @@ final class CachedContext implements SmartLifecycle {
         }
     }
 
-    /** Takes over from the other contexts, and returns the elections that this one is about to lead again. */
+    /**
+     * Stops the candidates of idle contexts that share an election with this one. If this context was stopped in that
+     * way, restarts its candidates and returns the elections that it led before; otherwise returns none.
+     */
     List<String> use() {
         synchronized (STARTED) {
             if (candidates == null) {

@@ -25,27 +25,29 @@ public final class JobChecks {
     }
 
     /**
-     * Pauses and crashes the job's leader at each step, lets a successor run the slot, and asserts. The test must not
-     * be {@code @Transactional}, because the job has to see what the set-up has written. The job's {@code missedRuns},
-     * {@code failedRuns} and {@code attemptsMax} apply, so a job fails if they lose its slot.
+     * Pauses and crashes the job's leader at each step, lets a successor run the slot, and then runs the assertion. The
+     * test must not be {@code @Transactional}, because the job has to see what the set-up has written. The job's
+     * {@code missedRuns}, {@code failedRuns} and {@code attemptsMax} apply, so the check fails if these policies drop
+     * the slot.
      *
      * <p>A job that is {@linkplain io.mandate.spring.boot.LeaderScheduled#guarded guarded as it is} may be cut off half
-     * done. It is {@linkplain JobCheck#verifyFence checked for what it promises}: the replaced leader changes nothing.
+     * done. So the check only {@linkplain JobCheck#verifyFence verifies} that the replaced leader changes nothing.
      *
      * @param job the job's name, which is {@code beanName.methodName} by default, or {@code ELECTION/NAME}
      * @param setUp brings your tables and mocks to their state before a run; it runs before each trial
      * @param assertion throws unless the job has had its effect exactly once
-     * @throws AssertionError naming the step, and the statements that have escaped the guard with their lines; or
-     *     saying that the check cannot judge, because leader and successor share the application's beans
+     * @throws AssertionError if the check fails; the message names the step, and the statements that have escaped the
+     *     guard with their source lines. Also thrown if the check cannot judge the job, because leader and successor
+     *     share the application's beans
      */
     public JobCheck.Report verify(String job, Executable setUp, Executable assertion) {
         return verify(job, CheckedJob::of, setUp, assertion);
     }
 
     /**
-     * Runs the check as {@link #verify} does, on your word that the job's beans keep no flag, lock or cache of done
-     * work. Use this if {@code verify} cannot judge a job because of something that real instances share too, such as a
-     * directory or another service.
+     * Runs the check as {@link #verify} does, but assumes that the job's beans keep no state in memory, such as a flag,
+     * a lock or a cache of completed work. Use this if {@code verify} cannot judge a job because of something that real
+     * instances share too, such as a directory or another service.
      *
      * @since 0.1
      */
@@ -73,7 +75,7 @@ public final class JobChecks {
                     ? jobs.check.verifyFence(checked, setUp, assertion)
                     : jobs.check.verify(checked, setUp, assertion);
         } finally {
-            // The application needs a later term than those of the check, or guards would refuse it in the next test.
+            // Give the application a later term than those of the check, or guards would refuse it in the next test.
             leadership.handOver(found.election());
             leadership.resume();
         }

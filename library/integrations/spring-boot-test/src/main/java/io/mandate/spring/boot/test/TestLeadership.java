@@ -64,7 +64,10 @@ public final class TestLeadership {
         return context;
     }
 
-    /** Stops the candidates of other contexts, and waits until this one leads what it led before it was stopped. */
+    /**
+     * Stops the candidates of idle contexts, and waits until this context again leads the elections that it led before
+     * it was stopped.
+     */
     void takeOver() {
         context.use().forEach(this::awaitTerm);
     }

@@ -27,7 +27,8 @@ class ActuatorConfiguration {
         @Bean
         @ConditionalOnAvailableEndpoint
         MandateEndpoint mandateEndpoint(LeaseStore store, ApplicationCandidates candidates, Environment environment) {
-            // Spring Boot before 3.4 offers every operation of an exposed endpoint.
+            // Spring Boot before 3.4 offers every operation of an exposed endpoint, so there the endpoint itself must
+            // refuse actions.
             boolean bootLimitsAccess = ClassUtils.isPresent(
                     "org.springframework.boot.actuate.endpoint.Access", Endpoints.class.getClassLoader());
             boolean allowsActions =

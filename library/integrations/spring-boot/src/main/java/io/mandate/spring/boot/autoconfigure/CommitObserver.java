@@ -8,10 +8,10 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Asks PostgreSQL each second which transactions have committed. A fence then knows that another instance's last write
- * is older than the entities of its transaction, and does not reload those entities. The observer borrows its own
- * connection, so that the application's sessions get no further statement. It stops with the context, also for a
- * checkpoint. Thread-safe.
+ * Asks PostgreSQL each second which transactions have committed. With that knowledge, a guarded transaction can tell
+ * that another instance's last write had committed before the transaction loaded its JPA entities, and need not reload
+ * them when it passes the fence. The observer borrows its own connection, so that the application's sessions get no
+ * further statement. It stops with the context, including when the context stops for a JVM checkpoint. Thread-safe.
  */
 final class CommitObserver implements SmartLifecycle, DisposableBean {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -25,12 +25,17 @@ final class CommitObserver implements SmartLifecycle, DisposableBean {
         UNSUPPORTED
     }
 
-    /** Null until the application has asked for guards. */
+    /** The guard through which the database is queried; null until the application has asked for guards. */
     private @Nullable JdbcGuard guard;
 
     private @Nullable Thread thread;
 
-    /** @param atOnce whether the first answer is awaited, so that it precedes the application's first request */
+    /**
+     * Starts to observe the database of the given guard.
+     *
+     * @param atOnce true to run the first query on this thread, so that its answer precedes the application's first
+     *     request; false to leave it to the observer's thread
+     */
     void follow(JdbcGuard ofDatabase, boolean atOnce) {
         if (!atOnce || observe(ofDatabase) != Answer.UNSUPPORTED) {
             synchronized (this) {
@@ -81,7 +86,7 @@ final class CommitObserver implements SmartLifecycle, DisposableBean {
                 Thread.sleep(pauseMillis);
             }
         } catch (InterruptedException stopped) {
-            // The thread ends.
+            // The observer was stopped, so let the thread end.
         }
     }
 
@@ -94,7 +99,8 @@ final class CommitObserver implements SmartLifecycle, DisposableBean {
         try {
             return followed.observeCommits() ? Answer.OBSERVED : Answer.UNSUPPORTED;
         } catch (SQLException | RuntimeException failure) {
-            // Fences then read entities again more often. The application's own statements report an outage.
+            // Do not report the failure: it only makes fences reload entities more often, and the application's own
+            // statements reveal an outage.
             return Answer.FAILED;
         }
     }

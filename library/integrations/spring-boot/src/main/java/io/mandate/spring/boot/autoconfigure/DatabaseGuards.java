@@ -64,12 +64,15 @@ final class DatabaseGuards implements TransactionalGuards {
             try {
                 observer.follow(properties.guard(dataSource, ANY_RESOURCE), hasTables);
             } catch (IllegalArgumentException refused) {
-                // The application's first guard reports the wrong property.
+                // Ignore the invalid property here. It is reported when the application creates its first guard.
             }
         }
     }
 
-    /** A routing data source may lead to another database each time. */
+    /**
+     * Returns whether the guards' tables may still have to be created. A routing data source may lead to another
+     * database each time, so the answer is true for it unless the thread already has one of its connections.
+     */
     private boolean mayLackTables() {
         return !hasTables
                 || (dataSource instanceof AbstractRoutingDataSource

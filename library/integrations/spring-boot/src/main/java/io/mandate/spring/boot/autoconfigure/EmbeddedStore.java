@@ -20,7 +20,10 @@ final class EmbeddedStore {
 
     private final Node node;
 
-    /** Does not wait for the other nodes, because their applications may start only after this application has. */
+    /**
+     * Starts the node. It does not wait for the other nodes, because their applications may start only after this
+     * application has started.
+     */
     EmbeddedStore(Path directory, StoreProperties.Embedded properties) throws IOException {
         this.node = Node.start(NodeOptions.builder(properties.name(), directory)
                 .listenClientUrls(List.of(properties.listenClientUrl()))

@@ -25,10 +25,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param retentionCount Maximum number of completed operations that a guard remembers for each resource.
  * @param endStaleTransactions Whether a new leader aborts the open guarded transactions of earlier leaders, on
  *     PostgreSQL, MySQL and MariaDB. If false, a paused leader can block its successor.
- * @param refreshEntities Whether a fence reads the JPA entities again that were loaded before it. If false, they can
- *     lack the writes of earlier leaders.
- * @param alwaysRefreshEntities Whether a fence also reads them again if no other holder has passed it since they were
- *     loaded. Set it if their rows are written without a fence too, or are read from a replica.
+ * @param refreshEntities Whether a transaction that passes a fence reloads the JPA entities that it has loaded earlier.
+ *     If false, those entities can lack the writes of earlier leaders.
+ * @param alwaysRefreshEntities Whether those JPA entities are reloaded even if no other holder has passed the fence
+ *     since they were loaded. Set it if their rows are written without a fence too, or are read from a replica.
  */
 @ConfigurationProperties(prefix = "mandate.guard", ignoreUnknownFields = false)
 public record GuardProperties(

@@ -91,7 +91,8 @@ final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInitializin
                 return guard.callWithinLock(term, () -> AsyncCalls.proceed(call))
                         .orElse(null);
             } catch (Exception failure) {
-                // A session that the next holder has ended looks like any lost connection.
+                // Log that the lock had expired. If the next holder has ended the session, the failure itself looks
+                // like any lost connection.
                 if (term.remaining().isZero()) {
                     LOG.warn(
                             "scheduler-lock-run-failed-late election={} token={}",
@@ -103,7 +104,10 @@ final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInitializin
         }
     }
 
-    /** Returns the advisor, which must be a bean so that a proxy exists in each of ShedLock's modes. */
+    /**
+     * Returns the guard's advisor. It must be a bean, so that Spring proxies the annotated beans in each of ShedLock's
+     * interception modes.
+     */
     static Advisor advisor(BeanFactory beans, @Nullable ClassLoader classes) {
         Class<? extends Annotation> lock =
                 ClassUtils.resolveClassName(ANNOTATION, classes).asSubclass(Annotation.class);

@@ -84,8 +84,8 @@ public class MandateAutoConfiguration {
     }
 
     /**
-     * Depends on the stores, so that it runs before they are closed. Does not wait for ever: work may have called
-     * {@code System.exit}.
+     * Closes the election runtime at shutdown. This bean depends on the stores, so that it is destroyed before they are
+     * closed. Its wait has a timeout, because the work that it waits for may itself have called {@code System.exit}.
      */
     @Bean
     @Lazy(false)
@@ -171,7 +171,10 @@ public class MandateAutoConfiguration {
     @ConditionalOnClass(JdbcTemplate.class)
     @EnableConfigurationProperties(GuardProperties.class)
     static class Guards {
-        /** Lazy, so that only an application that asks for it needs one data source and one transaction manager. */
+        /**
+         * Creates the guards for the application's database. The bean is lazy, so only an application that injects it
+         * must have exactly one data source and one transaction manager.
+         */
         @Bean
         @Lazy
         @ConditionalOnMissingBean

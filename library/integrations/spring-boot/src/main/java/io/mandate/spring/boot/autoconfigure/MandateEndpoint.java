@@ -88,7 +88,8 @@ public final class MandateEndpoint {
                         .thenAccept(first -> first.ifPresent(leader -> {
                             report.put("leader", leader.candidate());
                             report.put("token", leader.token());
-                            // JavaScript and jq 1.6 round numbers above 2^53, as the tokens of Kubernetes are.
+                            // Add the token as text too, because JavaScript and jq 1.6 round numbers above 2^53, and
+                            // tokens from a Kubernetes store are that large.
                             report.put("tokenString", Long.toString(leader.token()));
                         }))
                         .runAfterBoth(stored, () -> {}),
@@ -101,7 +102,10 @@ public final class MandateEndpoint {
                 Map.of("state", job.state().name(), "waitsFor", job.waitsFor(), "runFailure", job.runFailure()));
     }
 
-    /** Times and durations are texts, so that they do not depend on the application's JSON settings. */
+    /**
+     * Returns the report on a job's status. Times and durations are given as text, so that they do not depend on the
+     * application's JSON settings.
+     */
     private static Map<String, Object> describe(JobStatus job) {
         Map<String, Object> report = new TreeMap<>(Map.of(
                 "schedule", job.schedule(),
@@ -145,7 +149,7 @@ public final class MandateEndpoint {
     @ReadOperation
     public Map<String, Object> history(@Selector String action, String election, String job) {
         if (!action.equals("history")) {
-            throw invalid("'" + action + "' cannot be read: ask for history, or post an action");
+            throw invalid("'" + action + "' cannot be read: GET history, or POST run, pause or resume");
         }
         List<NumberedRun> runs = await(() -> candidate(election).jobs().history(job));
         return Map.of("runs", runs.stream().map(MandateEndpoint::describe).toList());

@@ -31,7 +31,9 @@ final class MoveAtStart implements SmartLifecycle, AutoCloseable {
     private final boolean spread;
     private final Function<StoreProperties, LeaseStore> stores;
 
-    /** The declared names that the follower was last made for. */
+    /**
+     * The declared names for which it was last checked whether a move must be followed; null before the first check.
+     */
     private final AtomicReference<@Nullable Set<String>> examined = new AtomicReference<>();
 
     private final NamesInCode inCode;
@@ -66,7 +68,10 @@ final class MoveAtStart implements SmartLifecycle, AutoCloseable {
         this.inCode = new NamesInCode(properties, names, target, stores);
     }
 
-    /** Called before each lock or election is built. Follows the move for the names that are known by now. */
+    /**
+     * Called before each lock or election is built. Adds a name that is first used in code to the move. During the
+     * startup, it also begins to follow the move for the names that are declared so far.
+     */
     void beforeUse(String name) {
         if (inCode.isNew(name) && !moving.isHeldByCurrentThread()) {
             exclusively(() -> takeAlong(name));
@@ -170,7 +175,10 @@ final class MoveAtStart implements SmartLifecycle, AutoCloseable {
         return formerName != null && first.equals(names.defaultElection()) ? move.formerName(formerName) : move;
     }
 
-    /** The former store is opened only here, because it may be gone while the properties are still set. */
+    /**
+     * Starts a {@link MoveFollower} for the move, if it is from another store. The former store is opened only when it
+     * is needed here, because it may be gone while the properties are still set.
+     */
     private synchronized void follow(ElectionMove move) {
         StoreProperties from = properties.from();
         if (from != null) {

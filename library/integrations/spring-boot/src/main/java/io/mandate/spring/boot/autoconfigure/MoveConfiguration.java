@@ -22,7 +22,10 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnProperty(name = "mandate.enabled", matchIfMissing = true)
 class MoveConfiguration {
-    /** Looks the elections up late, because they depend on this bean. */
+    /**
+     * Creates the bean that makes the move. It looks {@link Elections} up lazily, because that bean depends on this
+     * one.
+     */
     @Bean
     MoveAtStart mandateMove(
             MoveProperties move,

@@ -18,8 +18,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     larger fencing tokens.
  * @param formerElection Name of the default election before the move, if the application is being renamed.
  * @param also Names to move in addition to those in annotations: elections, locks and workloads that are created in
- *     code, or 'shedlock' for all locks of ShedLock. Up to 16 other names of the Elections bean move at their first
- *     use.
+ *     code, or 'shedlock' for all locks of ShedLock. Up to 16 further names that the code passes to the Elections bean
+ *     move at their first use.
  * @param aboveToken Value that all fencing tokens must exceed after the move. Set it if guards still refuse the new
  *     tokens.
  * @param timeout How long the application's start waits for the old leader's running jobs and for the stores.
@@ -28,8 +28,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param except Locks of integrations that are not moved, such as 'locks' if another application uses Spring
  *     Integration's default registry in the former store. Old and new instances do not exclude each other on these
  *     locks.
- * @param spread Whether the move lets jobs become spread, rather than return to their shared election. Defaults to
- *     'mandate.jobs.spread'.
+ * @param spread Whether jobs may get elections of their own in the move (true), or return to their shared election
+ *     (false). Defaults to 'mandate.jobs.spread'.
  */
 @ConfigurationProperties(prefix = "mandate.move", ignoreUnknownFields = false)
 public record MoveProperties(
