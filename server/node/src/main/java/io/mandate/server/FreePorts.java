@@ -22,16 +22,24 @@ import java.util.concurrent.ThreadLocalRandom;
  * exits, and returns the other ports in turn.
  */
 public final class FreePorts {
-    /** Below are well-known ports and, from 12000 on, those that Mandate's multi-process tests use. */
+    /**
+     * The lowest port used. Below it are well-known ports and, from 12000 on, those of Mandate's multi-process tests.
+     */
     private static final int FIRST = 22_000;
 
-    /** The test kit's ports begin here, and the default ephemeral range of Linux at 32768. */
+    /**
+     * The exclusive end of the ports used. The test kit's ports begin here, and Linux's default ephemeral range begins
+     * at 32768.
+     */
     private static final int END = 27_000;
 
     private static final int BLOCK_PORTS = 25;
     private static final int BLOCKS = (END - FIRST) / BLOCK_PORTS;
 
-    /** A process that has reserved so many ports hands out the earliest again, and leaves the rest to others. */
+    /**
+     * Once a process has reserved this many ports, it hands out its earliest ports again instead of reserving more, so
+     * that other processes find free blocks.
+     */
     private static final int RESERVED_PORTS_MAX = 400;
 
     /** Only keeps the sockets from being collected, which would close them. */
@@ -82,7 +90,7 @@ public final class FreePorts {
         int begin = ThreadLocalRandom.current().nextInt(BLOCKS);
         for (int i = 0; i < BLOCKS; i++) {
             int first = FIRST + (begin + i) % BLOCKS * BLOCK_PORTS;
-            // It does not listen, so it accepts nothing.
+            // The socket is bound but does not listen, so it holds the port without accepting connections.
             Socket reservation = new Socket();
             try {
                 reservation.setReuseAddress(false);

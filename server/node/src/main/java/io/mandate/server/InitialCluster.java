@@ -98,8 +98,9 @@ public record InitialCluster(String name, Map<String, URI> peerUrls, String toke
     }
 
     /**
-     * The places that this member may have in a directory that must be migrated. {@code mandate dev} of 0.0.1 derived
-     * its ids from the URL on which it listened.
+     * Returns the identities (cluster id and member id) that this member may have in a data directory that must be
+     * migrated. A cluster of one has two, because {@code mandate dev} of 0.0.1 derived its ids from the URL on which it
+     * listened.
      */
     List<ReplicaOptions> earlierPlaces(NodeOptions options) {
         InitialCluster asItListens = new InitialCluster(name, Map.of(name, options.listenPeerUrl()), token);

@@ -9,7 +9,11 @@ import io.netty.channel.Channel;
 final class NettyVersion {
     private NettyVersion() {}
 
-    /** @throws IllegalStateException if it is older than 4.2 */
+    /**
+     * Checks the version of Netty.
+     *
+     * @throws IllegalStateException if Netty is older than 4.2
+     */
     static void requireSupported() {
         try {
             Class.forName("io.netty.channel.IoHandler", false, Channel.class.getClassLoader());

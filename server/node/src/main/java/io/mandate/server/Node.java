@@ -68,7 +68,10 @@ public final class Node implements AutoCloseable {
      */
     private static final int SHARED_LOOP_PROCESSORS_MAX = 2;
 
-    /** Twice the objects of an event that waits for watchers: events have half of the share of the log. */
+    /**
+     * The heap that is charged for an event that is queued for watchers. It is twice the size of the event's objects,
+     * because events may take only half of {@link Share#LOG}.
+     */
     private static final int QUEUED_EVENT_BYTES = 320;
 
     private final NodeOptions options;
@@ -85,7 +88,8 @@ public final class Node implements AutoCloseable {
      * Opens the parts in the reverse of the order in which they are closed. If this throws, the caller closes
      * {@code parts}.
      *
-     * @param damage what the attempt before has found, and the cluster shall repair; null at the first attempt
+     * @param damage the damage that the previous attempt to start has found, for the other members to repair; null at
+     *     the first attempt
      */
     private Node(NodeOptions options, OpenParts parts, @Nullable DamagedFileException damage) throws IOException {
         this.options = options;
@@ -156,8 +160,8 @@ public final class Node implements AutoCloseable {
         CompletableFuture.allOf(host.replicas().stream().map(this::published).toArray(CompletableFuture<?>[]::new))
                 .thenRun(api::tellIfFull)
                 .thenRun(() -> ready.complete(null));
-        // A leader without its lease keeper would neither renew nor expire leases, and watches without their hub would
-        // stay silent. So the node does not wait for its owner to close it.
+        // A failed node closes itself instead of waiting for its owner: a leader without its lease keeper would neither
+        // renew nor expire leases, and watches without their hub would stay silent.
         failure.thenRun(() -> new DefaultThreadFactory("node-failed", true)
                 .newThread(parts::close)
                 .start());
@@ -221,7 +225,9 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * A forced start finds damage only if its flag is left over from the last one, so it is repaired like any other.
+     * Opens the node again after damage was found, so that the other members repair it. This also applies with
+     * {@code --force-new-cluster}: such a start finds damage only if the flag was ignored, because the previous start
+     * had it too.
      */
     private static Node repair(NodeOptions options, DamagedFileException damage) throws IOException {
         try {

@@ -96,7 +96,8 @@ public record NodeOptions(
         requireAddress("listen peer URL", listenPeerUrl);
         initialCluster.values().forEach(url -> requireAddress("peer URL", url));
         if (api.quotaBytes() < raft.groups()) {
-            throw new IllegalArgumentException("quota (bytes) " + api.quotaBytes() + " is below " + raft.groups());
+            throw new IllegalArgumentException("quota (bytes) " + api.quotaBytes() + " is below " + raft.groups()
+                    + ", the number of groups among which it is divided: raise --quota-backend-bytes");
         }
         if (initialClusterWait.isNegative() || initialClusterWait.compareTo(INITIAL_CLUSTER_WAIT_MAX) > 0) {
             throw new IllegalArgumentException("--initial-cluster-wait of " + initialClusterWait.toSeconds()

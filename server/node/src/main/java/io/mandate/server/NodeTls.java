@@ -34,7 +34,7 @@ final class NodeTls {
     private final OpenParts parts;
     private final TextMetrics metrics;
 
-    /** A thread of its own, because the files may be on a volume that hangs. */
+    /** Reloads the certificates. It has a thread of its own, because the files may be on a volume that hangs. */
     private final ScheduledExecutorService reloads =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("certificates", true));
 

@@ -15,12 +15,12 @@ final class Urls {
         return UrlAuthority.of(url).host();
     }
 
-    /** Whether it names a Unix socket, as {@code unix:///run/mandate.sock} or {@code unixs://relative} do. */
+    /** Whether the URL names a Unix socket, as {@code unix:///run/mandate.sock} or {@code unixs://relative} do. */
     static boolean isUnix(URI url) {
         return url.toString().matches("unixs?://.+");
     }
 
-    /** Where to listen; a name is resolved. */
+    /** The socket address on which to listen for a URL. A host name is resolved. */
     static SocketAddress socket(URI url) {
         return isUnix(url)
                 ? UnixDomainSocketAddress.of(url.getSchemeSpecificPart().substring(2))

@@ -10,21 +10,31 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  * Counts the keys of ranges, exactly, and remembers the last counts, so that a client that reads in pages does not have
  * the rest of its range counted for each page. Thread-safe; not part of the replicated state.
  *
- * <p>What is remembered is a fact that stays true: a range had so many keys at a revision. The count of a slightly
- * narrower range at another revision follows from it, by the few keys in between and the history between the two
- * revisions. If no fact helps, the keys are counted one by one.
+ * <p>A remembered count is called a fact, because it stays true: it says how many keys a range had at a revision. The
+ * count of a slightly narrower range at another revision is derived from a fact, by subtracting the few keys that are
+ * only in the wider range, and by applying the changes between the two revisions. If no fact helps, the keys are
+ * counted one by one.
  *
  * <p>A tree with counts in its nodes would also spare the first page its walk, but it would have to be a concurrent
  * tree of our own, with counts for old revisions.
  */
 final class RangeCounts {
-    /** The clients that can read in pages at the same time without displacing each other's facts. */
+    /**
+     * The number of remembered counts. This many clients can read in pages at the same time without displacing each
+     * other's facts.
+     */
     static final int SLOTS = 256;
 
-    /** Fewer keys are counted as fast as a fact is found. Also the most keys between a fact's range and another. */
+    /**
+     * A count below this is not remembered, because counting so few keys is as fast as finding a fact. It is also the
+     * most keys that a fact's range may have beyond a range whose count is derived from it.
+     */
     static final int FEW_KEYS = 64;
 
-    /** The longest ends of a remembered range, together. It bounds the memory to about 600 KB. */
+    /**
+     * The most bytes that the start key and the end key of a remembered range may have together. It bounds the memory
+     * of all facts to about 600 KB.
+     */
     private static final int RANGE_BYTES_MAX = 2 << 10;
 
     private static final long UNKNOWN = -1;
@@ -40,8 +50,8 @@ final class RangeCounts {
     }
 
     /**
-     * Counts a range that is not a single key, at a published revision. As with any read, the result is valid only if
-     * the revision has not been cut afterwards.
+     * Counts a range that is not a single key, at a published revision. As with any read, the result is valid only if a
+     * check after the read shows that {@link State#cutRevision()} has not passed the revision.
      *
      * @param rest the part of the range whose count is remembered
      * @param outsideRest the number of keys in the other part
@@ -56,7 +66,7 @@ final class RangeCounts {
         if (count - outsideRest >= FEW_KEYS
                 && rest.key().size() + rest.end().size() <= RANGE_BYTES_MAX
                 && isUncut(revision)) {
-            // A client's next fact replaces the one that it has used.
+            // The new fact replaces the fact from which it was derived. A count made key by key takes the next slot.
             facts.set(
                     slot < 0 ? Math.floorMod(longWalks.getAndIncrement(), SLOTS) : slot,
                     new Fact(rest, revision, count - outsideRest));
@@ -83,7 +93,10 @@ final class RangeCounts {
         return bestSlot;
     }
 
-    /** Only ranges with a common start or end count: a client that reads in pages keeps one of the two. */
+    /**
+     * Whether {@code wide} includes {@code narrow}, and has the same start or the same end. That is enough, because a
+     * client that reads in pages keeps either the start or the end of its range.
+     */
     private static boolean includes(KeyRange wide, KeyRange narrow) {
         if (wide.end().equals(narrow.end())) {
             return wide.key().compareTo(narrow.key()) <= 0;
@@ -100,7 +113,10 @@ final class RangeCounts {
                 : includes(other.keys, fact.keys) || (!includes(fact.keys, other.keys) && fact.count < other.count);
     }
 
-    /** The count that follows from a fact, which another thread may just have replaced; or {@link #UNKNOWN}. */
+    /**
+     * Derives the count of a range from a fact; returns {@link #UNKNOWN} if that is impossible or too costly. The fact
+     * is checked again, because another thread may just have replaced it.
+     */
     private long derive(Fact fact, KeyRange keys, long revision) {
         if (keys.isEmpty() || !includes(fact.keys, keys)) {
             return UNKNOWN;
@@ -109,7 +125,8 @@ final class RangeCounts {
         long older = Math.min(fact.revision, revision);
         long from = state.history.positionOf(older + 1);
         long to = state.history.positionOf(Math.max(fact.revision, revision) + 1);
-        // A change is read several times as fast as a key of the index.
+        // Reading a change in history is several times as fast as counting a key in the index, so deriving pays up to
+        // four changes for each key.
         if (between == UNKNOWN || to - from > 4 * fact.count) {
             return UNKNOWN;
         }
@@ -117,7 +134,10 @@ final class RangeCounts {
         return isUncut(older) ? fact.count - between + (revision > fact.revision ? growth : -growth) : UNKNOWN;
     }
 
-    /** The keys that the fact counts outside of {@code keys}; {@link #UNKNOWN} if they are not few. */
+    /**
+     * Counts the keys that are in the fact's range but not in {@code keys}; returns {@link #UNKNOWN} if that means
+     * examining more than {@link #FEW_KEYS}.
+     */
     private long keysBetween(Fact fact, KeyRange keys) {
         if (fact.keys.equals(keys)) {
             return 0;
@@ -148,7 +168,10 @@ final class RangeCounts {
         return growth;
     }
 
-    /** Whether all that was read of this revision and later ones was complete. Must be asked after the reading. */
+    /**
+     * Whether no version that is visible at this revision or a later one has been removed by a compaction. Must be
+     * called after the read that it validates.
+     */
     private boolean isUncut(long revision) {
         return state.cutRevision() <= revision;
     }

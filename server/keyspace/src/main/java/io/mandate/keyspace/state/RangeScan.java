@@ -35,7 +35,7 @@ public final class RangeScan {
     private final long limit;
     private final List<Version> selected = new ArrayList<>(1);
 
-    /** The keys that were visited, and the visited keys that passed the filters. */
+    /** The number of keys that were visited. The next field counts those of them that passed the filters. */
     private long visited;
 
     private long passed;
@@ -87,12 +87,12 @@ public final class RangeScan {
         return new Outcome.Ranged(storeRevision, new VersionList(selected, range.keysOnly()), count, passed > limit);
     }
 
-    /** Collects the answer; returns whether that has visited all keys of the range. */
+    /** Collects the versions for the response; returns whether all keys of the range were visited. */
     private boolean select() {
         if (range.sortTarget() != SortTarget.KEY) {
             return selectSorted();
         }
-        // A step backwards is a search in the index, so it pays only if a limit saves steps.
+        // Each step of a backward scan is a search in the index, so such a scan pays only if a limit ends it early.
         boolean backwards = isDescending() && limit != Long.MAX_VALUE;
         boolean visitedAll = backwards
                 ? state.index.scanBackwards(range.keys(), revision, this::addInOrder)
@@ -121,7 +121,10 @@ public final class RangeScan {
         return true;
     }
 
-    /** Equal versions stay in ascending key order, also in a descending sort. */
+    /**
+     * As {@link #select}, for a sort by a field other than the key. Versions that are equal in that field stay in
+     * ascending key order, also in a descending sort.
+     */
     private boolean selectSorted() {
         Comparator<Version> order = isDescending() ? ascending().reversed() : ascending();
         boolean limitsFirst = range.sortOrder() == SortOrder.NONE && !hasFilter();
@@ -169,7 +172,8 @@ public final class RangeScan {
             return counts.count(keys, revision, keys, 0);
         }
         Bytes lastKey = Bytes.owning(last.key());
-        // Clients continue at the last key or just after it, and backwards with that key as the end.
+        // A client's next page starts at the last key or just after it. In descending order, the last key is the end of
+        // the next page's range.
         return isDescending()
                 ? counts.count(keys, revision, new KeyRange(keys.key(), lastKey), visitedToLast)
                 : counts.count(keys, revision, new KeyRange(lastKey, keys.end()), visitedToLast - 1);

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * revision are complete.
  */
 public final class State {
-    /** An alarm, and its place in the copies that a change of the list makes. */
+    /** The estimated heap of one alarm, including its references in the copies that are made when the list changes. */
     private static final int ALARM_HEAP_BYTES = 64;
 
     final KeyIndex index = new KeyIndex();
@@ -108,7 +108,7 @@ public final class State {
         return keyPaddingBytes;
     }
 
-    /** The size of the answers that are kept for retries. Writer only. */
+    /** The size of the answers that are kept for retries. Must be called on the writer's thread. */
     public long keptAnswerBytes() {
         return sessions.bytes();
     }
@@ -201,12 +201,15 @@ public final class State {
         return pins.all();
     }
 
-    /** Whether compacted history is still there because of a pin, which may have ended since. */
+    /**
+     * Whether a pin has kept the trimmer from removing compacted history that is still in memory. The pin may have been
+     * released since.
+     */
     public boolean isTrimHeldBack() {
         return lowestPin() < compactedRevision || trimmedRevision < heldBackRevision;
     }
 
-    /** Notes how far the trimmer could go without the pins. */
+    /** If a pin holds the trimmer back, records the revision up to which it could otherwise trim. */
     void noteHeldBack() {
         if (lowestPin() < compactedRevision) {
             heldBackRevision = compactedRevision;
@@ -279,7 +282,11 @@ public final class State {
         sizeInUseBytes = newSizeInUseBytes;
     }
 
-    /** Updates the sizes for a version that the trimmer has removed, perhaps as the last of its key. */
+    /**
+     * Updates the sizes for a version that the trimmer has removed.
+     *
+     * @param withKey whether it was the last version of its key, so that the key was removed too
+     */
     void removed(Version version, boolean withKey) {
         countIfTombstone(version, -1);
         sizes(sizeBytes - version.sizeBytes(), sizeInUseBytes);
@@ -380,8 +387,8 @@ public final class State {
         long inUseBytes =
                 (version.isTombstone() ? 0 : version.sizeBytes()) - (replaced == null ? 0 : replaced.sizeBytes());
         sizes(sizeBytes + sign * version.sizeBytes(), sizeInUseBytes + sign * inUseBytes);
-        // A key that exists has its tombstone counted in advance, so that no delete needs more than is counted. Until
-        // then, its entry among the keys of a lease takes those bytes.
+        // The heap of a key's tombstone is counted as soon as the key exists, so that a delete never needs more memory
+        // than is counted. Until the delete, those bytes cover the key's entry in its lease's set of keys.
         long created = (version.isTombstone() ? 0L : 1L) - (replaced == null ? 0L : 1L);
         long keyBytes = older == null ? version.keyHeapBytes() : 0;
         keysHeapBytes += sign * (version.heapBytes() + keyBytes + created * HeapBytes.TOMBSTONE);

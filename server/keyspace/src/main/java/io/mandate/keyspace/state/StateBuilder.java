@@ -24,7 +24,11 @@ public final class StateBuilder {
     private final List<Answer> answers = new ArrayList<>();
     private final @Nullable Consumer<KeyValue> versions;
 
-    /** @param versions if not null, it gets each version, and the state has no keys */
+    /**
+     * Creates a builder.
+     *
+     * @param versions if not null, each version is passed to it instead of being stored, so the state has no keys
+     */
     public StateBuilder(KeyspaceLimits limits, @Nullable Consumer<KeyValue> versions) {
         this.state = new State(limits);
         this.versions = versions;
@@ -85,7 +89,8 @@ public final class StateBuilder {
     /**
      * Adds a version.
      *
-     * @param version has the {@linkplain #newestVersion newest version} of its key as the older one
+     * @param version its link to the older version must be the {@linkplain #newestVersion newest version} of its key so
+     *     far
      * @param inHistory whether the version is a change at or after the compacted revision
      */
     public void addVersion(Version version, boolean inHistory) {

@@ -14,7 +14,7 @@ import io.mandate.keyspace.index.Version;
 public final class Trimmer {
     private final State state;
 
-    /** The next entry of the pass, whose goal is {@link State#cutRevision()}. */
+    /** The position in history of the next entry to process. The pass ends at {@link State#cutRevision()}. */
     private long position;
 
     public Trimmer(State state) {

@@ -29,7 +29,7 @@ public final class AuditLog implements AutoCloseable {
     private static final long FILE_BYTES_MAX = 100 << 20;
     private static final int OLDER_FILES_MAX = 9;
 
-    /** About a second of the highest load. */
+    /** The most characters that may wait to be written, which is about a second of lines at the highest load. */
     static final int WAITING_CHARS_MAX = 8 << 20;
 
     private final Path file;
@@ -62,7 +62,7 @@ public final class AuditLog implements AutoCloseable {
         }
     }
 
-    /** Adds a line, which has no line end. */
+    /** Queues a line for writing, or drops it if the queue is full. The line must not include a line terminator. */
     public synchronized void add(String line) {
         if (waiting.length() + line.length() >= WAITING_CHARS_MAX || writer.isShutdown()) {
             dropped.incrementAndGet();
@@ -78,7 +78,7 @@ public final class AuditLog implements AutoCloseable {
         waiting.append(line).append('\n');
     }
 
-    /** How many lines were lost. The file says so too, as soon as it can be written. */
+    /** The number of lines that were dropped. Drops are also recorded in the file, as soon as it can be written. */
     public long dropped() {
         return dropped.get();
     }
@@ -90,7 +90,7 @@ public final class AuditLog implements AutoCloseable {
         return taken;
     }
 
-    /** Opens the file each time, so that others may move it away too. */
+    /** Writes the waiting lines. It opens the file each time, so that an external tool may rotate the file too. */
     private void write() {
         String lines = take().toString();
         long lost = dropped.get() - droppedAndTold;

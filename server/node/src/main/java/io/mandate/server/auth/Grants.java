@@ -20,7 +20,7 @@ public final class Grants {
     private final Ranges readable;
     private final Ranges writable;
 
-    /** A user who does not exist may do nothing. */
+    /** Collects the permissions of a user. A user who does not exist has none. */
     public Grants(AuthState auth, String user) {
         User known = auth.users().get(user);
         this.user = user;
@@ -48,7 +48,10 @@ public final class Grants {
         return writable.contain(keys);
     }
 
-    /** Ranges that neither overlap nor touch, by their first keys. None is in the notation of a single key. */
+    /**
+     * A set of keys, stored as ranges that neither overlap nor touch, indexed by their first keys. A single key is
+     * stored as a range with an explicit end.
+     */
     private static final class Ranges {
         private final NavigableMap<Bytes, KeyRange> ranges = new TreeMap<>();
 
@@ -79,7 +82,7 @@ public final class Grants {
             return range.isOpenEnded() || (!other.isOpenEnded() && other.end().compareTo(range.end()) <= 0);
         }
 
-        /** An empty range counts as its first key. */
+        /** Whether all of {@code keys} are in this set. For an empty range, its start key must be in the set. */
         boolean contain(KeyRange keys) {
             Map.Entry<Bytes, KeyRange> floor = ranges.floorEntry(keys.key());
             return floor != null && floor.getValue().contains(keys.key()) && reachesEndOf(floor.getValue(), keys);

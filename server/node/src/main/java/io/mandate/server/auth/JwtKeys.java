@@ -98,7 +98,7 @@ final class JwtKeys {
                 .generatePublic(new X509EncodedKeySpec(Base64.getMimeDecoder().decode(block.group(1))));
     }
 
-    /** The JDK derives no public key. */
+    /** Derives the public key from a private key. It uses Bouncy Castle, because the JDK has no API for that. */
     private static PublicKey publicKeyOf(PrivateKey key) throws GeneralSecurityException {
         try {
             AsymmetricKeyParameter secret = PrivateKeyFactory.createKey(key.getEncoded());

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 public final class LoginThrottle {
     private static final int USER_FAILURES_FREE = 5;
 
-    /** Many clients may share an address. */
+    /**
+     * The failures from one address that block nothing. It is higher than for a user, because many clients may share an
+     * address.
+     */
     private static final int ADDRESS_FAILURES_FREE = 20;
 
     private static final DoublingDelay BLOCK_SECONDS = new DoublingDelay(1, 60);
@@ -35,7 +38,10 @@ public final class LoginThrottle {
     private final Map<String, Failures> byUser = new LruMap<>(ENTRIES_MAX);
     private final Map<String, Failures> byHost = new LruMap<>(ENTRIES_MAX);
 
-    /** The failures that each may still have since its last success. */
+    /**
+     * The pairs of user and host that have logged in successfully, each with the number of failures that it has left
+     * before it can be blocked. Each success resets that number.
+     */
     private final Map<Attempt, Integer> proven = new LruMap<>(ENTRIES_MAX);
 
     /** Whether the password may be checked now. */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Hashes of passwords, by bcrypt. Each call computes for about a tenth of a second at the default cost. Thread-safe.
  */
 public record Passwords(int cost) {
-    /** bcrypt would ignore the rest. */
+    /** The maximum length of a password in bytes. bcrypt would ignore any further bytes. */
     public static final int BYTES_MAX = 72;
 
     private static final int SALT_BYTES = 16;
@@ -21,7 +21,10 @@ public record Passwords(int cost) {
                 OpenBSDBCrypt.generate("2a", password.getBytes(StandardCharsets.UTF_8), random(SALT_BYTES), cost));
     }
 
-    /** Takes as long without a hash, so that the time does not tell whether a user exists. */
+    /**
+     * Whether a password matches a hash. If the hash is null, it takes just as long and returns false, so that the
+     * duration does not reveal whether a user exists.
+     */
     public boolean matches(String password, @Nullable Bytes hash) {
         if (hash == null) {
             hash(password);

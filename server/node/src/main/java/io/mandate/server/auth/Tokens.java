@@ -25,15 +25,18 @@ import org.jspecify.annotations.Nullable;
  * with etcd. A JWT is known once its signature has been verified.
  */
 public final class Tokens implements StateMachineListener {
-    /** About 20 MB. The clients of tokens beyond that log in again. */
+    /**
+     * The most tokens that are kept, which take about 20 MB. Beyond that, the least recently used token is forgotten,
+     * and its client logs in again.
+     */
     private static final int TOKENS_MAX = 100_000;
 
     private static final int RANDOM_BYTES = 24;
 
     /**
-     * Whose a token is.
+     * The user to whom a token belongs, and the token's expiry.
      *
-     * @param authVersion that in which the user's password was checked
+     * @param authVersion the version of the users and roles against which the password was checked
      */
     public record Token(String user, long authVersion, long expiryMillis) {}
 
@@ -51,20 +54,21 @@ public final class Tokens implements StateMachineListener {
         this.clock = clock;
     }
 
-    /** Whether tokens are JWTs. As in etcd, those end with every change of users or roles. */
+    /** Whether tokens are JWTs. As in etcd, every change of users or roles invalidates all JWTs. */
     public boolean areSigned() {
         return jwt != null;
     }
 
-    /** False on a node that has only the public key of JWTs. */
+    /** Whether this node can issue tokens. It cannot if it uses JWTs and has only the public key. */
     public boolean canIssue() {
         return jwt == null || jwt.canSign();
     }
 
     /**
-     * A token for a user whose password is right in {@code auth}. May compute for milliseconds.
+     * Issues a token for a user whose password has been checked against {@code auth}. May take milliseconds of CPU
+     * time.
      *
-     * @param onlyHere whether the other nodes are not told of a simple token
+     * @param onlyHere whether a simple token is registered on this node only, instead of on all nodes through the log
      */
     public CompletableFuture<String> issue(String user, AuthState auth, boolean onlyHere) {
         if (jwt != null) {

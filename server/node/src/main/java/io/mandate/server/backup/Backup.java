@@ -36,7 +36,10 @@ public final class Backup implements AutoCloseable {
 
     private static final int BLOCK_BYTES = 512;
 
-    /** A node that is cut off must give what it has: it may be all that is left. */
+    /**
+     * How long a backup waits for this node to catch up. After that it captures the local data, because a node that is
+     * cut off may have the only copy that is left.
+     */
     private static final long CATCH_UP_SECONDS_MAX = 2;
 
     private final long clusterId;
@@ -50,21 +53,27 @@ public final class Backup implements AutoCloseable {
         groups.forEach(group -> group.onRevoked(this::revoke));
     }
 
-    /** Frees the memory of all groups; the writer fails at its next chunk, if it has one left to read. */
+    /**
+     * Aborts the backup, and releases the pinned history of all groups. The thread that writes the backup fails at its
+     * next chunk, unless it has read them all.
+     */
     void revoke(String reason) {
         if (revoked.complete(new PinRevokedException(reason))) {
             groups.forEach(group -> group.revoke(reason));
         }
     }
 
-    /** Completes if a pin is revoked, also while the writer hangs. What follows from it must not block. */
+    /**
+     * Returns a future that completes if a group's pin is revoked, even while the writing thread hangs. Its dependent
+     * actions must not block.
+     */
     public CompletableFuture<PinRevokedException> revoked() {
         return revoked;
     }
 
     /**
-     * Captures all that was acknowledged before, if the node can reach a majority; otherwise what it has. It is meant
-     * for a {@link SpooledBackup}.
+     * Captures all writes that were acknowledged before this call, if the node can reach a majority; otherwise it
+     * captures the node's local data. The result is meant for a {@link SpooledBackup}.
      */
     public static CompletableFuture<Backup> captureLatest(List<? extends Replica> replicas) {
         return caughtUp(replicas)

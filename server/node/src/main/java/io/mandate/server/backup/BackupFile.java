@@ -97,8 +97,8 @@ public record BackupFile(Path file, long clusterId, Instant taken, int groups, S
     }
 
     /**
-     * The revision of each group, if a file is a backup that was taken after a time; none otherwise. Reads only the
-     * first chunks of each group, which have checksums of their own.
+     * Returns the revision of each group if {@code file} is a backup that was taken after {@code time}, and otherwise
+     * an empty list. Reads only the first chunks of each group, which have checksums of their own.
      */
     static List<Long> revisionsIfLater(Path file, Instant time) {
         try (DataInputStream in = stream(file)) {
@@ -176,7 +176,10 @@ public record BackupFile(Path file, long clusterId, Instant taken, int groups, S
         forEachGroup(read -> {}, null, action);
     }
 
-    /** If {@code versions} is not null, it gets the versions of the keys, and the keyspaces have none. */
+    /**
+     * As {@link #forEachGroup(ObjIntConsumer)}, and reports how many bytes have been read. If {@code versions} is not
+     * null, the versions of the keys are passed to it instead of being stored, so the keyspaces have no keys.
+     */
     void forEachGroup(LongConsumer progress, @Nullable Consumer<KeyValue> versions, ObjIntConsumer<Keyspace> action)
             throws IOException {
         long read = HEADER_BYTES;

@@ -21,17 +21,20 @@ final class BackupProgress {
 
     static final int STALLED_POLLS = 5;
 
-    /** The warning is repeated, because no backup is saved meanwhile. */
+    /**
+     * The number of polls after which the warning is repeated. It is repeated because no backup is saved during a
+     * stall.
+     */
     private static final long WARNING_POLLS = TimeUnit.MINUTES.toSeconds(10);
 
     private Path directory = Path.of("");
 
-    /** Empty while the thread waits for no directory. */
+    /** The name of the file operation in progress; empty if there is none. */
     private String operation = "";
 
     private long polls;
 
-    /** The thread begins an operation on a directory, and has ended the one before. */
+    /** Records that the backup thread has ended its previous operation, and begins another in a directory. */
     void begin(String next, Path in) {
         long waitedSeconds;
         Path before;
@@ -47,7 +50,7 @@ final class BackupProgress {
         }
     }
 
-    /** The thread waits for no directory. */
+    /** Records that the backup thread has no file operation in progress. */
     void idle() {
         begin("", Path.of(""));
     }

@@ -10,8 +10,8 @@ import java.time.Duration;
  *     share it
  * @param interval the time between backups, from 1 s to one year
  * @param filesMax the number of this node's backups to keep, at least 1
- * @param ageMax the age after which a backup is deleted, or zero for no limit. Whatever the clock says, this limit
- *     leaves as many backups as the interval yields in that time
+ * @param ageMax the age after which a backup is deleted, or zero for no limit. Even if the clock jumps, this limit
+ *     keeps at least the newest {@code ageMax / interval} backups
  */
 public record BackupSchedule(Path directory, Duration interval, int filesMax, Duration ageMax) {
     /**
@@ -22,7 +22,7 @@ public record BackupSchedule(Path directory, Duration interval, int filesMax, Du
     public BackupSchedule {
         if (interval.toSeconds() < 1 || interval.toDays() > 365) {
             throw new IllegalArgumentException(
-                    "the interval of snapshots (--snapshot-schedule) must be a second to a year");
+                    "the interval of snapshots (--snapshot-schedule) must be a second to a year, not " + interval);
         }
         if (filesMax < 1 || ageMax.isNegative()) {
             throw new IllegalArgumentException("--snapshot-keep must keep 1 snapshot or more, not " + filesMax);

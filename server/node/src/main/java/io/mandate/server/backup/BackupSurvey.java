@@ -19,7 +19,7 @@ import java.util.function.LongConsumer;
  * is larger than the heap. Not thread-safe.
  */
 public final class BackupSurvey {
-    /** The fields of a put beside its key and value, with a lease. */
+    /** The bytes that a put request with a lease takes in addition to its key and value. */
     private static final int PUT_BYTES = 24;
 
     private final BackupFile backup;
@@ -31,7 +31,7 @@ public final class BackupSurvey {
     private KeyCount count = new KeyCount();
     private DataSize largestGroup = DataSize.NONE;
 
-    /** A key whose present value needs a request of so many bytes. */
+    /** A key whose current value exceeds the write limit, with the size of the request that would put it. */
     public record LargeValue(Bytes key, long requestBytes) {}
 
     private BackupSurvey(BackupFile backup, long writeBytesMax) {
@@ -73,7 +73,7 @@ public final class BackupSurvey {
         count = new KeyCount();
     }
 
-    /** What a node must have room for. */
+    /** The size of the data for which a node needs room: that of the largest group, times the number of groups. */
     public DataSize size() {
         return largestGroup.times(backup.groups());
     }
@@ -90,7 +90,7 @@ public final class BackupSurvey {
         return List.copyOf(large);
     }
 
-    /** Why a restore that takes its revisions from the clock would be refused now. */
+    /** Why a restore that derives its revisions from the clock would be refused now; empty if it would not be. */
     public Optional<String> objection() {
         return objections.stream().findFirst();
     }

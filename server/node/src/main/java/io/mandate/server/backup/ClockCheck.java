@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * backup's time or revision, or years ahead.
  */
 final class ClockCheck {
-    /** A clock that is further ahead of a backup is more likely wrong than the backup is that old. */
+    /** The greatest plausible age of a backup. If a backup seems older, it is more likely that the clock is wrong. */
     private static final Duration AGE_MAX = Duration.ofDays(5 * 365);
 
     static final String ABOVE_TOKEN = "restore with --above-token N, where N is the largest fencing token that any"
@@ -38,7 +38,12 @@ final class ClockCheck {
                 .map(fault -> fault + ". Set the clock. If it is right, " + ABOVE_TOKEN);
     }
 
-    /** @param written {@link Instant#EPOCH} if it is unknown */
+    /**
+     * Returns why the current time is implausible for data that were written at {@code written}; empty if it is
+     * plausible.
+     *
+     * @param written {@link Instant#EPOCH} if that time is unknown
+     */
     static Optional<String> faultOfTime(Instant written, Instant now) {
         if (now.isBefore(written)) {
             return Optional.of(shows(now) + "which is before the data were written, at " + written);

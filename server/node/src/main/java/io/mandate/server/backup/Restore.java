@@ -30,16 +30,24 @@ import org.slf4j.LoggerFactory;
 public final class Restore {
     private static final Logger LOG = LoggerFactory.getLogger(Restore.class);
 
-    /** All that the survivor had; it stays for the operator. */
+    /**
+     * The backup of all readable data that the surviving member had before a forced start. It is kept for the operator.
+     */
     private static final String SURVIVOR = "before-force-new-cluster.snapshot";
 
-    /** That file until the survivor's files are set aside, with the snapshot of an earlier forced start. */
+    /**
+     * The temporary name of {@link #SURVIVOR}. The file is renamed once the member's old files have been moved aside,
+     * which may include a {@link #SURVIVOR} of an earlier forced start.
+     */
     private static final String SALVAGED = "salvaged.snapshot";
 
-    /** Exists from a forced start until the first start without the flag. */
+    /** A marker file that exists from a start with {@code --force-new-cluster} until the first start without it. */
     private static final String FORCED = StoppedNode.FORCED;
 
-    /** A clock that is only this far behind is no reason to refuse: the node waits for it at its first start. */
+    /**
+     * How far the clock may be behind without the restore being refused. At its first start, the node waits until the
+     * clock has caught up.
+     */
     private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(10);
 
     private Restore() {}
@@ -52,8 +60,9 @@ public final class Restore {
     }
 
     /**
-     * Restores one member. The ids follow from the members, the file and the restore: members that were restored in
-     * different ways refuse each other, and so do members of the lost cluster. Returns the id of the cluster.
+     * Restores one member. The ids are derived from the members, the backup and the restore's options. So members that
+     * were restored in different ways refuse each other, and all refuse the members of the lost cluster. Returns the id
+     * of the cluster.
      *
      * @param progress is told how many bytes of the file have been read
      * @throws IdentityException if the directory is in use or has the data of a node, or if there is evidence that
@@ -79,7 +88,7 @@ public final class Restore {
         }
     }
 
-    /** Why a restore without options would refuse a group of a backup. */
+    /** Why a restore with the default options would refuse one group of a backup; empty if it would not. */
     static Optional<String> objectionByDefault(BackupFile backup, Keyspace saved, Instant now) {
         return objection(RestorePlan.SAFE.from(ClockCheck.micros(backup.taken())), saved, now);
     }
@@ -118,7 +127,8 @@ public final class Restore {
                 fence.set(keyspace.auth().version());
             }
             keyspace.apply(1, 1, Request.of(restorePlan));
-            // A member that joins later knows no users at first.
+            // Sets the auth fence, because a member that joins later knows no users at first, and must not serve this
+            // group's data until it does.
             keyspace.apply(1, 1, Request.of(new Command.AuthFence(fence.get())));
             node.restore(group, keyspace);
         });
@@ -144,8 +154,8 @@ public final class Restore {
         Path forced = survivor.dataDirectory().resolve(FORCED);
         try (StoppedNode node = StoppedNode.lock(survivor)) {
             if (!node.isBeingRestored()) {
-                // A flag that was left in a service's settings would split the cluster that has grown since, or give up
-                // entries that other members can repair.
+                // The flag is ignored if the previous start had it too. A flag that was left in a service's settings
+                // would split the cluster that has grown since, or discard entries that other members can repair.
                 if (Files.exists(forced)) {
                     LOG.warn("force-new-cluster-ignored cause=\"the last start had this flag too:"
                             + " remove it; to force again, start once without it\"");
@@ -195,8 +205,8 @@ public final class Restore {
     }
 
     /**
-     * The node starts without {@code --force-new-cluster}, so the flag takes effect the next time, also if this start
-     * is refused.
+     * Records that the node is starting without {@code --force-new-cluster}, so that the flag takes effect again at a
+     * later start. That holds even if this start is refused.
      *
      * @throws IdentityException if another node runs on the directory
      */

@@ -28,7 +28,10 @@ import org.slf4j.LoggerFactory;
 public final class RestoreFinisher {
     private static final Logger LOG = LoggerFactory.getLogger(RestoreFinisher.class);
 
-    /** A wrong clock may be set at any time, and another member's may be right. */
+    /**
+     * How often an implausible clock is checked again. It may be corrected at any time, or another member with a
+     * correct clock may finish the restore.
+     */
     private static final long CLOCK_RETRY_MILLIS = 1_000;
 
     private static final int RETRIES_PER_LINE = 30;
@@ -95,8 +98,9 @@ public final class RestoreFinisher {
     }
 
     /**
-     * Each lease that the restore ends may take a revision. The clock must have passed those before the first token is
-     * given out, or a restore right after this one could repeat it.
+     * Returns how long to wait so that the revision does not get ahead of the revision clock. Each lease that the
+     * restore ends may use up a revision. The clock must have passed those revisions before the first fencing token is
+     * issued, or a restore right after this one could repeat that token.
      */
     private long millisToStayBehindClock() {
         long leases = replicas.stream()

@@ -70,11 +70,14 @@ public final class ScheduledBackups implements AutoCloseable {
     private volatile Instant latest = Instant.EPOCH;
     private volatile @Nullable Backup underWay;
 
-    /** Whether the directory has been too slow for the writes of clients, so that a temporary file comes first. */
+    /**
+     * Whether backups are first written to a temporary file. It is set when the directory was so slow that a backup's
+     * pin was revoked to free memory for clients' writes.
+     */
     private boolean spools;
 
     /**
-     * Checks the directory. If that does not answer, the node starts all the same.
+     * Creates the scheduler, and checks the directory. If the check hangs, the node starts anyway.
      *
      * @throws IOException if the directory cannot be used
      */
@@ -221,7 +224,10 @@ public final class ScheduledBackups implements AutoCloseable {
         return true;
     }
 
-    /** The data are captured when the file is open, and let go of before its fsync. */
+    /**
+     * Captures the data of all groups. It is called only once the file is open, and the data are released before the
+     * file's fsync, so that no history is pinned if either operation hangs.
+     */
     private Backup capture(Pin.Holder holder) {
         progress.idle();
         Backup backup = Backup.capture(replicas, holder).join();
@@ -278,7 +284,10 @@ public final class ScheduledBackups implements AutoCloseable {
         return Instant.from(TIME.parse(file.getFileName().toString().replace(suffix, "")));
     }
 
-    /** Returns at once. An interrupt would close the thread's file, and so wait for a call that hangs. */
+    /**
+     * Stops the backups, and returns at once. It does not interrupt the thread: an interrupt would close the thread's
+     * file, and closing waits for a file operation that may hang.
+     */
     @Override
     public void close() {
         thread.shutdown();

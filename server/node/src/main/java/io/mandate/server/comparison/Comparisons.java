@@ -42,7 +42,10 @@ public final class Comparisons implements AutoCloseable {
                 () -> run(() -> groups.forEach(ReplicaComparison::tick)), nanos, nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Data that cannot even be hashed must not be served either. */
+    /**
+     * Runs a task, and completes {@link #failure()} if it throws, because data that cannot even be hashed must not be
+     * served.
+     */
     private void run(Runnable task) {
         try {
             task.run();

@@ -47,7 +47,7 @@ final class Hashes {
         return byMember.keySet().containsAll(voters);
     }
 
-    /** Whether all voters have reported, and all members the same. */
+    /** Whether all voters have reported, and all reported hashes are equal, including those of learners. */
     boolean isUnanimous() {
         return isComplete() && Set.copyOf(byMember.values()).size() == 1;
     }

@@ -49,13 +49,19 @@ final class ReplicaComparison implements StateMachineListener {
     /** How often {@link #tick} must be called. */
     static final Duration TICK = Duration.ofSeconds(1);
 
-    /** Hashing reads all data, which takes a large store some seconds. */
+    /**
+     * The ticks between the leader's periodic comparisons. They are rare, because hashing reads all data, which takes
+     * some seconds in a large store.
+     */
     static final int INTERVAL_TICKS = 300;
 
     /** How long voters that differ wait for the reports of the others, which may give one side a majority. */
     static final int DISPUTE_TICKS = 60;
 
-    /** Members that start together begin one each, and a slow member reports late. */
+    /**
+     * The most comparisons whose reports are collected at once. Several can overlap, because members that start
+     * together each begin one, and a slow member reports late.
+     */
     private static final int COMPARISONS_MAX = 8;
 
     private record Capture(long id, KeyspaceSnapshot content) {}
@@ -76,10 +82,16 @@ final class ReplicaComparison implements StateMachineListener {
     private final Executor executor;
     private final Consumer<String> diverged;
 
-    /** Only the latest waits to be hashed, so that a slow member pins no more history than a snapshot does. */
+    /**
+     * The captured keyspace that waits to be hashed; null if there is none. A newer capture replaces it, so that a slow
+     * member pins no more history than a snapshot does.
+     */
     private final AtomicReference<@Nullable Capture> captured = new AtomicReference<>();
 
-    /** Comparisons that are replayed from the log are over. */
+    /**
+     * Whether the replica has caught up. Until then comparisons are ignored, because those replayed from the log are
+     * over.
+     */
     private volatile boolean started;
 
     private final Map<Long, Open> open = new LinkedHashMap<>();
@@ -102,7 +114,7 @@ final class ReplicaComparison implements StateMachineListener {
         replica.addListener(this);
     }
 
-    /** The replica has caught up. */
+    /** Starts to take part in comparisons. Must be called once the replica has caught up. */
     void start() {
         started = true;
         executor.execute(this::tick);
@@ -131,7 +143,10 @@ final class ReplicaComparison implements StateMachineListener {
         again.forEach(this::propose);
     }
 
-    /** A new id for each attempt: one that has timed out may still be applied, at another place in the log. */
+    /**
+     * Proposes a comparison. Each attempt has a new id, because an attempt that has timed out may still be applied, at
+     * another index of the log.
+     */
     private void begin() {
         ownIsDue = false;
         ticksSinceLast = 0;
@@ -202,7 +217,11 @@ final class ReplicaComparison implements StateMachineListener {
         }
     }
 
-    /** A member that was not there to decide them has taken part now. */
+    /**
+     * Marks the comparisons before {@code decided} as overruled, so that they raise no CORRUPT alarm when their wait
+     * for reports ends. They may have lacked a majority only because a member was absent, and the later comparison has
+     * a majority.
+     */
     private void forgetEarlierDisputes(Open decided) {
         open.values().stream().takeWhile(earlier -> earlier != decided).forEach(earlier -> earlier.overruled = true);
     }

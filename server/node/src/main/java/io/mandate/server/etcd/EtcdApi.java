@@ -64,7 +64,7 @@ import org.jspecify.annotations.Nullable;
 public final class EtcdApi implements AutoCloseable {
     private static final int LARGE_READ_THREADS = MemoryBudget.ANSWERS_AT_ONCE;
 
-    /** The queue bound of large reads; each holds only its request. More are refused. */
+    /** The most large reads that may wait for a thread; more are refused. Each holds only its request meanwhile. */
     private static final int LARGE_READS_WAITING_MAX = 10_000;
 
     /**
@@ -73,10 +73,13 @@ public final class EtcdApi implements AutoCloseable {
      */
     static final int MESSAGE_BYTES_SLACK = 512 << 10;
 
-    /** A long answer waits until others are read, which can take much longer than a request may. */
+    /**
+     * How long a long answer may wait for memory. It waits until clients have read other long answers, which can take
+     * much longer than the timeout of a request.
+     */
     private static final long LONG_ANSWER_WAIT_MILLIS = 60_000;
 
-    /** Logins, and new JWTs, that wait for a thread: some seconds of work. */
+    /** The most logins, and the most unverified JWTs, that may wait for a thread. That is some seconds of work. */
     private static final int LOGINS_WAITING_MAX = 1_000;
 
     private final long groupQuotaBytes;
@@ -279,7 +282,7 @@ public final class EtcdApi implements AutoCloseable {
         return groupQuotaBytes;
     }
 
-    /** What keeps a group within its share. */
+    /** The component that keeps a group's data within its share of the space quota and of the heap. */
     public Quota quota(int group) {
         return quotas.get(group);
     }

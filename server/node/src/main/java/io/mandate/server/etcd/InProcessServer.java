@@ -14,7 +14,7 @@ import java.util.List;
  */
 @SuppressWarnings("deprecation") // It has a deprecated supertype for earlier programs.
 public final class InProcessServer implements InProcessDoor {
-    /** gRPC's own default for connections. */
+    /** The size limit for a call's metadata, which is gRPC's default for network connections. */
     private static final int METADATA_BYTES_MAX = 8_192;
 
     private final String name;

@@ -43,7 +43,8 @@ record WholeAnswers(MemoryBudget memory, Refusals refusals) implements ServerInt
         public void sendMessage(RespT message) {
             if (message instanceof LongAnswer answer) {
                 Status status = sendWhole(answer);
-                // The service of a stream sees that the answer was aborted, and tells its client.
+                // Only a unary call is failed here. A streaming service sees that the answer was aborted, and tells its
+                // client itself.
                 unanswered = status.isOk() || !getMethodDescriptor().getType().serverSendsOneMessage() ? null : status;
             } else {
                 super.sendMessage(message);

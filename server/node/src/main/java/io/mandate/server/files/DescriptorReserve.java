@@ -21,11 +21,14 @@ public final class DescriptorReserve {
     public static final int BEYOND_PEERS = 75;
 
     /**
-     * So many connections are always admitted, so that a node still serves in an application that is near the limit.
+     * This many connections are always admitted, so that a node still serves in an application that is near the limit.
      */
     private static final int CONNECTIONS_MIN = 32;
 
-    /** Counting reads a directory with an entry for each descriptor. Between two counts, connections are added up. */
+    /**
+     * The interval at which the free descriptors are counted, which reads a directory with an entry for each open one.
+     * Between two counts, the number is adjusted by the connections.
+     */
     private static final long COUNT_NANOS = 1_000_000_000;
 
     private final LongSupplier counter;
@@ -40,7 +43,7 @@ public final class DescriptorReserve {
         this.countedNanos = clock.getAsLong() - COUNT_NANOS;
     }
 
-    /** Admits a connection if that leaves so many descriptors free. Call {@link #release} when it is closed. */
+    /** Admits a connection if that leaves {@code reserve} descriptors free. Call {@link #release} when it is closed. */
     public synchronized boolean admit(int reserve) {
         long nowNanos = clock.getAsLong();
         if (nowNanos - countedNanos >= COUNT_NANOS) {

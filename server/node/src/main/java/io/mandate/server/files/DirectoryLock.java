@@ -69,11 +69,15 @@ public final class DirectoryLock implements Closeable {
                 : null;
     }
 
-    /** Holds the monitor, because the JDK forgets the lock before it closes the descriptor. */
+    /**
+     * Releases the lock. It holds the monitor meanwhile, because the JDK forgets the lock before it closes the
+     * descriptor, and another node of this JVM must not acquire the lock in between.
+     */
     @Override
     public void close() throws IOException {
         synchronized (REFUSED) {
-            // The refused channel goes first, while no other node of this JVM can have the lock that this releases.
+            // The refused channel is closed first. Closing it releases the process's lock on the file, which is safe
+            // only while no other node of this JVM can hold that lock.
             FileChannel refused = channel.isOpen() ? REFUSED.remove(key) : null;
             try (channel) {
                 if (refused != null) {

@@ -11,7 +11,10 @@ import java.nio.file.NotDirectoryException;
 public final class DiskFault {
     private DiskFault() {}
 
-    /** The reason, without the class of the exception; other exceptions, such as bugs, keep it. */
+    /**
+     * Describes a failure. An {@link IOException} is described by its reason, without its class name. Other exceptions,
+     * such as those of bugs, keep their class name.
+     */
     public static String reason(Throwable failed) {
         if (!(failed instanceof IOException)) {
             return failed.toString();

@@ -21,7 +21,10 @@ import java.util.zip.CRC32C;
 public final class DurableProperties {
     private static final String CHECKSUM = "crc32c=";
 
-    /** Far more than the members of any cluster need. A longer file is not read into memory. */
+    /**
+     * The largest valid file, which is far more than the member list of any cluster needs. A longer file counts as
+     * damaged, and is not read into memory.
+     */
     private static final int BYTES_MAX = 4 << 20;
 
     private DurableProperties() {}
@@ -50,7 +53,7 @@ public final class DurableProperties {
         }
     }
 
-    /** Reads a file whose content only helps; empty if it is missing, damaged or unreadable. */
+    /** Reads a file that the node can do without. The result is empty if the file is missing, damaged or unreadable. */
     public static Map<String, String> readIfWhole(Path file) {
         try {
             return read(file);

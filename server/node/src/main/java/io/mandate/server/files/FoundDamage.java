@@ -29,7 +29,10 @@ public final class FoundDamage {
         report(failed instanceof DamagedFileException damaged ? damaged.problem() : "" + failed.getMessage());
     }
 
-    /** Whether a failed read says anything about the file. If not, this logs why, and the file stays as it is. */
+    /**
+     * Whether a failed read is a fault of the file. It is not if the process has run out of file descriptors: this
+     * method then logs a warning, and the caller must leave the file as it is.
+     */
     public static boolean isOfFile(RuntimeException failed) {
         if (!DiskFault.isLackOfDescriptors(failed)) {
             return true;

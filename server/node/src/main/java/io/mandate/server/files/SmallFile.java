@@ -24,7 +24,11 @@ public final class SmallFile {
     /** What the file should contain; null until it has been read or written. */
     private @Nullable Map<String, String> known;
 
-    /** @param disk the incarnation of the data directory */
+    /**
+     * Creates a handle for a file, without reading it.
+     *
+     * @param disk the unique id (incarnation) of the data directory
+     */
     public SmallFile(Path file, UUID disk) {
         this.file = file;
         this.label = file.getFileName() + " of disk " + disk;
@@ -33,7 +37,7 @@ public final class SmallFile {
     /**
      * Reads the values.
      *
-     * @throws DamagedFileException if the file is missing, damaged, or another one
+     * @throws DamagedFileException if the file is missing or damaged, or has the label of another file
      */
     public synchronized Map<String, String> read() {
         Map<String, String> values = readChecked();

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * Carries the remaining time of leases from one leader to the next (invariant L4 in ARCHITECTURE.md). Confined to the
  * keeper's thread.
  *
- * <p>The keyspace has a clock that only checkpoints advance. When a lease is idle, a checkpoint says at which time of
- * that clock it ends. A checkpoint each second then ages all such leases at once, however many they are. The next
- * leader goes on from the last checkpoint, so a change of leader adds at most that second, and the time without a
- * leader.
+ * <p>The keyspace has a clock that only checkpoints advance. When a lease is idle, a checkpoint records its
+ * <em>end</em>: its deadline on that clock. A checkpoint each second then ages all such leases at once, however many
+ * they are. The next leader goes on from the last checkpoint, so a change of leader adds at most that second, and the
+ * time without a leader.
  *
  * <p>The renewal of such a lease waits until a checkpoint has removed its end. Further renewals write nothing, and the
  * next leader gives the lease its full TTL.
@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 final class LeaseCheckpoints {
     static final long INTERVAL_NANOS = 1_000_000_000;
 
-    /** The ends that one command sets, and those that it removes: 200 KB, which are applied in a few milliseconds. */
+    /**
+     * The most lease ends that one checkpoint sets, and the most that it removes. That makes a command of 200 KB, which
+     * is applied in a few milliseconds.
+     */
     static final int LEASES_MAX = 5_000;
 
     private final LeaseContext context;
@@ -32,7 +35,7 @@ final class LeaseCheckpoints {
     /** The term in which {@link #offsetNanos} was set. */
     private long term;
 
-    /** The replicated clock less the keeper's. */
+    /** The time of the keyspace's replicated clock minus the time of the keeper's clock. */
     private long offsetNanos;
 
     private long proposedClockNanos;
@@ -80,7 +83,10 @@ final class LeaseCheckpoints {
         }
     }
 
-    /** None while an earlier checkpoint may be lost, so that the unsettled leases belong to one command. */
+    /**
+     * Returns the ends of idle leases for the next checkpoint. It returns none while an earlier checkpoint's outcome is
+     * unknown, so that all unsettled leases belong to one command.
+     */
     private List<LeaseCheckpoint.End> idleEnds() {
         Keyspace keyspace = context.replica.keyspace();
         boolean isReadByAll = keyspace.leaseClockNanos() > 0 || context.replica.mayProposeFormat2();
@@ -104,7 +110,10 @@ final class LeaseCheckpoints {
                 }));
     }
 
-    /** Once a checkpoint is applied, the keyspace refuses all earlier ones, so it has every end that can ever count. */
+    /**
+     * Handles the outcome of a checkpoint. Once one is applied, no lease is unsettled: the keyspace refuses all earlier
+     * checkpoints, so it has every end that can ever take effect. After a failure, the ends are proposed again later.
+     */
     private void resolve(LeaseCheckpoint checkpoint, @Nullable Outcome outcome) {
         if (checkpoint.leaderTerm() != term) {
             return;

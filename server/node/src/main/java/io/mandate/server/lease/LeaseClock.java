@@ -43,10 +43,13 @@ final class LeaseClock {
         EXPIRING
     }
 
-    /** A shorter lease gets its full TTL from each leader: its holder needs that time to find the new one. */
+    /**
+     * The shortest TTL of a lease whose deadline is checkpointed. A shorter lease gets its full TTL from each new
+     * leader, because its holder needs that time to find the leader.
+     */
     static final long CHECKPOINTED_TTL_MILLIS_MIN = 5_000;
 
-    /** A lease that was not renewed for so long is idle, however long its TTL is. */
+    /** A lease that was not renewed for this long is idle, however long its TTL is. */
     static final long IDLE_NANOS_MAX = 60_000_000_000L;
 
     private static final int SLOTS_FIRST = 64;
@@ -59,8 +62,8 @@ final class LeaseClock {
     private long[] ttlMillis = new long[SLOTS_FIRST];
     private long[] deadlines = new long[SLOTS_FIRST];
     /**
-     * The latest connection on which a lease was renewed; negated if it was renewed on none since. Only as long as the
-     * bound leases need it.
+     * For each slot, the number of the latest connection on which the lease was renewed. It is negated if the lease has
+     * since been renewed without a binding. The array grows only when a bound lease needs it.
      */
     private long[] connections = new long[0];
 
@@ -72,7 +75,10 @@ final class LeaseClock {
     /** The slots of leases whose deadline is replicated, or about to be. */
     private final BitSet checkpointed = new BitSet();
 
-    /** The slots of leases in their grace. It is not for the next leader, which a holder may need longer to find. */
+    /**
+     * The slots of leases that are in the grace after their connection closed. That shortened deadline is not
+     * checkpointed, because a holder may need longer than the grace to find the next leader.
+     */
     private final BitSet disconnected = new BitSet();
 
     /** The slots of leases that this leader has granted, which no earlier one can have renewed. */
@@ -209,7 +215,10 @@ final class LeaseClock {
         return State.RUNNING;
     }
 
-    /** A renewal that a paused node passes on late must not bind the lease to a connection that its holder has left. */
+    /**
+     * Binds a lease to a connection, or unbinds it if the number is 0. A number below the latest is ignored: a renewal
+     * that a paused node forwards late must not bind the lease to a connection that its holder has left.
+     */
     private void bind(int slot, long connection) {
         if (connection > 0 && slot >= connections.length) {
             connections = Arrays.copyOf(connections, ids.length);
@@ -225,8 +234,8 @@ final class LeaseClock {
     }
 
     /**
-     * Only {@link #granted} leases can end early within a TTL from now. An earlier leader may have renewed the others
-     * on later connections than this one hears of.
+     * Records when this leader took over. A lease that it has not {@link #granted} itself cannot end early until one
+     * TTL after that, because an earlier leader may have renewed it on a later connection than this leader knows of.
      */
     void inherit(long nowNanos) {
         inheritedNanos = nowNanos;
@@ -299,9 +308,9 @@ final class LeaseClock {
     }
 
     /**
-     * The deadlines that are due to be replicated, which count as checkpointed from now on.
+     * Returns the deadlines of the idle leases that need a checkpoint, and marks those leases as checkpointed.
      *
-     * @param offsetNanos what makes a time of this clock one of the replicated clock
+     * @param offsetNanos what must be added to a time of this clock to get the time of the replicated clock
      */
     List<LeaseCheckpoint.End> takeIdle(long nowNanos, long offsetNanos, int leasesMax) {
         List<LeaseCheckpoint.End> ends = new ArrayList<>();
@@ -316,7 +325,10 @@ final class LeaseClock {
         return ends;
     }
 
-    /** Clients renew every third of the TTL, so a lease that is in use is not idle, unless its TTL is very long. */
+    /**
+     * Whether a lease is idle: it was not renewed on this leader, or not for half its TTL or {@link #IDLE_NANOS_MAX}.
+     * Clients renew every third of the TTL, so a lease that is in use is not idle, unless its TTL is very long.
+     */
     private boolean isIdle(int slot, long nowNanos) {
         long ttlNanos = ttlNanos(ttlMillis[slot]);
         long sinceRenewalNanos = nowNanos - (deadlines[slot] - ttlNanos);

@@ -28,7 +28,10 @@ final class LeaseContext {
      */
     long nowNanos;
 
-    /** The number of suspensions of the process: a proof from before one proves nothing about the time since (L3). */
+    /**
+     * The number of suspensions of the process so far. A proof of leadership from before a suspension says nothing
+     * about the time since (invariant L3 in ARCHITECTURE.md).
+     */
     int suspensions;
 
     LeaseContext(Replica replica, Executor loop) {

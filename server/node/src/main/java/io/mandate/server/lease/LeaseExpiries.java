@@ -29,11 +29,15 @@ final class LeaseExpiries {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseExpiries.class);
 
     /**
-     * Leases in one command: each may delete keys at a revision of its own, and writes must not wait long behind it.
+     * The most leases in one command. Each may delete keys at a revision of its own, and writes must not wait long
+     * behind the command.
      */
     static final int LEASES_PER_COMMAND_MAX = 1_000;
 
-    /** Keys attached to the leases of one command. The last lease may exceed it, for a lease ends at one revision. */
+    /**
+     * The most keys attached to the leases of one command. The last lease may exceed the limit, because all keys of a
+     * lease are deleted at one revision.
+     */
     static final int KEYS_PER_COMMAND_MAX = 5_000;
 
     /** Commands in flight: one is applied while the next is replicated. */

@@ -113,10 +113,10 @@ public final class LeaseKeeper implements StateMachineListener, AutoCloseable {
     }
 
     /**
-     * As {@link #renew}, and binds the lease to a connection, unless it was renewed on a later one or a member could
-     * not do so as the leader.
+     * As {@link #renew}, and binds the lease to a connection. It is not bound if it was already renewed on a later
+     * connection, or if some member is not known to support bindings.
      *
-     * @param connection the holder's number for it, from 1
+     * @param connection the holder's number for the connection, from 1
      */
     public CompletableFuture<LeaseTime> renewOn(long leaseId, long connection) {
         return context.replica.mayBindLeases()
@@ -218,7 +218,10 @@ public final class LeaseKeeper implements StateMachineListener, AutoCloseable {
         });
     }
 
-    /** Takes 0.3 µs a lease, and does not run on the thread that applies entries (etcd #9496). */
+    /**
+     * Clears the lease clock and, on the leader, fills it again from the keyspace. That takes 0.3 µs a lease, and does
+     * not run on the thread that applies entries, which it would block (etcd #9496).
+     */
     private void restart() {
         context.clock.clear();
         Keyspace keyspace = context.replica.keyspace();

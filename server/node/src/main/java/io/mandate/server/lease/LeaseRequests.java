@@ -149,7 +149,10 @@ final class LeaseRequests {
         }
     }
 
-    /** The next leader would end the lease then, so no renewal is acknowledged until that end is removed (L1). */
+    /**
+     * Whether a checkpoint has set, or may yet set, an end for the lease. The next leader would expire the lease at
+     * that time, so no renewal is acknowledged until the end is removed (invariant L1 in ARCHITECTURE.md).
+     */
     private boolean mayHaveReplicatedEnd(Lease lease) {
         return lease.hasEnd() || (!context.unsettled.isEmpty() && context.unsettled.contains(lease.id()));
     }
@@ -168,7 +171,10 @@ final class LeaseRequests {
         return batch;
     }
 
-    /** The checkpoint has an outcome, and its renewals wait for a new proof; or it has failed, and so do they. */
+    /**
+     * Continues the renewals that waited for a checkpoint. If the checkpoint has an outcome, they wait for a new proof
+     * of leadership. If it has failed, they get its failure.
+     */
     void checkpointEnded(List<LeaseRequest> batch, @Nullable Throwable failure) {
         inCheckpoint.remove(batch);
         if (failure == null) {
@@ -268,7 +274,10 @@ final class LeaseRequests {
         }
     }
 
-    /** The outcome of the expiring leases is known to the next leader only. */
+    /**
+     * Queues again the requests that waited for an expiry or a checkpoint, because only the next leader will know the
+     * outcome of those commands.
+     */
     void leadershipLost() {
         ofExpiring.values().forEach(waiting::addAll);
         ofExpiring.clear();

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class DirectoryDisk implements LogDisk {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryDisk.class);
 
-    /** The default election timeout, and etcd's threshold. */
+    /** An fsync that takes longer than this is logged. It is the default election timeout, and etcd's threshold too. */
     private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Path directory;

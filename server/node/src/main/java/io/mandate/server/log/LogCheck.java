@@ -27,7 +27,12 @@ public final class LogCheck {
     private int offset;
     private boolean done;
 
-    /** @param firstFrom the first segment with this sequence number or a later one that has not been abandoned */
+    /**
+     * Creates a pass.
+     *
+     * @param firstFrom returns the first segment that has the given sequence number or a later one, and is not
+     *     abandoned
+     */
     LogCheck(LogDisk disk, LongFunction<Optional<Extent>> firstFrom) {
         this.disk = disk;
         this.firstFrom = firstFrom;
@@ -38,9 +43,9 @@ public final class LogCheck {
     }
 
     /**
-     * Checks the next records, and returns their size: {@code bytesMax} and one record at most.
+     * Checks the next records, and returns their total size, which exceeds {@code bytesMax} by at most one record.
      *
-     * @throws DamagedLogException if one is damaged
+     * @throws DamagedLogException if a record is damaged
      * @throws UncheckedIOException if a file is missing or cannot be read
      */
     public long check(long bytesMax) {

@@ -120,7 +120,10 @@ final class LogReplay {
                 + " is missing: a later segment exists or the one before announces it");
     }
 
-    /** The first segment is durable before any record after its head is written. */
+    /**
+     * Whether this is the log's first segment, and its creation was interrupted. Its head is fsynced before any other
+     * record is written, so a record of a later batch would prove that the creation had finished.
+     */
     private static boolean isUnfinishedFirstSegment(Segment segment, SegmentReader reader) throws IOException {
         return segment.sequence == 1 && !reader.wasFsynced(0);
     }
@@ -132,7 +135,10 @@ final class LogReplay {
         LOG.info("log-segment-discarded file={}/{} reason=\"its creation was not finished\"", disk, segment.name());
     }
 
-    /** A segment is created before the one before it is sealed, and used after that. */
+    /**
+     * Checks that only one segment follows an unsealed one, and that it was never used; returns it. A crash can leave
+     * such a segment, because each is created before its predecessor is sealed, and used only after that.
+     */
     private Segment requireUnused(Segment unsealed, List<Long> later) throws IOException {
         Segment unused = open(later.get(0));
         SegmentReader reader = new SegmentReader(unused.file, unused.sequence, format);
@@ -336,8 +342,9 @@ final class LogReplay {
     }
 
     /**
-     * Reads the sector within which the records end, and fills its rest with zeros. One that has them is not written
-     * again, because an earlier log replay may have gone on to overwrite the tail marker with its copy.
+     * Reads the sector within which the records end, and fills the rest of it with zeros. If the zeros are there
+     * already, the sector is not written: a power failure could destroy it, and an earlier log replay may have
+     * overwritten the tail marker that had its copy.
      */
     private static void clearLastSector(Segment segment, int end) throws IOException {
         int start = segment.layout().sectorStart(end);

@@ -76,7 +76,7 @@ final class LogWriter {
     /**
      * Takes over from log replay, which has made all readable records durable.
      *
-     * @param notes those that the tail marker of an incomplete last batch has
+     * @param notes the notes to write, from the tail marker of an incomplete last batch; otherwise empty
      */
     void resume(Map<Integer, LogBatch.Payload> notes) throws IOException {
         if (notes.isEmpty()) {
@@ -93,8 +93,9 @@ final class LogWriter {
     }
 
     /**
-     * Until all notes are durable, the latest tail marker must ask for them, however many of them a crash leaves. So
-     * they go into this segment, even if that makes it longer than the others.
+     * Writes the notes that replay has found in the tail marker. Until all of them are durable, the latest tail marker
+     * must keep listing them, because a crash may leave only some written. So they go into the current segment, even if
+     * that makes it longer than the others.
      */
     private void writeNotes(Map<Integer, LogBatch.Payload> notes) throws IOException {
         active.tailMarker(Integer.MAX_VALUE, notes);
@@ -105,7 +106,10 @@ final class LogWriter {
         force(notes);
     }
 
-    /** Says that the last batch is complete, so that its loss would be certain damage. Needs no fsync. */
+    /**
+     * Writes a tail marker which says that the last batch is complete, so that a later loss of that batch is recognized
+     * as damage. Needs no fsync.
+     */
     void finish() throws IOException {
         active.tailMarker(active.position(), Map.of());
     }

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 final class SalvagedEntries {
     private static final int BLOCK = 1_024;
 
-    /** By the first index of the block. */
+    /** The locations of the entries, in blocks of consecutive indexes, keyed by each block's first index. */
     private final TreeMap<Long, long[]> blocks = new TreeMap<>();
 
     private long last;
@@ -44,7 +44,7 @@ final class SalvagedEntries {
         last = Math.max(last, index);
     }
 
-    /** The log has ended with this entry, so any later ones were dropped. */
+    /** Records that the group's log ended with this entry at some point, and forgets any later entries. */
     void endWith(long index) {
         if (index < last) {
             blocks.tailMap(index, false).clear();

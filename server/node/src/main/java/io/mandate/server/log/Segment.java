@@ -21,7 +21,10 @@ final class Segment {
     /** Whether the segment may be damaged, so that nothing more is written to it or copied from it. Needs no lock. */
     volatile boolean abandoned;
 
-    /** The records' bytes in the sector within which they end, for the {@link TailMarker}. Only the writer uses it. */
+    /**
+     * A copy of the used part of the sector in which the records end, for the {@link TailMarker}. Only the writer uses
+     * it.
+     */
     final byte[] tail = new byte[SegmentLayout.SECTOR_BYTES_MAX];
 
     /** The serial number of the next tail marker. Only the writer uses it. */

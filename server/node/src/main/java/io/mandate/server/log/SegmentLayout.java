@@ -26,7 +26,10 @@ record SegmentLayout(int version, int sectorBytes, int slotBytes) {
     private static final int VERSION_WITHOUT_TAIL_MARKER = 2;
     private static final int RECORD_ALIGNMENT = 8;
 
-    /** The small segments of tests have smaller sectors, so that they have room for records. */
+    /**
+     * The fewest sectors in a segment. The small segments of tests get smaller sectors, so that they have room for
+     * records.
+     */
     private static final int SECTORS_MIN = 64;
 
     /** The layout of new segments. */
@@ -53,12 +56,12 @@ record SegmentLayout(int version, int sectorBytes, int slotBytes) {
         return valid ? new SegmentLayout(version, sectorBytes, slotBytes) : null;
     }
 
-    /** Each format has added one number. */
+    /** The size of the SEGMENT record's payload in a version of the format. Each version has added one int. */
     private static int payloadBytes(int version) {
         return (version - 1) * Integer.BYTES;
     }
 
-    /** The payload of the record SEGMENT, for so many records GROUP. */
+    /** Encodes the payload of the SEGMENT record, for a head with the given number of GROUP records. */
     byte[] payload(int groupRecords) {
         return ByteBuffer.allocate(payloadBytes(VERSION))
                 .putInt(groupRecords)

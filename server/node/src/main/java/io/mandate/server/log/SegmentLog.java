@@ -268,8 +268,8 @@ public final class SegmentLog implements AutoCloseable {
     }
 
     /**
-     * Makes the next write begin a new segment, because a present one is damaged. Those are deleted, as ever, when the
-     * groups have dropped their entries.
+     * Marks all existing segments as abandoned because one of them is damaged, so that the next write begins a new
+     * segment. Like any segment, they are deleted when the groups have dropped their entries.
      */
     public void abandonSegments() {
         lock.lock();
@@ -317,7 +317,7 @@ public final class SegmentLog implements AutoCloseable {
         }
     }
 
-    /** If this fails, the log is as after {@code kill -9}. */
+    /** Records in a tail marker that the last batch is complete. If that fails, the log is as after {@code kill -9}. */
     private void finish() {
         try {
             writer.finish();

@@ -11,7 +11,7 @@ package io.mandate.server.log;
  *     acknowledged
  */
 public record SegmentLogOptions(int groups, int segmentBytes, int segmentsMax, boolean create) {
-    /** Far more than are useful on one node. */
+    /** The most groups in a log, which is far more than are useful on one node. */
     public static final int GROUPS_MAX = 4_096;
 
     /** The size of a node's files. */
@@ -31,7 +31,7 @@ public record SegmentLogOptions(int groups, int segmentBytes, int segmentsMax, b
                 segmentBytes,
                 SEGMENT_BYTES_MIN,
                 SEGMENT_BYTES_MAX);
-        // otherwise heads of segments would be most of the dead bytes
+        // A segment must be much larger than its head and seal, which would otherwise be most of the dead bytes.
         int leastBytes = 3 * Segment.overheadBytes(groups, segmentBytes);
         require(segmentBytes >= leastBytes, "segmentBytes", segmentBytes, leastBytes, SEGMENT_BYTES_MAX);
         require(segmentsMax >= 2 && segmentsMax <= 10_000, "segmentsMax", segmentsMax, 2, 10_000);

@@ -51,12 +51,12 @@ final class SegmentReader {
         }
     }
 
-    /** Whether the file differs from what is read. */
+    /** Whether {@link #repair} has replaced any bytes, so that this reader returns other content than the file has. */
     boolean isRepaired() {
         return !repaired.isEmpty();
     }
 
-    /** Makes the file what is read; that is not durable yet. */
+    /** Writes the replaced bytes to the file, without an fsync. */
     void writeRepaired() throws IOException {
         for (Repaired part : repaired) {
             file.write(ByteBuffer.wrap(part.content().bytes), part.offset());

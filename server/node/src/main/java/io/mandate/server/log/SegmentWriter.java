@@ -109,7 +109,7 @@ final class SegmentWriter {
         flushed += count;
     }
 
-    /** Appends the slots of a new segment, each with a tail marker of nothing. */
+    /** Appends the slots of a new segment, each with a tail marker that describes no batch. */
     void putSlots() throws IOException {
         flush();
         SegmentLayout layout = segment.layout();
@@ -122,8 +122,9 @@ final class SegmentWriter {
     }
 
     /**
-     * Overwrites the older tail marker with one of the batch that is being written; it is not durable yet. It follows
-     * the records, so the end of the process alone never leaves a tail marker of a batch that is incomplete.
+     * Overwrites the older tail marker with a marker for the batch that is being written, without an fsync. The marker
+     * is written after the records, so a crash of the process, unlike a power failure, never leaves the marker of an
+     * incomplete batch.
      */
     void tailMarker(int end, Map<Integer, LogBatch.Payload> notes) throws IOException {
         flush();

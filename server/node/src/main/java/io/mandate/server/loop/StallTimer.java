@@ -17,7 +17,11 @@ public final class StallTimer {
     private long taskNanos;
     private long blockedNanos;
 
-    /** @param stepNanosMax the most that counts of the time between two polls */
+    /**
+     * Creates a timer for a thread.
+     *
+     * @param stepNanosMax the cap on the time that is counted between two polls
+     */
     public StallTimer(Watched watched, long stepNanosMax) {
         this.watched = watched;
         this.stepNanosMax = stepNanosMax;

@@ -18,7 +18,9 @@ import org.slf4j.LoggerFactory;
 public final class Stalls {
     private static final Logger LOG = LoggerFactory.getLogger(Stalls.class);
 
-    /** The name under which the applying of entries stalls, followed by the group if there are several. */
+    /**
+     * The thread name under which a stall in applying entries is reported. With several groups, the group follows it.
+     */
     public static final String APPLY = "apply";
 
     private final Map<String, Stall> present = new ConcurrentHashMap<>();

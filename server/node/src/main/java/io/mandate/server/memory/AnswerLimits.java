@@ -12,7 +12,10 @@ public record AnswerLimits(long readBytesMax, int writeBytesMax, int keptBytesMa
     /** An answer up to this size is part of the memory of its call, and is not counted by itself. */
     public static final int UNCOUNTED_BYTES_MAX = 1 << 10;
 
-    /** Leaves a quarter of the largest message between nodes to the other outcomes of a batch. */
+    /**
+     * The upper limit for the answer to a write. It leaves a quarter of the largest message between nodes to the other
+     * outcomes of a batch.
+     */
     private static final int WRITE_BYTES_MAX = 48 << 20;
 
     private static final int KEPT_BYTES_MAX = 64 << 20;
@@ -27,7 +30,10 @@ public record AnswerLimits(long readBytesMax, int writeBytesMax, int keptBytesMa
         return Math.min(WHOLE_BYTES_MAX, readBytesMax / 4);
     }
 
-    /** Whatever the budget, the largest value fits into any answer, and into an event together with its predecessor. */
+    /**
+     * Derives the limits from a budget. However small that is, the largest value fits into any answer, and into an
+     * event together with the key's previous value.
+     */
     public static AnswerLimits of(MemoryBudget memory, int groups, int requestBytesMax) {
         long valueBytes = (long) requestBytesMax + UNCOUNTED_BYTES_MAX;
         long read = Math.max(memory.answerBytesMax(), 2 * valueBytes);

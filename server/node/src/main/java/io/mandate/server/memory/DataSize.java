@@ -6,15 +6,18 @@ package io.mandate.server.memory;
  *
  * @param bytes what the space quota counts
  * @param memoryBytes what {@link Share#DATA} counts, which includes leases and users
- * @param largestBytes of a key with its value; 0 if that is unknown
+ * @param largestBytes the size of the largest key together with its value; 0 if that is unknown
  */
 public record DataSize(long bytes, long memoryBytes, long largestBytes) {
     public static final DataSize NONE = new DataSize(0, 0, 0);
 
-    /** The leader's deadline of a lease, in arrays that double as they grow. Any member may become the leader. */
+    /**
+     * The heap that the leader needs to track one lease's deadline, in arrays that double as they grow. Every member
+     * counts it, because any member may become the leader.
+     */
     public static final int LEASE_CLOCK_BYTES = 128;
 
-    /** A write is admitted only if the heap has room for so many copies of it. */
+    /** A write is admitted only if the heap has room for this many copies of it. */
     public static final int COPIES = 16;
 
     /** The recommended quota and heap let the data grow by a quarter. */
@@ -53,7 +56,7 @@ public record DataSize(long bytes, long memoryBytes, long largestBytes) {
         return shareBytes() <= memory.bytes(Share.DATA);
     }
 
-    /** A heap that {@link #fits}, under every collector. */
+    /** The recommended heap in megabytes, which {@link #fits} with every garbage collector. */
     public long heapMegabytes() {
         return Math.max(HEAP_MEGABYTES_MIN, MemoryBudget.heapMegabytesFor(shareBytes() + (1 << 20)));
     }

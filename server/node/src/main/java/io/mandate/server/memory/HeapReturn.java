@@ -13,10 +13,13 @@ import java.util.function.LongSupplier;
  * on, they would mark all data of an idle node again and again, and {@code System.gc()} would stop a large node.
  */
 public final class HeapReturn {
-    /** The launcher sets this if it has chosen G1. An embedded node leaves the collector to its application. */
+    /**
+     * The system property that enables this class. The launcher sets it if it has chosen G1. An embedded node leaves
+     * the collector to its application.
+     */
     private static final String PROPERTY = "mandate.heap.return";
 
-    /** A smaller gain is not worth a cycle. */
+    /** The least freed memory that counts as a gain. Less is not worth a concurrent cycle. */
     private static final long FREED_BYTES_MIN = 8 << 20;
 
     /**
@@ -25,12 +28,18 @@ public final class HeapReturn {
      */
     private static final int FREED_PARTS = 4;
 
-    /** G1 needs one collection to find the garbage, and one to prepare its removal. */
+    /**
+     * The number of collections without a gain after which the periodic collections are turned off. Several are needed,
+     * because G1 takes one to find the garbage, and one to prepare its removal.
+     */
     private static final int COLLECTIONS_WITHOUT_GAIN_MAX = 4;
 
     /** The JVM's collector. */
     interface Collector {
-        /** Makes it collect whenever it has not for a moment, and keep little heap in reserve; or ends that. */
+        /**
+         * If {@code on}, makes the collector run after each short idle time, and keep little heap in reserve. Otherwise
+         * restores its earlier settings.
+         */
         void hasten(boolean on);
 
         long collections();
@@ -98,7 +107,7 @@ public final class HeapReturn {
         private String freeMin = "";
         private String freeMax = "";
 
-        /** The JVM refuses a minimum above the maximum, so the order matters. */
+        /** Sets or restores the options. Their order matters, because the JVM refuses a minimum above the maximum. */
         @Override
         public void hasten(boolean on) {
             HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
@@ -119,7 +128,10 @@ public final class HeapReturn {
             return earlier;
         }
 
-        /** Newer JVMs also count the pauses of concurrent cycles, under another name. */
+        /**
+         * The number of young collections. Newer JVMs also count the pauses of concurrent cycles, under another
+         * collector name, and those are left out.
+         */
         @Override
         public long collections() {
             return ManagementFactory.getGarbageCollectorMXBeans().stream()

@@ -72,7 +72,7 @@ public final class LongAnswer {
         return executor;
     }
 
-    /** Empty once the answer has ended. */
+    /** The messages of the answer; empty once it has been sent or aborted. */
     public List<LongMessage> messages() {
         Content present = content;
         return present == null ? List.of() : present.messages;

@@ -31,7 +31,10 @@ public record MemoryBudget(long heapBytes, long directBytes) {
         return new MemoryBudget(heapBytes, heapBytes);
     }
 
-    /** All that this JVM may use. Direct memory beyond the size of the heap is left to the pools of buffers. */
+    /**
+     * The budget of this JVM: its maximum heap, and its direct memory up to the size of the heap. Any further direct
+     * memory is left to the buffer pools.
+     */
     public static MemoryBudget ofThisJvm() {
         long heapBytes = Runtime.getRuntime().maxMemory();
         return new MemoryBudget(heapBytes, Math.min(heapBytes, DirectMemory.BYTES_MAX));
@@ -62,7 +65,10 @@ public record MemoryBudget(long heapBytes, long directBytes) {
         return Math.min(Integer.MAX_VALUE / 2, Math.min(bytes(Share.ANSWERS), bytes(Share.UNSENT)) / ANSWERS_AT_ONCE);
     }
 
-    /** What may wait to be sent to one other member, of the four that a cluster of five has. */
+    /**
+     * The most bytes that may wait to be sent to one other member. The share is divided by four, the number of other
+     * members in a cluster of five.
+     */
     public int peerBytesMax() {
         return (int) Math.min(32 << 20, bytes(Share.PEERS) / 4);
     }
@@ -74,10 +80,10 @@ public record MemoryBudget(long heapBytes, long directBytes) {
 
     /**
      * Ends the loading or the growth of data before the JVM runs out of memory. Data within their share always pass.
-     * Beyond it the heap itself decides, because the size of the data overstates tombstones several times, and what a
-     * node has held it must load again.
+     * Beyond the share, the actual use of the heap decides, because the computed size overstates tombstones several
+     * times, and a node must be able to load any data that it has held before.
      *
-     * @param groupBytes the size of the data of one of so many groups, so far
+     * @param groupBytes the size of one group's data so far
      * @throws NotEnoughMemoryException if the heap is nearly full after a collection
      */
     public void requireRoomFor(long groupBytes, int groups) {
@@ -98,7 +104,10 @@ public record MemoryBudget(long heapBytes, long directBytes) {
         return jvm.totalMemory() - jvm.freeMemory() > jvm.maxMemory() / 100 * percent;
     }
 
-    /** The heap that holds so much data. Some collectors keep a thirtieth of it free, so this is a sixteenth more. */
+    /**
+     * The heap in megabytes whose data share holds {@code dataBytes}. It adds a sixteenth, because some collectors keep
+     * a thirtieth of the heap free.
+     */
     public static long heapMegabytesFor(long dataBytes) {
         long megabytes = (dataBytes >> 20) * (Share.PARTS / Share.DATA.parts);
         return megabytes + megabytes / 16 + 1;

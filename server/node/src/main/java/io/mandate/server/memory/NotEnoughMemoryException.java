@@ -12,7 +12,10 @@ public final class NotEnoughMemoryException extends UncheckedIOException {
         super(message, new IOException("the heap is full"));
     }
 
-    /** Names the heap for a snapshot that could not be loaded, and was then measured. */
+    /**
+     * Creates the exception for a snapshot that could not be loaded. Its message recommends a heap for the snapshot's
+     * measured size.
+     */
     public static NotEnoughMemoryException forSnapshot(DataSize size) {
         return new NotEnoughMemoryException("the data do not fit into the heap of "
                 + (Runtime.getRuntime().maxMemory() >> 20) + " MB: their snapshot takes " + size.text() + ". Use "

@@ -5,11 +5,14 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Counts what a node has repaired by itself since its start. Thread-safe, and no method blocks. */
 public final class Repairs {
-    /** The label {@code kind} of the metrics, in lower case. The names are stored too. */
+    /**
+     * The kinds of repairs. Their names in lower case are the label {@code kind} of the metrics, and are also stored in
+     * the data directory.
+     */
     public enum Kind {
         /** The data directory was damaged or its data differed, and the node has joined again under a new id. */
         DAMAGED_DISK,
-        /** The data directory was empty, and the node has taken its own place under a new id. */
+        /** The data directory was empty, and the node has replaced its former member under a new id. */
         EMPTY_DISK,
         /** The data directory was an older copy, and the node has recovered what it had forgotten. */
         OLDER_DISK,

@@ -72,7 +72,11 @@ public final class TransportMeters {
     private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
     private final Peer unknown = new Peer();
 
-    /** @param others the members that are known first */
+    /**
+     * Creates the meters.
+     *
+     * @param others the ids of the other members that are known at the start
+     */
     public TransportMeters(Set<Long> others) {
         others.forEach(this::add);
     }
@@ -94,7 +98,7 @@ public final class TransportMeters {
         return Collections.unmodifiableMap(peers);
     }
 
-    /** Has the bytes of nodes that are not known as members, as before a handshake. */
+    /** The meters for the bytes of nodes that are not known as members, such as before a handshake. */
     public Peer unknown() {
         return unknown;
     }
@@ -108,7 +112,10 @@ public final class TransportMeters {
         return damagedFrames.sum();
     }
 
-    /** A message was dropped because its receiver is not connected. That is no failure once it has been removed. */
+    /**
+     * Counts a message that was dropped because its receiver is not connected. It is not counted if the receiver has
+     * been removed from the cluster.
+     */
     public void sendFailed(long member) {
         Peer peer = peers.get(member);
         if (peer != null) {

@@ -200,7 +200,8 @@ public final class EtcdMetrics {
                 "The size of the data, including history.",
                 labels,
                 () -> replica.keyspace().sizeBytes());
-        // In etcd history is in use, and the difference is what a defragmentation would free.
+        // Equal to the total size: etcd counts history as in use, and its two sizes differ only by what a
+        // defragmentation would free.
         metrics.gauge(
                 "etcd_mvcc_db_total_size_in_use_in_bytes",
                 "The size of the data, including history: no space is fragmented.",
@@ -246,7 +247,7 @@ public final class EtcdMetrics {
                 "etcd_debugging_lease_ttl_total", "Times to live granted, in seconds.", labels, meters.leaseSeconds());
     }
 
-    /** What etcd has no name for. */
+    /** Adds the metrics of a group that have no counterpart in etcd. */
     private void addOwn(RaftReplica replica, Labels labels) {
         metrics.gauge(
                 "mandate_leases",

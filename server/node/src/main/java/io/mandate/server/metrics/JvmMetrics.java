@@ -32,7 +32,10 @@ public final class JvmMetrics implements AutoCloseable {
     private final LongAdder allocatedBytes = new LongAdder();
     private final LongAdder promotedBytes = new LongAdder();
 
-    /** What the last collection left where objects are allocated. Collections are reported on one thread. */
+    /**
+     * The bytes that the last collection left in the pool in which new objects are allocated. It needs no lock, because
+     * collections are reported on one thread.
+     */
     private long survivedBytes;
 
     private volatile long liveBytes;
@@ -157,7 +160,7 @@ public final class JvmMetrics implements AutoCloseable {
         return pool.contains("Old Gen") || pool.equals("Tenured Gen") || isWholeHeap(pool);
     }
 
-    /** The one pool of a collector without generations. */
+    /** Whether this is the single pool of a collector without generations. */
     private static boolean isWholeHeap(String pool) {
         return pool.equals("ZHeap") || pool.equals("Shenandoah");
     }

@@ -63,7 +63,10 @@ final class PeerMetrics {
         return series;
     }
 
-    /** As in etcd, the id 0 has what belongs to no member. So a node without peers has a series too. */
+    /**
+     * The series of all other members, and one with the id 0 for the traffic that belongs to no member, as in etcd. So
+     * a node without peers has a series too.
+     */
     private Map<Labels, Long> withUnknown(String label, Function<Peer, Long> value) {
         Map<Labels, Long> series = each(Labels.NONE, label, value);
         series.put(Labels.of(label, "0"), value.apply(meters.unknown()));

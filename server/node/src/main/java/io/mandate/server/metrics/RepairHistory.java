@@ -34,14 +34,17 @@ public final class RepairHistory implements AutoCloseable {
     private final Map<String, String> atStart;
     private final Map<String, String> present;
 
-    /** The disk may hang. A write that waits has all repairs until it begins, so one is enough. */
+    /**
+     * Writes the history on a thread of its own, because the disk may hang. A queue of one is enough, because a queued
+     * write includes all repairs up to the moment when it begins.
+     */
     private final ThreadPoolExecutor writer = WorkerPools.bounded("repair-history", 1, 1);
 
     /**
-     * Continues a history, and has the repairs so far on the disk when it returns.
+     * Continues a stored history. The repairs so far are on the disk when this returns.
      *
-     * @param stored what {@code file} was given last
-     * @param file writes durably
+     * @param stored the values that were last passed to {@code file}
+     * @param file writes the values durably
      */
     public RepairHistory(
             Map<String, String> stored,

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A file that is the snapshot of one keyspace, without a header of its own. The data directories of 0.0.1 have such
- * files. Its backups are one as well, followed by zeros up to a multiple of 512 bytes and the SHA-256 of all before.
+ * files. A backup of 0.0.1 is such a snapshot too, followed by zeros up to a multiple of 512 bytes and the SHA-256 of
+ * all before.
  */
 public final class BareSnapshot {
     /** The first eight bytes: "MNDTSNAP". */
@@ -39,7 +40,10 @@ public final class BareSnapshot {
         return read(file, size, progress, null);
     }
 
-    /** As {@link #read(Path, long, LongConsumer)}; {@code versions}, if not null, gets the keys instead. */
+    /**
+     * As {@link #read(Path, long, LongConsumer)}. If {@code versions} is not null, the versions of the keys are passed
+     * to it instead of being stored in the keyspace.
+     */
     public static Keyspace read(Path file, long size, LongConsumer progress, @Nullable Consumer<KeyValue> versions)
             throws IOException {
         KeyspaceSnapshotReader reader = new KeyspaceSnapshotReader(KeyspaceLimits.DEFAULT, versions);

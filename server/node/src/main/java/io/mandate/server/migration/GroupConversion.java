@@ -113,7 +113,8 @@ final class GroupConversion {
                 .message(SNAPSHOT_META);
         long term = meta.number(SNAPSHOT_TERM);
         Keyspace keyspace = load(directory.resolve("keyspace"));
-        // The description has no checksum, but the keyspace has, and it knows the last entry with requests.
+        // The snapshot's description has no checksum, so it is checked against the keyspace, which has one. The
+        // keyspace knows only the last entry that had requests, which may be before the snapshot's last entry.
         boolean agrees = keyspace.appliedIndex() == index
                 ? keyspace.appliedTerm() == term
                 : keyspace.appliedIndex() < index && keyspace.appliedTerm() <= term;
@@ -125,7 +126,10 @@ final class GroupConversion {
         return last;
     }
 
-    /** A snapshot got its name when it was complete; an older one may not have been deleted yet. */
+    /**
+     * The index of the newest snapshot; 0 if there is none. A snapshot got its name only when it was complete, and an
+     * older one may not have been deleted yet.
+     */
     private long latestSnapshotIndex() throws IOException {
         if (!Files.isDirectory(own("snapshot"))) {
             return 0;
@@ -179,7 +183,10 @@ final class GroupConversion {
         return new Entry(index, term, RequestBatch.ofEntry(encoded));
     }
 
-    /** A node stored a term before it took any entry of that term. */
+    /**
+     * Reads the stored term and vote. A term below that of the last entry is damage, because a node stored a term
+     * before it accepted any entry of that term.
+     */
     private HardState termAndVote(Position last) throws IOException {
         Path file = own("vote").resolve("raft_meta");
         if (last.index() == 0 && !Files.exists(file)) {

@@ -47,10 +47,16 @@ public final class Migration {
     private static final String FORMAT = "format";
     private static final String OLD = "3";
 
-    /** Releases that refuse a format print it, so it says what to do. */
+    /**
+     * The format of a directory whose migration is unfinished. It is worded as an instruction, because a release that
+     * refuses a format prints it.
+     */
     private static final String UNFINISHED = "'half migrated: start the newest release again'";
 
-    /** In an unfinished migration of 0.0.2, the identity has the format of the new files under this name. */
+    /**
+     * The property of the identity file in which an unfinished migration by release 0.0.2 has stored the format of the
+     * new files.
+     */
     private static final String NEXT_FORMAT = "next-format";
 
     private static final String STAGE = "migration.unfinished";
@@ -61,7 +67,7 @@ public final class Migration {
     private static final String REPLACE_MEMBER = "In a cluster, migrate the other members first; then move this"
             + " directory away and start the node with --initial-cluster-state existing";
 
-    /** What must be durable before the next step begins. */
+    /** One step of the migration. Its effect must be durable before the next step begins. */
     interface Step {
         void run() throws IOException;
     }
@@ -80,8 +86,8 @@ public final class Migration {
      * Migrates a node's data directory if it has format 3, or finishes a migration that was interrupted. Leaves any
      * other directory alone.
      *
-     * @param candidates who the node may have been, all with the same directory. Format 3 has the ids of cluster and
-     *     member, but not the addresses from which they follow
+     * @param candidates the identities that the node may have had, all with the same directory. Format 3 stores the ids
+     *     of cluster and member, but not the addresses from which they were derived
      * @throws IdentityException if the directory is in use, is another node's, or cannot be migrated
      * @throws IOException if the disk fails; the next start tries again
      */
@@ -196,7 +202,10 @@ public final class Migration {
         return owner;
     }
 
-    /** Whatever its flags say now, the node is one of the members with which the cluster began. */
+    /**
+     * The node's options for writing the new files into the subdirectory. They make it an initial member of the
+     * cluster, even if its flags say that it joins an existing one.
+     */
     private ReplicaOptions staged(ReplicaOptions node) {
         return new ReplicaOptions(
                 node.node(),
@@ -226,7 +235,10 @@ public final class Migration {
         }
     }
 
-    /** The old files are deleted only when every snapshot has been loaded and every request has been executed. */
+    /**
+     * Verifies the new files, by loading every snapshot and executing every request. The old files are deleted only
+     * after that.
+     */
     private void readBack(ReplicaOptions staged) throws IOException {
         DurableProperties.read(directory.resolve("members"));
         try (StoppedNode node = StoppedNode.lock(staged)) {
@@ -236,7 +248,10 @@ public final class Migration {
         }
     }
 
-    /** The disk keeps its incarnation: the other members know it, and would refuse another. */
+    /**
+     * Replaces the identity file with one in the format {@link #UNFINISHED}, after which 0.0.1 cannot start. The
+     * directory keeps its unique id (incarnation), because the other members know that id, and would refuse another.
+     */
     private void commit(Map<String, String> old) {
         Map<String, String> identity = DurableProperties.read(stage.resolve(IDENTITY));
         identity.put("incarnation", old.get("incarnation"));

@@ -123,7 +123,10 @@ final class OldLog implements Closeable {
         throw missing(segments.get(0).sequence() + segments.size());
     }
 
-    /** After the last record there may be an unfinished write, and one file that was created but never used. */
+    /**
+     * Checks that the log really ends at an offset. Only an unfinished write may follow, and one file that was created
+     * but never used.
+     */
     private static void requireEnd(OldSegment segment, int offset, List<OldSegment> later) throws IOException {
         if (segment.wasDurable(offset)
                 || later.size() > 1
@@ -132,7 +135,10 @@ final class OldLog implements Closeable {
         }
     }
 
-    /** The head of the oldest file says where the groups stand; the others must agree. Returns the offset after it. */
+    /**
+     * Replays the head of a file, and returns the offset after it. The oldest file's head sets each group's range of
+     * entries; the head of a later file must agree with the entries replayed so far.
+     */
     private int replayHead(OldSegment segment, boolean oldest) throws IOException {
         Item head = segment.at(0);
         if (head == null || head.type() != OldSegment.Type.SEGMENT || head.group() != VERSION) {

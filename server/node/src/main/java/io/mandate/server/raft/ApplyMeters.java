@@ -173,7 +173,7 @@ public final class ApplyMeters {
             return "LeaseRevoke";
         }
 
-        /** In etcd the leader revokes expired leases. */
+        /** An expiry is counted as a revocation, because in etcd the leader revokes expired leases. */
         @Override
         public String leaseExpire(Command.LeaseExpire expire) {
             return "LeaseRevoke";

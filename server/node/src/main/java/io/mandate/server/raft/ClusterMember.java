@@ -13,16 +13,17 @@ import java.util.regex.Pattern;
  * its old disk has voted for and acknowledged never counts for the new one.
  *
  * @param peerUrl where the other members reach it, of the form {@code http(s)://host:port}
- * @param voter whether it votes, or shall as soon as it has caught up; a learner otherwise
- * @param disk the disk that has the id: {@link #NO_DISK} until the member has started
+ * @param voter true if it votes, or will vote as soon as it has caught up; false for a learner
+ * @param disk the unique id of the data directory that owns the member id; {@link #NO_DISK} until the member has
+ *     started
  */
 public record ClusterMember(long id, String peerUrl, boolean voter, UUID disk) {
     /** The disk of a member that was added and has not started yet. */
     public static final UUID NO_DISK = new UUID(0, 0);
 
     /**
-     * The disk of a member with which the cluster began. Its incarnation is known to those that it has connected to,
-     * see {@code Identity}.
+     * The placeholder for the disk of an initial member. The real id (incarnation) of that disk is known to the members
+     * that it has connected to; see {@code Identity}.
      */
     public static final UUID FIRST_DISK = new UUID(0, 1);
 

@@ -41,22 +41,22 @@ public record MemberRequest(Kind kind, long id, String peerUrl, UUID disk, boole
         }
     }
 
-    /** A member that votes once it has caught up, or a learner. */
+    /** A request to add a learner, or else a member that votes once it has caught up. */
     public static MemberRequest add(String peerUrl, boolean learner) {
         return new MemberRequest(learner ? Kind.ADD_LEARNER : Kind.ADD, newId(), peerUrl, ClusterMember.NO_DISK, false);
     }
 
-    /** A learner shall vote. */
+    /** A request to make a learner a voter. */
     public static MemberRequest promote(long id) {
         return new MemberRequest(Kind.PROMOTE, id, "", ClusterMember.NO_DISK, false);
     }
 
-    /** A member leaves for good. */
+    /** A request to remove a member for good. */
     public static MemberRequest remove(long id) {
         return new MemberRequest(Kind.REMOVE, id, "", ClusterMember.NO_DISK, false);
     }
 
-    /** A member is reached at another URL. */
+    /** A request to change a member's peer URL. */
     public static MemberRequest update(long id, String peerUrl) {
         return new MemberRequest(Kind.UPDATE, id, peerUrl, ClusterMember.NO_DISK, false);
     }
@@ -65,7 +65,10 @@ public record MemberRequest(Kind kind, long id, String peerUrl, UUID disk, boole
         return new MemberRequest(Kind.JOIN, newId(), peerUrl, disk, false);
     }
 
-    /** A random id: neither URL nor time make two members equal. */
+    /**
+     * A new member id, which is never 0. It is random, so that members added with the same URL or at the same time get
+     * different ids.
+     */
     private static long newId() {
         long id = UUID.randomUUID().getMostSignificantBits() ^ UUID.randomUUID().getLeastSignificantBits();
         return id == 0 ? 1 : id;
@@ -90,7 +93,7 @@ public record MemberRequest(Kind kind, long id, String peerUrl, UUID disk, boole
     /**
      * Reads a request from its bytes.
      *
-     * @throws IllegalArgumentException if there is no request
+     * @throws IllegalArgumentException if the bytes are not a valid request
      */
     public static MemberRequest decode(ByteBuffer in) {
         try {

@@ -13,7 +13,10 @@ import java.util.function.Consumer;
 
 /** The buckets of a bbolt file: sorted tables, each of which can be read once. Not thread-safe. */
 final class BoltBuckets {
-    /** The root page and a counter. A small bucket has the root 0, and its only page follows in the same value. */
+    /**
+     * The size of the header in a bucket's value: the number of its root page, and a counter. A small bucket has the
+     * root 0, and its only page follows in the same value.
+     */
     private static final int BUCKET_HEADER_BYTES = 16;
 
     /** No valid tree is this deep: even with only two children for each branch, it would not fit into a file. */
@@ -55,7 +58,10 @@ final class BoltBuckets {
         });
     }
 
-    /** Returns the last key so far. */
+    /**
+     * Passes the entries of a subtree to {@code action}, and checks that their keys ascend from {@code before}. Returns
+     * the last key visited.
+     */
     private Bytes walk(BoltPage page, int depth, Bytes before, Consumer<BoltPage.Entry> action) throws IOException {
         if (depth > DEPTH_MAX) {
             throw new MalformedDataException("a tree has more than " + DEPTH_MAX + " levels");

@@ -22,7 +22,10 @@ record BoltHeader(int pageBytes, long rootPage, long pages, long transaction) {
     private static final int TRANSACTION_AT = 64;
     private static final int CHECKSUM_AT = 72;
 
-    /** A page is as large as a memory page of the machine that made the file: 4 to 64 KiB today. */
+    /**
+     * The smallest page size accepted. bbolt uses the memory page size of the machine that made the file, which is 4 to
+     * 64 KiB on current machines.
+     */
     private static final int PAGE_BYTES_MIN = 512;
 
     private static final int PAGE_BYTES_MAX = 1 << 24;

@@ -15,7 +15,10 @@ import java.util.function.LongConsumer;
 final class BoltPages {
     private static final int HEADER_PAGES = 2;
 
-    /** A node is read into one array. It has a few values, and etcd advises against those above 10 MiB. */
+    /**
+     * The largest tree node accepted, because a node is read into one array. Real nodes are far smaller: each has a few
+     * values, and etcd advises against values above 10 MiB.
+     */
     private static final long NODE_BYTES_MAX = 1L << 30;
 
     private final FileChannel file;

@@ -41,7 +41,10 @@ final class EtcdAuth {
         return new AuthState(auth.revision, auth.enabled ? auth.version() : 0, auth.users, auth.roles);
     }
 
-    /** etcd does not record when a password was set, so all count as set by its last change. */
+    /**
+     * The version of the imported users and roles. It is also the version of each password, because etcd does not
+     * record when a password was set.
+     */
     private long version() {
         return AuthState.versionOf(revision, enabled);
     }

@@ -46,7 +46,7 @@ final class EtcdKeys {
 
     static long revision(Bytes place) {
         if (place.size() < REVISION_BYTES || place.sharedArray()[Long.BYTES] != '_') {
-            throw new MalformedDataException(place + " stands where a revision belongs");
+            throw new MalformedDataException(place + " is a record key that is not a revision");
         }
         return ByteBuffer.wrap(place.sharedArray()).getLong();
     }

@@ -18,14 +18,14 @@ final class EtcdLeases {
     private static final int TTL = 2 << 3;
     private static final int REMAINING_TTL = 3 << 3;
 
-    /** The longest that etcd grants. */
+    /** The longest TTL that etcd grants. */
     private static final long TTL_SECONDS_MAX = 9_000_000_000L;
 
     private EtcdLeases() {}
 
     static void add(Bytes place, Bytes record, KeyspaceImport keyspace) {
         if (place.size() != Long.BYTES) {
-            throw new MalformedDataException(place + " stands where the id of a lease belongs");
+            throw new MalformedDataException(place + " is a record key that is not a lease id");
         }
         long filedId = ByteBuffer.wrap(place.sharedArray()).getLong();
         String name = "the lease " + Long.toHexString(filedId);

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * storage version, or with a CORRUPT alarm in the bucket {@code alarm}.
  */
 final class EtcdMeta {
-    /** etcd records the version of its schema from 3.6 on. */
+    /** The storage versions that can be imported. etcd records this version of its schema from 3.6 on. */
     private static final Pattern KNOWN_STORAGE = Pattern.compile("3\\.[5-7]\\.\\d+");
 
     private long compactedRevision = -1;
@@ -36,7 +36,7 @@ final class EtcdMeta {
                 }
             }
             case "consistent_index", "term", "confState" -> {
-                // These describe the log of the old cluster.
+                // Ignored: these describe the Raft log of the old cluster.
             }
             default -> throw new UnknownContentException("the entry " + key + " of the bucket meta");
         }
@@ -45,7 +45,7 @@ final class EtcdMeta {
     private static void check(AlarmMember alarm) {
         switch (alarm.getAlarm()) {
             case NONE, NOSPACE -> {
-                // The new cluster has a quota of its own.
+                // Ignored: the new cluster has a quota of its own.
             }
             case CORRUPT ->
                 throw new MalformedDataException("etcd had raised the alarm CORRUPT for its member "

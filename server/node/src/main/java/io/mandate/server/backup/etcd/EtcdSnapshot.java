@@ -56,7 +56,7 @@ public final class EtcdSnapshot {
      * Loads the keys with their history, the leases, the users and the roles.
      *
      * @param progress is told how many bytes have been read
-     * @param versions if not null, it gets the versions of the keys in the place of the keyspace
+     * @param versions if not null, the versions of the keys are passed to it instead of being stored in the keyspace
      * @throws IOException if something is damaged, unknown or beyond a limit; the message says what
      */
     public static Keyspace read(Path file, LongConsumer progress, @Nullable Consumer<KeyValue> versions)

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * have none. Thread-safe.
  */
 public final class AuditInterceptor implements ServerInterceptor {
-    /** Some errors quote what the client has sent. */
+    /** The length at which an error's text is cut, because some errors quote what the client has sent. */
     private static final int ERROR_CHARS_MAX = 256;
 
     private final AuditLog log;
@@ -65,7 +65,8 @@ public final class AuditInterceptor implements ServerInterceptor {
         private final Credentials credentials;
 
         /**
-         * The watchers that wait for their answer. A refusal concerns the last one; the others are created in order.
+         * The requests to create a watcher that have no response yet, oldest first. A refusal belongs to the newest
+         * request, and a confirmation to the oldest.
          */
         private final Deque<JsonObject> watchers = new ArrayDeque<>();
 

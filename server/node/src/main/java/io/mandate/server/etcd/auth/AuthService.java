@@ -285,7 +285,10 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         return caller().authorizeLatest(requirement).thenApply(version -> access.auth());
     }
 
-    /** Only root can make the node hash a new password. */
+    /**
+     * Hashes a new password, and makes the change that sets it. The caller is authorized before the costly hashing, so
+     * that only root can cause that work.
+     */
     private CompletableFuture<Void> withPassword(Kind kind, String user, String password, String hashInBase64) {
         Caller caller = caller();
         return caller.authorize(Requirement.ROOT)
@@ -293,7 +296,10 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
                 .thenCompose(hash -> change(caller, new AuthChange(kind, user, "", hash, null)));
     }
 
-    /** Fences also after a refusal: it may be the repetition of a change whose node failed before it had fenced. */
+    /**
+     * Changes users or roles in group 0, and then raises the auth fence in all groups. It raises the fence even if the
+     * change is refused, because the request may be the retry of a change whose node failed before raising it.
+     */
     private CompletableFuture<Void> change(Caller caller, AuthChange change) {
         return groupZeroWrites
                 .submitDetached(caller, Request.of(change))
@@ -304,8 +310,8 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     }
 
     /**
-     * Makes all groups refuse what was checked against earlier users. In group 0 it tells followers that the change is
-     * committed.
+     * Raises the auth fence, so that all groups refuse requests that were authorized against an earlier version of the
+     * users. In group 0, the command also tells the followers that the change is committed.
      */
     private CompletableFuture<Void> fence(AuthState auth) {
         Request fence = Request.of(new Command.AuthFence(auth.isEnabled() ? auth.version() : 0));

@@ -39,7 +39,8 @@ public final class Logins {
 
     /** Completes with a token. Must be called in the call's context. */
     CompletableFuture<String> logIn(String user, String password, @Nullable SocketAddress from) {
-        // What is longer cannot be right, and must not fill the memory while it waits.
+        // The password is truncated, because a valid one is never longer, and a login must not fill the memory while it
+        // waits.
         String cutPassword = cut(password, Passwords.BYTES_MAX);
         LoginThrottle.Attempt attempt = new LoginThrottle.Attempt(
                 cut(user, AuthState.NAME_CHARS_MAX + 1),
@@ -56,7 +57,9 @@ public final class Logins {
     }
 
     /**
-     * An operator needs the status and a snapshot of a survivor. The token ends if the password turns out to be old.
+     * Whether the user has the role root and group 0 has no leader. Such a login is checked against the local data
+     * only, because an operator needs the status and a snapshot of a surviving member. The token becomes invalid if the
+     * node later learns that the password had been changed.
      */
     private boolean isRootInAnOutage(String name) {
         AuthState auth = groupZero.keyspace().auth();
@@ -101,7 +104,8 @@ public final class Logins {
     }
 
     /**
-     * The hash of a new password; without one, the hash that the client has made. No password matches an empty hash.
+     * Returns the hash to store for a user. It hashes {@code password}, or if that is empty, decodes the hash that the
+     * client has computed. No password matches an empty hash.
      */
     CompletableFuture<Bytes> hash(String password, String hashInBase64) {
         if (password.getBytes(StandardCharsets.UTF_8).length > Passwords.BYTES_MAX) {

@@ -31,11 +31,11 @@ public final class AccessControl implements StateMachineListener {
     private final Set<Runnable> streams = ConcurrentHashMap.newKeySet();
     private volatile Cache cache = new Cache(AuthState.INITIAL, new ConcurrentHashMap<>());
 
-    /** Used on the thread that applies commands. */
+    /** The version of the users of which streams were last notified. Confined to the thread that applies commands. */
     private long notifiedVersion = AuthState.INITIAL.version();
 
     /**
-     * The caller adds this and the tokens as listeners of group 0.
+     * Creates the access control. The caller must register both it and {@code tokens} as listeners of group 0.
      *
      * @param signatures verifies JWTs
      * @param notifier tells streams of changes
@@ -49,7 +49,9 @@ public final class AccessControl implements StateMachineListener {
         this.notifier = notifier;
     }
 
-    /** The client of the current call, which goes to a group. Must be called in the call's context. */
+    /**
+     * Returns the client of the current call, for requests to the given group. Must be called in the call's context.
+     */
     public Caller caller(Replica group) {
         return new Caller(this, group, RequestMetadata.credentials());
     }
@@ -63,7 +65,10 @@ public final class AccessControl implements StateMachineListener {
         return groupZero;
     }
 
-    /** Whom credentials name, also if the token is no longer accepted; empty for nobody. */
+    /**
+     * The name of the user that the credentials claim, even if a change of users has invalidated the token. It is empty
+     * if they name no user, or if the token is unknown or has expired.
+     */
     public String nameOf(Credentials credentials) {
         if (credentials.token() == null) {
             return certificateUsers ? credentials.commonName() : "";
@@ -71,7 +76,10 @@ public final class AccessControl implements StateMachineListener {
         return tokens.use(credentials.token()).map(Tokens.Token::user).orElse("");
     }
 
-    /** The user of credentials; empty for nobody. Throws the refusal of a token. */
+    /**
+     * Returns the name of the authenticated user, or an empty string if the credentials name none. Throws etcd's error
+     * if the token is not valid.
+     */
     String identify(Credentials credentials, AuthState auth) {
         if (credentials.token() == null) {
             return nameOf(credentials);

@@ -52,7 +52,10 @@ public final class Caller {
         return call.isCancelled() || (deadline != null && deadline.isExpired());
     }
 
-    /** Completes with the version of the users by which a requirement is met; at once if this node knows that it is. */
+    /**
+     * Checks that the client meets a requirement, and completes with the version of the users against which it was
+     * checked. It needs no read barrier if this node's data are current enough and allow the request.
+     */
     public CompletableFuture<Long> authorize(Requirement requirement) {
         AuthState known = access.auth();
         if (!known.isEnabled() && isCurrent(known.version())) {
@@ -67,8 +70,8 @@ public final class Caller {
     }
 
     /**
-     * As {@link #authorize}, also by users that are out of date: for what shows no data, and is needed without a
-     * majority.
+     * As {@link #authorize}, but also accepts a request on the basis of local users that may be out of date. It is for
+     * requests that show no data, and must work without a majority.
      */
     public CompletableFuture<Long> authorizeLocally(Requirement requirement) {
         return access.verified(credentials)
@@ -77,7 +80,11 @@ public final class Caller {
                         isFinal(refused) ? CompletableFuture.failedFuture(refused) : authorizeLatest(requirement));
     }
 
-    /** Without a leader the node cannot learn of a token, and its client had better log in again. */
+    /**
+     * Whether a refusal is returned at once, instead of being checked again after a read barrier. That is so for an
+     * invalid token while there is no leader: the node cannot learn of the token then, so the client should log in
+     * again.
+     */
     private boolean isFinal(Throwable refused) {
         return Status.fromThrowable(refused).getCode() == Status.Code.UNAUTHENTICATED
                 && !access.groupZero().status().hasLeader();
@@ -117,12 +124,19 @@ public final class Caller {
                 : EtcdErrors.PERMISSION_DENIED;
     }
 
-    /** A node that has just started may still be before the entry that enabled authentication. */
+    /**
+     * Whether a version of the users is recent enough for this group: it is at least the group's auth fence, and group
+     * 0 has caught up since the node's start. Until then, the node may not have applied the entry that enabled
+     * authentication.
+     */
     private boolean isCurrent(long version) {
         return access.groupZero().hasCaughtUp() && version >= group.keyspace().authFence();
     }
 
-    /** Reads if the requirement is met before, and still afterwards. */
+    /**
+     * Authorizes a read, and runs it. If the users may have changed meanwhile, it authorizes the read again before it
+     * returns the result.
+     */
     public <T> CompletableFuture<T> read(Requirement requirement, Supplier<CompletableFuture<T>> read) {
         return authorize(requirement)
                 .thenCompose(version -> read.get()
@@ -132,7 +146,8 @@ public final class Caller {
     }
 
     /**
-     * As {@link #authorize}, for a write; at once while authentication is off, since the keyspace checks the version.
+     * As {@link #authorize}, for a write. While authentication is off it completes at once, because the keyspace checks
+     * the version of the users when it applies the write.
      */
     CompletableFuture<Long> authorizeWrite(Request request) {
         AuthState known = access.auth();
@@ -141,7 +156,10 @@ public final class Caller {
                 : CompletableFuture.completedFuture(known.version());
     }
 
-    /** A request id bound to the user as last authorized, so that nobody else gets its recorded answer. */
+    /**
+     * Binds a request id to the user as last authorized, so that no other user gets its recorded answer. Returns the
+     * argument if it is null or there is no user.
+     */
     Request.@Nullable RequestId own(Request.@Nullable RequestId id) {
         return id == null || user.isEmpty()
                 ? id
@@ -150,7 +168,10 @@ public final class Caller {
 
     // For streams, which outlive their tokens.
 
-    /** False while the group has data from after a change of users that this node does not know yet. */
+    /**
+     * Whether this node's users and roles are recent enough for the group. It is false while the group has data that
+     * were written after a change of users which this node has not applied yet.
+     */
     public boolean isUpToDate() {
         return isCurrent(access.auth().version());
     }

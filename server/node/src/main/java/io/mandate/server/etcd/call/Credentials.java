@@ -34,7 +34,10 @@ public record Credentials(
                 call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
     }
 
-    /** The session keeps it, so that a certificate is parsed once for a connection. */
+    /**
+     * The common name in the client's certificate; empty if there is none. It is cached in the TLS session, so that a
+     * certificate is parsed only once for a connection.
+     */
     private static String commonName(SSLSession session) {
         if (session.getValue(COMMON_NAME) instanceof String known) {
             return known;
@@ -50,7 +53,7 @@ public record Credentials(
         return token == null && commonName.isEmpty();
     }
 
-    /** Without the token. */
+    /** Describes the credentials by their address only, so that the token never reaches a log. */
     @Override
     public String toString() {
         return "Credentials[" + address + "]";

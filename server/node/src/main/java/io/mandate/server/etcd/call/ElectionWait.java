@@ -27,7 +27,10 @@ import org.slf4j.LoggerFactory;
 public final class ElectionWait implements ServerInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(ElectionWait.class);
 
-    /** As many as a node has connections. More are refused at once. */
+    /**
+     * The most calls that a node holds, in all groups together; more are refused at once. It equals the limit of
+     * connections.
+     */
     static final int CALLS_MAX = 10_000;
 
     private static final long POLL_MILLIS = 10;
@@ -85,7 +88,7 @@ public final class ElectionWait implements ServerInterceptor {
         return true;
     }
 
-    /** Returns false if the node is stopping. */
+    /** Schedules the next poll; returns false if the node is stopping. */
     private boolean pollLater() {
         try {
             scheduler.schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
@@ -107,7 +110,10 @@ public final class ElectionWait implements ServerInterceptor {
         return taken;
     }
 
-    /** A failure ends its own call only, as it would on the thread of the connection. */
+    /**
+     * Starts a held call, unless it was cancelled. An exception fails only that call, as it would on the connection's
+     * thread.
+     */
     private static <ReqT, RespT> void start(
             HeldCall<ReqT> listener,
             ServerCall<ReqT, RespT> call,

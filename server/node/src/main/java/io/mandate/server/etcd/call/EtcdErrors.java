@@ -179,7 +179,10 @@ public final class EtcdErrors {
         return Status.UNAVAILABLE.withDescription("etcdserver: " + text);
     }
 
-    /** etcd refuses defragmentation, hashes and snapshots with the errors of its package auth, which have no code. */
+    /**
+     * Converts a refusal to the form in which etcd refuses defragmentation, hashes and snapshots. There etcd returns
+     * the errors of its package {@code auth}, which have other texts and the code UNKNOWN.
+     */
     public static Status withoutCode(Status refusal) {
         String text = String.valueOf(refusal.getDescription());
         return refusal.getCode() == Status.Code.UNAVAILABLE || refusal.equals(OLD_AUTH_REVISION)
@@ -188,7 +191,9 @@ public final class EtcdErrors {
                         text.replace("etcdserver:", "auth:").replace("name not found", "not found"));
     }
 
-    /** A status as Go prints it: etcd's clients compare the reason of a canceled watch with that. */
+    /**
+     * Formats a status as Go prints it, because etcd's clients compare the reason of a canceled watch with that text.
+     */
     public static String asGoError(Status status) {
         return "rpc error: code = " + GoNames.of(status.getCode().name()) + " desc = " + status.getDescription();
     }

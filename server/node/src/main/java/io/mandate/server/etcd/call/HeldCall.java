@@ -17,7 +17,7 @@ final class HeldCall<ReqT> extends ServerCall.Listener<ReqT> {
     private final Context context = Context.current();
     private final Queue<Consumer<ServerCall.Listener<ReqT>>> events = new ArrayDeque<>();
 
-    /** Null until the events that have waited are delivered. */
+    /** The service's listener; null until all buffered events have been delivered to it. */
     private ServerCall.@Nullable Listener<ReqT> started;
 
     /** Starts the call in the context in which it has arrived, and delivers the events that have waited. */

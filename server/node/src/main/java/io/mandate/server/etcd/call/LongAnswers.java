@@ -32,8 +32,8 @@ public record LongAnswers(Replica replica, AnswerRoom room, Executor largeReads)
      * Runs a read, and reserves memory for its response. If it must wait for the memory, it reads again afterwards. The
      * memory is released when the call ends, at the latest.
      *
-     * @param oldestRevision the oldest that {@code source} reads at; {@link Long#MAX_VALUE} for the latest
-     * @param source runs off the node's loop, perhaps twice, and throws the refusal
+     * @param oldestRevision the oldest revision that {@code source} reads at; {@link Long#MAX_VALUE} for the latest
+     * @param source performs the read, and throws if the read is refused. It runs off the node's loop, perhaps twice
      */
     public CompletableFuture<LongAnswer> read(
             Caller caller, long oldestRevision, Function<Keyspace, List<LongMessage>> source) {

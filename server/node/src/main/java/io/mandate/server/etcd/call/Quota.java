@@ -39,7 +39,11 @@ public final class Quota implements StateMachineListener {
 
     private static final int LEASE_BYTES = 56 + DataSize.LEASE_CLOCK_BYTES;
 
-    /** For the largest values the bound of {@link DataSize#COPIES} is too low: so many may take the whole share. */
+    /**
+     * The number of copies of a very large write for which heap is kept free, up to the size of the whole data share.
+     * The room for {@link DataSize#COPIES} copies is capped at three quarters of the share, which is too little for the
+     * largest values.
+     */
     private static final int COPIES_OF_LARGEST = 8;
 
     /** Smaller writes are not reserved: the limit of calls in progress bounds their sum. */
@@ -107,8 +111,9 @@ public final class Quota implements StateMachineListener {
     }
 
     /**
-     * The most history that is only there because of a pin. A backup must not make a store full: if the memory is
-     * needed, the entry waits before it is applied, and that ends the pin in time.
+     * An upper bound of the history that is in memory only because of a pin. It does not count against a write, because
+     * a backup must not make a store full. If the memory is needed, the write's entry waits before it is applied, and
+     * that wait eventually ends the pin.
      */
     private static long pinnedBytes(Keyspace keyspace) {
         return keyspace.isTrimHeldBack() ? keyspace.sizeInQuotaBytes() - keyspace.sizeInUseBytes() : 0;
@@ -123,15 +128,19 @@ public final class Quota implements StateMachineListener {
     }
 
     /**
-     * Whether so many more bytes would be too much for the heap. Keys, values and leases stay within the share. With
-     * all else, and the tombstones that a delete of the smallest keys would need, they may take half as much again.
+     * Whether {@code moreBytes} of further data would be too much for the heap. Keys, values and leases must stay
+     * within the data share. The keyspace's whole heap must stay within one and a half times that share plus the limit
+     * for kept answers, including the tombstones that deleting the smallest keys would need.
      */
     private boolean exceedsMemory(Keyspace keyspace, long moreBytes) {
         return keyspace.sizeInQuotaBytes() + besideBytes(keyspace) + moreBytes > shareBytes
                 || heapBytes(keyspace) + moreBytes > heapBytesMax;
     }
 
-    /** Logs if the next write would be refused. It raises no alarm, so a restart with more room is all it takes. */
+    /**
+     * Logs an error if the next write would be refused. It raises no alarm, so a restart with a larger quota or heap is
+     * enough to accept writes again.
+     */
     public void tellIfExceeded(int group) {
         Keyspace keyspace = replica.keyspace();
         boolean isTrimming = keyspace.trimmedRevision() < keyspace.compactedRevision();
@@ -153,9 +162,10 @@ public final class Quota implements StateMachineListener {
     }
 
     /**
-     * The shares serve a value that is larger than they are, one at a time each: in a request, a log entry, an answer,
-     * a snapshot. A heap of less than 64 such values keeps room for those copies by storing fewer of the largest
-     * values.
+     * Whether the heap lacks room for the temporary copies of a write: in a request, a log entry, an answer and a
+     * snapshot. Each share of the memory accepts one value at a time that is larger than the share, so those copies can
+     * exceed their shares. A heap of less than 64 times the value's size makes room for them by storing fewer of the
+     * largest values.
      */
     private boolean lacksRoomForCopies(Keyspace keyspace, long moreBytes, int requestBytes) {
         long each = requestBytes / groups;
@@ -165,7 +175,9 @@ public final class Quota implements StateMachineListener {
     }
 
     /**
-     * A put that keeps its value is a few bytes in the request, and a whole value in a snapshot and after a restart.
+     * The bytes by which an operation can grow the data beyond the size of its request. Each put adds a constant. A put
+     * that keeps the key's current value also adds that value, which the request lacks, but which is a whole copy in a
+     * snapshot and after a restart.
      */
     private long beyondItsBytes(TxnOperation operation) {
         if (operation instanceof TxnOperation.Put put) {
@@ -191,7 +203,10 @@ public final class Quota implements StateMachineListener {
                 : 0;
     }
 
-    /** A member with a smaller heap than the others stops the writes that they admit, before it would die of them. */
+    /**
+     * Raises the NOSPACE alarm if applied writes have made the data too large for this member's heap. So a member with
+     * a smaller heap than the others stops the writes that they admit, before it runs out of memory.
+     */
     @Override
     public void applied(long term, List<Applied> batch) {
         Keyspace keyspace = replica.keyspace();

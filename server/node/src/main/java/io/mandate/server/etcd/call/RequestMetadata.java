@@ -95,7 +95,7 @@ public final class RequestMetadata implements ServerInterceptor {
         return ID.get();
     }
 
-    /** As the client has written it. */
+    /** The current call's {@code mandate-revision-above}, not yet validated; null if the call has none. */
     public static @Nullable String revisionAbove() {
         return ABOVE.get();
     }
@@ -191,14 +191,19 @@ public final class RequestMetadata implements ServerInterceptor {
         return Contexts.interceptCall(context.withValue(BINDING, wanted), confirming, metadata, next);
     }
 
-    /** What a stalled member still answers, so that an operator can see what is wrong. */
+    /**
+     * Whether this is the Status call, which a stalled member still answers so that an operator can see what is wrong.
+     */
     private static boolean isForOperators(ServerCall<?, ?> call) {
         return call.getMethodDescriptor()
                 .getFullMethodName()
                 .equals(MaintenanceGrpc.getStatusMethod().getFullMethodName());
     }
 
-    /** A call without credentials needs no context of its own, but for a login, which is throttled by its address. */
+    /**
+     * Returns the current context with the call's credentials. A call without credentials keeps the context unchanged,
+     * except for calls of the Auth service, because logins are throttled by the address in the credentials.
+     */
     private static Context withCredentials(ServerCall<?, ?> call, Metadata metadata) {
         Credentials credentials = Credentials.of(call, metadata);
         return credentials.areEmpty()

@@ -13,7 +13,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * side of a partition. All fail when this member is stalled and the others are not. Thread-safe.
  */
 public final class RequireLeaderStreams {
-    /** etcd's bound: time for one election, and for a second one after it. */
+    /**
+     * The number of consecutive checks without a leader after which streams fail. As in etcd, it leaves time for two
+     * elections.
+     */
     static final int CHECKS_WITHOUT_LEADER_MAX = 3;
 
     /** A stream of any service, or a call that waits without a timeout. */
@@ -24,7 +27,7 @@ public final class RequireLeaderStreams {
 
     private final Replica replica;
 
-    /** Whether each requires a leader. */
+    /** The open streams, each mapped to whether it requires a leader. */
     private final Map<Stream, Boolean> streams = new ConcurrentHashMap<>();
 
     private int checksWithoutLeader;

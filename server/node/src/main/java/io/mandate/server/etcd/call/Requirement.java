@@ -68,7 +68,10 @@ public record Requirement(Kind kind, BiPredicate<Grants, Keyspace> rule) {
         return new Uses().add(operation).requirement();
     }
 
-    /** A command without a rule here is root's. A request id counts as a write to the lease that is its session. */
+    /**
+     * The requirement for a write. Every command other than an operation on keys, a grant or a revocation of a lease
+     * requires root. A request id requires the permission to write to the lease that is its session.
+     */
     static Requirement of(Request request) {
         Uses uses = new Uses();
         if (request.command() instanceof TxnOperation operation) {

@@ -22,7 +22,7 @@ public final class ResponseTranslation {
 
     public static ByteString wire(Bytes bytes) {
         if (bytes.hasPieces()) {
-            // Joins the pieces without a copy, whatever the name says.
+            // Despite its name, copyFrom joins the pieces without copying them.
             return ByteString.copyFrom(bytes.sharedPieces().stream()
                     .map(UnsafeByteOperations::unsafeWrap)
                     .toList());

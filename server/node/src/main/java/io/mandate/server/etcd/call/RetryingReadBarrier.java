@@ -25,7 +25,7 @@ public final class RetryingReadBarrier {
     /**
      * Completes once the barrier has passed.
      *
-     * @param caller done when its caller no longer waits
+     * @param caller a future that is done once the caller has stopped waiting, which ends the retries
      */
     public CompletableFuture<Void> passed(CompletableFuture<?> caller) {
         CompletableFuture<Void> passed = new CompletableFuture<>();

@@ -16,7 +16,10 @@ import java.util.function.BooleanSupplier;
  * by the time it is applied, and it is then authorised again (invariant A1 in ARCHITECTURE.md).
  */
 public final class Writes {
-    /** Each further attempt needs another change of users within a round trip. */
+    /**
+     * The most times that a write is proposed. It is repeated only if the users have changed between its authorization
+     * and its application, so each retry needs another such change within a round trip.
+     */
     private static final int ATTEMPTS_MAX = 10;
 
     private final Replica replica;

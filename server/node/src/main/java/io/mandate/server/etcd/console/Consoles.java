@@ -42,7 +42,10 @@ import java.util.concurrent.Semaphore;
 public final class Consoles implements AutoCloseable {
     private static final int OPEN_MAX = 32;
 
-    /** This many of the places are reserved for root, so that other users cannot lock it out. */
+    /**
+     * This many of the consoles that may be open at once are reserved for root, so that other users cannot lock root
+     * out.
+     */
     private static final int KEPT_FOR_ROOT = 4;
 
     private final ScheduledExecutorService thread =

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class JobActions {
     private JobActions() {}
 
-    /** Fails with the status of a refusal. */
+    /** Runs, pauses or resumes a job, and completes with its status. A refusal fails the future with a gRPC status. */
     static CompletableFuture<JobStatus> steer(CallerStore store, JobRequest request) {
         return store.caller()
                 .authorize(Requirement.ANY_USER)
@@ -27,7 +27,8 @@ final class JobActions {
                     if (store.caller().user().isEmpty()) {
                         throw refusal(
                                 Status.FAILED_PRECONDITION,
-                                "without users the console changes nothing: enable them, or use 'mandate jobs'");
+                                "without users the console changes nothing: enable authentication, or use"
+                                        + " 'mandate jobs'");
                     }
                     return JobView.steer(
                             store,

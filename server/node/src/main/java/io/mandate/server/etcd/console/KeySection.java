@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** The web console's view of keys: lists those with a prefix, and their changes since the previous view. */
 final class KeySection implements Section {
-    /** Changes of all keys that one view looks at. */
+    /** The most changes in history that are examined for one view, including those of keys without the prefix. */
     private static final int EXAMINED_MAX = 100_000;
 
     private final Replica replica;

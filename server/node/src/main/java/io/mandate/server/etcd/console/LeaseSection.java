@@ -41,7 +41,10 @@ record LeaseSection(Replica replica, LeaseKeeper keeper) implements Section {
                 .thenApply(View.newBuilder().setTotal(visible)::addAllLeases);
     }
 
-    /** The id of a lease without keys would let any user take it. */
+    /**
+     * The requirement for seeing a lease: it has keys, and the user may read them all. Only root sees a lease without
+     * keys, because any user who knew its id could use or revoke it.
+     */
     private static Requirement toSee(Lease lease) {
         return new Requirement(Requirement.Kind.KEYS, (grants, keyspace) -> {
             Collection<Bytes> keys = keyspace.keysOf(lease.id());
@@ -61,7 +64,10 @@ record LeaseSection(Replica replica, LeaseKeeper keeper) implements Section {
                 .setMayRevoke(!caller.user().isEmpty() && caller.meets(Requirement.renewLease(lease.id())));
     }
 
-    /** Adds the times of those leases of a view's leaders that still exist. */
+    /**
+     * Adds to a view the leases of its elections' leaders, with their remaining times. Leases that have ended are
+     * omitted.
+     */
     CompletableFuture<View.Builder> withTimes(View.Builder view) {
         return Section.all(view.getElectionsList().stream()
                         .map(ElectionRow::getLease)

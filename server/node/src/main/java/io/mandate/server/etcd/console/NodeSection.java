@@ -20,7 +20,10 @@ import java.util.concurrent.CompletableFuture;
  * The web console's view of the cluster's members, each with the status that it reports itself. Only root may see it.
  */
 record NodeSection(List<Replica> groups, MembershipService members, NodeReport.Source reports) implements Section {
-    /** What every view says of this node. */
+    /**
+     * The fields that every view has: this node's name, the number of groups, the revision, and whether there is a
+     * leader.
+     */
     View heading(Replica group) {
         ReplicaStatus status = group.status();
         return View.newBuilder()

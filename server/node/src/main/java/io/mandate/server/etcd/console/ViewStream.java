@@ -17,7 +17,10 @@ import java.util.function.Supplier;
 final class ViewStream {
     private static final long PAUSE_NANOS_MIN = 500_000_000;
 
-    /** A console that shows much takes a tenth of the thread at most. */
+    /**
+     * The pause after a view is at least this multiple of the time that building it took, so that one console uses at
+     * most a tenth of the thread.
+     */
     private static final int PAUSE_PER_WORK = 9;
 
     private final Caller caller;
@@ -71,7 +74,8 @@ final class ViewStream {
         long startNanos = System.nanoTime();
         CompletableFuture<View.Builder> view = section.view(request, caller);
         pauseNanos = Math.max(PAUSE_NANOS_MIN, PAUSE_PER_WORK * (System.nanoTime() - startNanos));
-        // A1: no data from after a change of users that the section did not know. Nodes are needed without a majority.
+        // Drops the view if it may have been built with outdated users (invariant A1 in ARCHITECTURE.md). The view of
+        // the nodes is exempt, because operators need it when there is no majority.
         if (!(section instanceof NodeSection)
                 && (!caller.isUpToDate() || caller.check(Requirement.ANY_USER) != usersVersion)) {
             view = CompletableFuture.completedFuture(

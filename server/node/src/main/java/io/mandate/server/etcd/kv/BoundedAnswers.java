@@ -33,10 +33,15 @@ final class BoundedAnswers {
 
     private static final int FIRST_BOUND_BYTES_MAX = 64 << 10;
 
-    /** A write is proposed at most five times. */
+    /**
+     * The factor by which a write's size limit grows with each retry. With it, a write is proposed at most five times.
+     */
     private static final int BOUND_GROWTH = 32;
 
-    /** The answer to a write that comes from another node takes memory twice: encoded, and decoded. */
+    /**
+     * The multiple of a write's size limit that is reserved. An answer that comes from another node is in memory twice:
+     * encoded and decoded.
+     */
     private static final int WRITE_COPIES = 2;
 
     /** The largest answer to a write that is translated on the applying thread. */
@@ -59,7 +64,7 @@ final class BoundedAnswers {
      * Reads on this thread. If there is no room for the answer, drops it, and reads again when there is. An answer that
      * {@linkplain #isTooLarge is too large} is left to {@link LongRanges}.
      *
-     * @param read reads with a bound
+     * @param read performs the read, with the given size limit for its answer
      */
     CompletableFuture<Outcome> read(Caller caller, LongFunction<Outcome> read) {
         Outcome outcome = readWithinBound(read);
@@ -97,7 +102,8 @@ final class BoundedAnswers {
     }
 
     private CompletableFuture<Outcome> answered(Caller caller, Request request, Outcome outcome, long reservedBytes) {
-        // An answer that was kept for the id is reported as lost if it is above the bound.
+        // ANSWER_LOST is retried too: the keyspace reports it for a repeated request id whose kept answer exceeds the
+        // size limit.
         if (isRefused(outcome, Reason.ANSWER_TOO_LARGE)
                 || (isRefused(outcome, Reason.ANSWER_LOST) && request.id() != null)) {
             room.settle(caller, reservedBytes, 0);

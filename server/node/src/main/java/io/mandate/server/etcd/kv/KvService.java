@@ -108,7 +108,10 @@ public final class KvService extends KVGrpc.KVImplBase {
                 .build();
     }
 
-    /** Counts the keys first, as any read: that checks the permission and fixes the revision of all parts. */
+    /**
+     * Streams a range in parts. It first counts the keys by an ordinary read, which checks the permission and fixes the
+     * revision of all parts.
+     */
     @Override
     public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> responses) {
         Caller caller = access.caller(replica);

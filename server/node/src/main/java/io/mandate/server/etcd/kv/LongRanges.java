@@ -48,8 +48,8 @@ record LongRanges(LongAnswers answers, Headers headers, OperationCount reads) {
     }
 
     private LongMessage read(Keyspace keyspace, TxnOperation operation) {
-        // A key-value counts 100 bytes beside its data in the store, and 160 in an answer. So every range is within
-        // this bound, and only a transaction that reads the same keys again and again is not.
+        // A key-value counts as its data plus 100 bytes in the store, and plus 160 bytes in an answer, hence 8/5. So
+        // every range is within this bound, and only a transaction that reads the same keys repeatedly can exceed it.
         long bytesMax = Math.max(answers.replica().memory().bytes(Share.DATA), keyspace.sizeBytes()) / 5 * 8;
         Outcome outcome = operation instanceof TxnOperation.Txn txn
                 ? keyspace.read(txn, bytesMax)
@@ -85,7 +85,9 @@ record LongRanges(LongAnswers answers, Headers headers, OperationCount reads) {
                 decided.outcomes().stream().map(LongRanges::nested).toList());
     }
 
-    /** Has the headers that {@link ResponseTranslation} gives the responses inside a transaction. */
+    /**
+     * Translates a response inside a transaction, with the same header that {@link ResponseTranslation} would give it.
+     */
     private static LongMessage nested(Outcome outcome) {
         ResponseOp empty = ResponseOp.getDefaultInstance();
         if (outcome instanceof Outcome.Decided decided) {

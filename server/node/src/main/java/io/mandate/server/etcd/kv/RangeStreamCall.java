@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * in etcd. Thread-safe.
  */
 final class RangeStreamCall {
-    /** A part is larger only if it is a single key-value. */
+    /** The size limit of a part. Only a part that consists of a single key-value may exceed it. */
     private static final int PART_BYTES_MAX = 1 << 20;
 
     private static final int FIRST_PART_KEYS = 128;
@@ -41,7 +41,7 @@ final class RangeStreamCall {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicBoolean ended = new AtomicBoolean();
 
-    /** Null until the start. Only the task that is scheduled changes it. */
+    /** The remainder of the range; null until {@link #start}. After that, only the scheduled task changes it. */
     private volatile @Nullable Rest rest;
 
     /**
@@ -103,7 +103,10 @@ final class RangeStreamCall {
         }
     }
 
-    /** Each part is a task of its own, so that a long stream does not keep a thread from other reads. */
+    /**
+     * Schedules the next part if the client is ready for it. Each part is a task of its own, so that a long stream does
+     * not keep a thread from other reads.
+     */
     private void schedule() {
         if (rest != null && !ended.get() && responses.isReady() && scheduled.compareAndSet(false, true)) {
             try {

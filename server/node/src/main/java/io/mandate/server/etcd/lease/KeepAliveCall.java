@@ -58,13 +58,17 @@ public final class KeepAliveCall implements StreamObserver<LeaseKeepAliveRequest
             cancelled.run();
         });
         responses.setOnReadyHandler(this::sendCompleted);
-        // The first streams get all at once, which spares them the round trips.
+        // While less than a quarter of the memory for renewals is in use, a stream gets the largest window at once,
+        // which spares it the round trips of growing the window.
         int more = widen(IN_FLIGHT_MAX, memory.bytesMax() / 4);
         responses.request(FREE_IN_FLIGHT + more);
         return this;
     }
 
-    /** Returns how many more renewals the stream may have in flight. */
+    /**
+     * Grows the window to {@code wanted} renewals, unless the memory in use would then exceed {@code usedBytesMax}.
+     * Returns the number of renewals by which the window has grown.
+     */
     private synchronized int widen(int wanted, long usedBytesMax) {
         int more = Math.min(wanted, IN_FLIGHT_MAX) - window;
         long bytes = (long) more * RENEWAL_BYTES;

@@ -32,7 +32,7 @@ import java.util.stream.LongStream;
  * the response message, or a {@link LongAnswer}.
  */
 record LeaseLists(Replica replica, AnswerRoom room, LongAnswers longAnswers) {
-    /** An entry of a list as an object and on the wire, beside the bytes of a key. */
+    /** The estimated memory for one entry of a list, as an object and encoded, without the bytes of its key. */
     private static final int ENTRY_BYTES = 64;
 
     /** Adds the leases to a response, in the order of their grants. */
@@ -48,7 +48,10 @@ record LeaseLists(Replica replica, AnswerRoom room, LongAnswers longAnswers) {
         });
     }
 
-    /** Sorts numbers, because objects for all leases of a full store would not fit into the heap. */
+    /**
+     * The ids of all leases, in the order of their grants. It sorts primitive arrays, because an object for each lease
+     * of a full store would not fit into the heap.
+     */
     private static List<Long> idsByGrant(Keyspace keyspace) {
         LongStream.Builder all = LongStream.builder();
         keyspace.leases().forEach(lease -> all.add(lease.grantIndex()));

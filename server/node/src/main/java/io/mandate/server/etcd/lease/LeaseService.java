@@ -159,7 +159,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     public void leaseTimeToLive(LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> responses) {
         Caller caller = access.caller(replica);
         CompletableFuture<Object> found = caller.read(Requirement.ANY_USER, () -> timeToLive(caller, request));
-        // The keys in the response count, whichever the lease has by now.
+        // The permission is checked for the keys in the response, because the lease may have other keys by now.
         LongAnswers.send(
                 found.thenCompose(response -> caller.authorize(Requirement.readAll(LeaseLists.keysIn(response)))
                         .thenApply(version -> response)),

@@ -151,13 +151,19 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
                 .thenCompose(decided -> groupZero.readBarrier().handle((caughtUp, failure) -> decided));
     }
 
-    /** After the answer an operator may stop a node, so every group must count its majority by the new voters. */
+    /**
+     * Makes a change of the voters, and waits until every group has committed it. An operator may stop a node right
+     * after the response, so every group must count its majority among the new voters by then.
+     */
     private CompletableFuture<Members> changeVoters(MemberRequest request) {
         return asRoot().thenCompose(version -> members.change(request))
                 .thenCompose(decided -> members.inForce(request.id(), decided));
     }
 
-    /** Mandate takes one peer URL per node, with the scheme that all members have. */
+    /**
+     * Returns the single peer URL of a request. It fails unless there is exactly one, which is valid, has the scheme
+     * that all members use, and is not a wildcard address.
+     */
     private CompletableFuture<String> onlyUrl(List<String> urls) {
         if (urls.size() != 1
                 || !ClusterMember.isPeerUrl(urls.get(0))

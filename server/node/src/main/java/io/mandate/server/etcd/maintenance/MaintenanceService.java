@@ -45,7 +45,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     /** The approximate size of a store without keys; clients expect a size above 0 (etcd's smallest is 20 KiB). */
     private static final long EMPTY_STORE_BYTES = 4 << 10;
 
-    /** In etcd, the version of a member's files is its own without the patch. */
+    /** The reported version of a member's files. As in etcd, it is the server's version with the patch number 0. */
     private static final String STORAGE_VERSION = EtcdApiOptions.REPORTED_VERSION.replaceFirst("\\d+$", "0");
 
     private final Replica replica;
@@ -90,7 +90,10 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                 access.caller(replica).authorizeLocally(Requirement.ANY_USER), responses, version -> status());
     }
 
-    /** By what this node knows, as in etcd: an operator needs these calls most when there is no majority. */
+    /**
+     * Requires root. As in etcd, the users that this node knows can be enough, because an operator needs these calls
+     * most when there is no majority.
+     */
     private CompletableFuture<Long> asRoot() {
         return access.caller(replica).authorize(Requirement.ROOT);
     }
@@ -109,7 +112,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                 .setHeader(headers.now())
                 .setVersion(EtcdApiOptions.REPORTED_VERSION)
                 .setDbSize(sizeBytes)
-                // In etcd the rest is what a defragmentation frees, and here that is nothing.
+                // Equal to the size: in etcd the difference is what a defragmentation would free, and here that is
+                // nothing.
                 .setDbSizeInUse(sizeBytes)
                 .setDbSizeQuota(quotaBytes)
                 .setStorageVersion(STORAGE_VERSION)
@@ -256,7 +260,10 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                 .whenComplete(call::start);
     }
 
-    /** The node has caught up for the backup, and may have learnt only then that the caller must not have it. */
+    /**
+     * Checks again that the caller is root, and closes the backup if not. The node has caught up in order to take the
+     * backup, and may only then have learnt that the caller lacks the permission.
+     */
     private static CompletableFuture<Backup> ifStillRoot(List<Caller> inEachGroup, Backup backup) {
         return CompletableFuture.allOf(inEachGroup.stream()
                         .map(caller -> caller.authorize(Requirement.ROOT))

@@ -38,13 +38,13 @@ final class SnapshotCall {
     /** Whether a task waits for the executor, or for the file, to send more. */
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
-    /** Changed under the lock of the file. */
+    /** The temporary file; null before it is written and after it is closed. Changed under the lock of the file. */
     private volatile @Nullable SpooledBackup spooled;
 
     /** The bytes before the digest that are not sent yet. Guarded by the lock of the file. */
     private long remainingBytes;
 
-    /** Set under the lock of this call. */
+    /** Whether the call has ended. Set under the lock of this object. */
     private volatile boolean ended;
 
     SnapshotCall(ServerCallStreamObserver<SnapshotResponse> responses, Executor executor) {
@@ -161,7 +161,7 @@ final class SnapshotCall {
         }
     }
 
-    /** Returns false if the call had ended. No message is sent afterwards. */
+    /** Marks the call as ended, so that no further message is sent. Returns false if it had already ended. */
     private boolean end() {
         synchronized (this) {
             if (ended) {

@@ -46,7 +46,10 @@ final class Recipes {
         this.barrier = new RetryingReadBarrier(replica);
     }
 
-    /** The caller's lease, or a new one if {@code leaseId} is 0, if the caller may read the queue. */
+    /**
+     * Checks that the caller may read the queue, and completes with {@code leaseId}, or with the id of a new lease if
+     * {@code leaseId} is 0.
+     */
     CompletableFuture<Long> leaseFor(KeyRange queue, long leaseId) {
         return caller.authorize(Requirement.read(queue)).thenCompose(version -> lease(leaseId));
     }
@@ -97,7 +100,10 @@ final class Recipes {
                         .thenApply(read -> (Outcome.Ranged) replica.keyspace().range(range)));
     }
 
-    /** Reads a caller's key when it is first in the queue, however long the store has no leader. */
+    /**
+     * Reads the key of a caller that has reached the front of the queue. The read is linearizable, and waits for as
+     * long as the store has no leader.
+     */
     CompletableFuture<Outcome.Ranged> readOwn(Bytes key, CompletableFuture<?> call) {
         return barrier.passed(call).thenApply(read ->
                 (Outcome.Ranged) replica.keyspace().range(TxnOperation.Range.latest(KeyRange.single(key))));

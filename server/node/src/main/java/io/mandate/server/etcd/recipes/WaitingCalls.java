@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * holds a watcher meanwhile. Thread-safe.
  */
 final class WaitingCalls {
-    /** A quarter of the watchers that a node may have. */
+    /** The most calls of one kind that may wait. It is a quarter of the watchers that a node may have by default. */
     static final int MAX = 50_000;
 
     private final int max;

@@ -18,10 +18,11 @@ final class LongEvents {
     private LongEvents() {}
 
     /**
-     * One message, or its fragments; a single event is never split.
+     * Returns the events as one message, or as several fragments if they exceed {@code fragmentBytesMax}. A single
+     * event is never split.
      *
      * @param others the response without its events
-     * @param events none if the revision has been compacted, which is thrown
+     * @param events empty if the revision has been compacted; this method then throws etcd's error for that
      */
     static List<LongMessage> of(WatchResponse others, List<Event> events, long fragmentBytesMax) {
         if (events.isEmpty()) {

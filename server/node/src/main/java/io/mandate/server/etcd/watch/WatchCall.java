@@ -56,8 +56,12 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
     private final Map<Long, Watched> watched = new ConcurrentHashMap<>();
 
     /**
-     * @param revoked why the watcher gets no more events, as when its user may no longer read the keys; else empty
-     * @param compactRevision what its cancellation reports as compacted; 0 for nothing
+     * The state of one watcher.
+     *
+     * @param fragments whether a large response may be split into fragments
+     * @param revoked why the watcher gets no more events, such as that its user may no longer read the keys; empty
+     *     while it is active
+     * @param compactRevision the compacted revision that its cancellation reports; 0 if it reports none
      */
     private record Watched(KeyRange keys, boolean fragments, String revoked, long compactRevision) {}
 
@@ -101,7 +105,10 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
         responses.request(1);
     }
 
-    /** Cancels a watcher whose user has lost the permission. It gets no further event, also if that comes back. */
+    /**
+     * Whether a watcher may still get events. If its user has lost the permission, this cancels the watcher, which then
+     * gets no further event even if the permission is granted again.
+     */
     private boolean isAllowed(long id, Watched watcher) {
         if (!watcher.revoked.isEmpty()) {
             return false;
@@ -337,7 +344,10 @@ final class WatchCall implements StreamObserver<WatchRequest>, WatchSink, Requir
         return true;
     }
 
-    /** A client may have cancelled the watcher, and given its id to an equal one. */
+    /**
+     * Whether the id still belongs to this very watcher. It compares by identity, because a client may have cancelled
+     * the watcher and reused its id for an equal one.
+     */
     @SuppressWarnings("ReferenceEquality")
     private boolean isCurrent(long watchId, Watched watcher) {
         return watched.get(watchId) == watcher;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallMemory {
 
-    /** The objects of a call, with a small request and a small answer. */
+    /** The estimated heap for the objects of one call, including a small request and a small answer. */
     static final int CALL_BYTES = 3 << 10;
 
     /** Requests up to this size, which are most, are covered by {@link #CALL_BYTES} and never wait for memory. */
@@ -119,7 +119,10 @@ public final class CallMemory {
         }
     }
 
-    /** The service is done with the request, however long its client takes to read the answer. */
+    /**
+     * Releases the memory of the request. The service is done with it, although the client may take long to read the
+     * answer.
+     */
     public void answered() {
         RequestQueue.Ticket entered = ticket;
         if (entered != null) {
@@ -146,7 +149,7 @@ public final class CallMemory {
             return null;
         }
         Status refusal = refusal(port.unsent().refusal());
-        // Clients take RESOURCE_EXHAUSTED for a write that was not applied.
+        // Only reads get RESOURCE_EXHAUSTED, because clients take that code to mean that a write was not applied.
         return READING_METHODS.contains(method.getFullMethodName())
                 ? refusal
                 : Status.UNAVAILABLE.withDescription(
@@ -156,7 +159,8 @@ public final class CallMemory {
     /**
      * Counts a long answer that cannot be sent in pieces. Returns the reason if there is no room for it.
      *
-     * @param entries their objects count twice, because the heap's share of answers is half of that of unsent bytes
+     * @param entries the number of elements in the answer. Their objects are charged twice, because they are on the
+     *     heap, whose share for answers is half as large as the share for unsent bytes to which they are charged
      */
     @Nullable
     String holdWhole(long wireBytes, long entries) {
@@ -168,7 +172,7 @@ public final class CallMemory {
         return account().tryAdd(bytes) ? null : port.unsent().refusal();
     }
 
-    /** Counts a message of a stream until all are {@link #sent}. */
+    /** Charges a message of a stream. The charge lasts until all of the stream's messages have been {@link #sent}. */
     public void holdMessage(long bytes) {
         account().add(bytes, false);
     }

@@ -40,7 +40,9 @@ final class CountedCall extends SimpleForwardingServerCall<Object, Object> {
         this.grpc = grpc;
     }
 
-    /** The method as its service declares it. The transport's has a stream of requests. */
+    /**
+     * The method as its service declares it. The transport's descriptor differs: it always has a stream of requests.
+     */
     @Override
     public MethodDescriptor<Object, Object> getMethodDescriptor() {
         return method;
@@ -74,12 +76,15 @@ final class CountedCall extends SimpleForwardingServerCall<Object, Object> {
         refused = true;
     }
 
-    /** gRPC tells only whether a stream has less unsent than its threshold, so what is below that is not counted. */
+    /**
+     * Sends a message of a stream, and charges it if the stream is not ready afterwards. gRPC only reports whether a
+     * stream's unsent bytes are below its threshold, so the bytes below the threshold are not counted.
+     */
     private void stream(Object message, int bytes) {
         super.sendMessage(message);
         if (!super.isReady()) {
             memory.holdMessage(bytes);
-            // It may have become ready before the bytes were counted.
+            // The stream may have become ready again before the bytes were counted.
             releaseIfSent();
         }
     }
@@ -101,7 +106,8 @@ final class CountedCall extends SimpleForwardingServerCall<Object, Object> {
         if (answer.failure() == null) {
             whole.forEach(super::sendMessage);
             if (!isOnly) {
-                // Counted anew, since the client may have read an earlier message meanwhile, which releases all.
+                // The bytes are charged again, because the client may have read an earlier message meanwhile, which
+                // releases all charges of the call.
                 memory.sent();
                 memory.holdMessage(bytes);
             }

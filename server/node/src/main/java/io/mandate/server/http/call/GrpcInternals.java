@@ -57,7 +57,10 @@ final class GrpcInternals {
         }
     }
 
-    /** A class of its own, so that the outer one links without gRPC's internal types. */
+    /**
+     * The reflected members of grpc-java. It is a separate class, so that {@link GrpcInternals} can be linked even if
+     * gRPC's internal types are missing.
+     */
     private static final class Members {
         private final Class<?> ownCall = Class.forName("io.grpc.internal.ServerCallImpl");
         private final Field stream = opened(ownCall.getDeclaredField("stream"));
@@ -68,7 +71,10 @@ final class GrpcInternals {
                         .asSubclass(WritableBuffer.class)
                         .getDeclaredConstructor(ByteBuf.class));
 
-        /** Also looks for the methods that are called directly, which would fail only in the middle of an answer. */
+        /**
+         * Looks up the members. It also checks the internal methods that are called without reflection, whose absence
+         * would otherwise be noticed only in the middle of an answer.
+         */
         @SuppressWarnings("ReturnValueIgnored")
         Members() throws ReflectiveOperationException {
             AbstractServerStream.class.getMethod(
@@ -83,7 +89,10 @@ final class GrpcInternals {
             return member;
         }
 
-        /** A Java agent adds its interceptors to every server, and they wrap gRPC's call. */
+        /**
+         * Takes over the stream below a call. It first unwraps the call, because a Java agent may have added
+         * interceptors to the server, which wrap gRPC's own call.
+         */
         GrpcFrames framesOf(ServerCall<?, ?> outermost) throws ReflectiveOperationException {
             Object call = outermost;
             while (call instanceof ForwardingServerCall) {

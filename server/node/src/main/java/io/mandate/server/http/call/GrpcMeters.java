@@ -27,9 +27,9 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts calls by method and status, with the names of go-grpc-prometheus that etcd's dashboards use, and the bytes of
- * their messages with etcd's own. A tracer instead of an interceptor: it is also notified of calls that the client
- * cancels, and allocates one small object per call.
+ * Counts calls by method and status, under the metric names of go-grpc-prometheus that etcd's dashboards use, and the
+ * bytes of their messages under etcd's own metric names. It is a tracer instead of an interceptor, because a tracer is
+ * also notified of calls that the client cancels, and allocates one small object per call.
  *
  * <p>Methods that are not implemented are not counted: a client can choose any name, and each would be a time series.
  */
@@ -38,7 +38,10 @@ public final class GrpcMeters extends ServerStreamTracer.Factory {
 
     private static final Status.Code[] CODES = Status.Code.values();
 
-    /** A client's deadline passes before the server's, by the time that its request has waited. */
+    /**
+     * A call that its client ends less than this before the deadline counts as overdue. The deadline passes earlier on
+     * the client than on the server, by the time that the request took to arrive.
+     */
     private static final long DEADLINE_SLACK_MILLIS = 250;
 
     private final Map<String, MethodMeters> methods = new HashMap<>();
@@ -127,8 +130,9 @@ public final class GrpcMeters extends ServerStreamTracer.Factory {
         }
 
         /**
-         * A client ends a call by a cancellation, its deadline or the end of its connection, and several of these race.
-         * The server has failed only if a single answer did not come before the deadline.
+         * The status code under which a call is counted. A client can end a call by a cancellation, by its deadline or
+         * by closing its connection, and these race with each other, so all count as CANCELLED. Only a unary call that
+         * had no answer by its deadline is the server's failure, and counts as DEADLINE_EXCEEDED.
          */
         private Status.Code codeOf(Status status) {
             if (!isEndedByClient(status)) {
@@ -190,8 +194,9 @@ public final class GrpcMeters extends ServerStreamTracer.Factory {
         }
 
         /**
-         * Every code has a series from the start: a rate misses the calls with which a series appears, and the number
-         * of open streams is a difference, which needs both sides.
+         * The number of completed calls for each status code, including the codes that have not occurred. Otherwise a
+         * rate would miss the first calls of a new series, and the number of open streams, which is started minus
+         * completed calls, could not be computed.
          */
         private Map<Labels, Long> handled() {
             Map<Labels, Long> series = new LinkedHashMap<>();

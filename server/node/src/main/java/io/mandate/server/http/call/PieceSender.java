@@ -23,7 +23,7 @@ public final class PieceSender {
     /** A piece ends with the element that reaches this size. */
     private static final int PIECE_BYTES = 128 << 10;
 
-    /** The protocol of a call. */
+    /** The transport to which the pieces are written: gRPC or the JSON gateway. */
     public interface Wire {
         /** Whether a piece may be written. If not, {@link #resume} is called later. */
         boolean isReady();
@@ -56,12 +56,15 @@ public final class PieceSender {
         resume();
     }
 
-    /** Whether the call is free for other messages. */
+    /** Whether the whole answer has been sent, so that the call may send other messages. */
     public boolean isSent() {
         return isSent;
     }
 
-    /** Keeps a step of the call until the answer is sent, and drops it if that fails; false if it may run now. */
+    /**
+     * Postpones an action on the call until the answer is sent; the action is dropped if sending fails. Returns false
+     * if the answer has already been sent, and the caller must then run the action itself.
+     */
     public synchronized boolean defer(Runnable step) {
         if (!isSent && !hasFailed) {
             deferred.add(step);
@@ -69,7 +72,7 @@ public final class PieceSender {
         return !isSent;
     }
 
-    /** Goes on if the client is ready. */
+    /** Schedules the next piece if the client is ready for it, or the failure of the call if the answer was aborted. */
     public void resume() {
         if (!isSent
                 && !hasFailed

@@ -32,19 +32,25 @@ import org.jspecify.annotations.Nullable;
  * served as soon as it arrives; grpc-java would hold it until the client half-closes the stream.
  */
 public final class RequestParser implements MethodDescriptor.Marshaller<Object>, ServerCallHandler<Object, Object> {
-    /** 131,072 fields by default: a transaction of some 10,000 compare-and-swaps. */
+    /**
+     * A request may have one field for each this many bytes of the message size limit. By default that is 131,072
+     * fields, enough for a transaction of some 10,000 compare-and-swaps.
+     */
     public static final int MESSAGE_BYTES_PER_FIELD = 16;
 
     /** Protobuf's own limit. */
     private static final int DEPTH_MAX = 100;
 
-    /** A request is on the heap as a message, as a command, and in its log entry. */
+    /**
+     * The multiple of a request's size that is reserved: it is on the heap as a message, as a command, and in its log
+     * entry.
+     */
     private static final int REQUEST_COPIES = 3;
 
-    /** The objects of a field, in the message and in the command. */
+    /** The estimated heap for the objects of one field, in the message and in the command together. */
     private static final int FIELD_BYTES = 100;
 
-    /** gRPC's default: a stream is ready while it has less unsent. */
+    /** gRPC's default threshold: a stream is ready while it has fewer unsent bytes than this. */
     private static final int THRESHOLD_BYTES = 32 << 10;
 
     private static final int SMALL_THRESHOLD_BYTES = 2 << 10;
@@ -94,8 +100,9 @@ public final class RequestParser implements MethodDescriptor.Marshaller<Object>,
     }
 
     /**
-     * From 1.85 on, grpc-java itself holds a single request until its stream ends, where no limit sees it. The messages
-     * of a stream are passed on at once. The service still sees the method's real type.
+     * The method type to declare to the transport, which always has a stream of requests, because grpc-java passes the
+     * messages of a stream on at once. From 1.85 on, it holds the request of any other method until the client
+     * half-closes, and no limit would count that memory. The service still sees the method's real type.
      */
     private static MethodDescriptor.MethodType withStreamOfRequests(MethodDescriptor<?, ?> method) {
         return method.getType().serverSendsOneMessage()
@@ -137,7 +144,8 @@ public final class RequestParser implements MethodDescriptor.Marshaller<Object>,
             return tooManyFields(fieldsMax);
         }
         CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
-        // A large value is not copied. A stream's messages are, because a small part of one may be kept for long.
+        // A single request shares its values with the input, so a large value is not copied. The messages of a stream
+        // are copied, because a small part of one may be kept for long, and would retain the whole input.
         in.enableAliasing(method.getMethodDescriptor().getType().clientSendsOneMessage());
         Message request = prototype().getParserForType().parseFrom(in);
         in.checkLastTagWas(0);
@@ -239,7 +247,8 @@ public final class RequestParser implements MethodDescriptor.Marshaller<Object>,
             try {
                 context.run(() -> deliver(request));
             } catch (RuntimeException failed) {
-                // After a wait, gRPC is not there to catch it.
+                // The call is closed here: a request that has waited is not delivered by gRPC, which would otherwise
+                // catch the exception.
                 closeUnlessClosed(call, Status.fromThrowable(failed));
                 throw failed;
             }
@@ -305,7 +314,10 @@ public final class RequestParser implements MethodDescriptor.Marshaller<Object>,
             end().onComplete();
         }
 
-        /** Returns the service's listener, which gets nothing after its last call. */
+        /**
+         * Releases the call's memory, and detaches the service's listener. Returns that listener, so that the caller
+         * can pass it the final event.
+         */
         private ServerCall.Listener<Object> end() {
             memory.end();
             discardWaiting();

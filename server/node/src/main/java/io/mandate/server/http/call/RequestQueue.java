@@ -27,7 +27,12 @@ final class RequestQueue {
         private long heapBytes;
         private boolean onHeap;
 
-        /** @param admitted is run if the request has waited, on any thread and under a lock: it must only hand over */
+        /**
+         * Creates a ticket.
+         *
+         * @param admitted runs when a request that had to wait is admitted. It runs on any thread and under a lock, so
+         *     it must only pass the work to another thread
+         */
         Ticket(long wireBytes, long heapBytes, Runnable admitted) {
             this.wireBytes = wireBytes;
             this.heapBytes = heapBytes;
@@ -56,7 +61,7 @@ final class RequestQueue {
         return Admission.LATER;
     }
 
-    /** A request turns out to take more of the heap than its size has shown. */
+    /** Charges further heap to an admitted request that turns out to need more than its encoded size suggested. */
     synchronized void grow(Ticket ticket, long heapBytes) {
         if (ticket.onHeap) {
             ticket.heapBytes += heapBytes;

@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
  */
 final class UnsentAnswers {
 
-    /** For so long a client may leave an answer unread while others need the memory. */
+    /** How long a client may leave an answer unread while others need the memory, before its connection is closed. */
     static final long UNREAD_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     private static final long CHECK_MILLIS = 500;
@@ -37,7 +37,12 @@ final class UnsentAnswers {
     private final Set<Account> paused = new LinkedHashSet<>();
     private boolean checkIsDue;
 
-    /** @param answersWait whether answers are not even built, because too many others are unread */
+    /**
+     * Creates the limit.
+     *
+     * @param answersWait whether the services are waiting for memory to build answers, because too many others are
+     *     unread
+     */
     UnsentAnswers(Allowance allowance, Refusals refusals, BooleanSupplier answersWait, LongSupplier nanoTime) {
         this.answersWait = answersWait;
         this.allowance = allowance;

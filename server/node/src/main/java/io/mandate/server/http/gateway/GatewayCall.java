@@ -34,19 +34,28 @@ import org.slf4j.LoggerFactory;
 public final class GatewayCall extends ServerCall<Message, Object> {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayCall.class);
 
-    /** A body is on the heap as text, as a tree, as a message, as a command and in its log entry. */
+    /**
+     * The multiple of a body's size that is reserved: it is on the heap as text, as a tree, as a message, as a command
+     * and in its log entry.
+     */
     private static final int BODY_COPIES = 5;
 
-    /** The parser has a string on the heap up to three times, in single arrays. That may take a quarter of the heap. */
+    /**
+     * A body may be as large as the heap divided by this. The parser holds up to three copies of a string, each in a
+     * single array, and together they may take a quarter of the heap.
+     */
     private static final int BODIES_PER_HEAP = 12;
 
-    /** Every heap takes the largest request of the default settings. */
+    /**
+     * A body up to this size is accepted however small the heap is. It holds the largest request of the default
+     * settings.
+     */
     private static final int BODY_BYTES_ALWAYS = 4 << 20;
 
-    /** The objects of a field in all those forms. */
+    /** The estimated heap for the objects of one field, in all forms of the request together. */
     private static final int FIELD_BYTES = 150;
 
-    /** The room for a header and the names of a few fields. */
+    /** The initial size of a response's buffer beyond its data, for the header and the names of a few fields. */
     private static final int TEXT_BYTES_MIN = 512;
 
     /** Unsent text above which a stream is not ready. */
@@ -146,7 +155,9 @@ public final class GatewayCall extends ServerCall<Message, Object> {
         });
     }
 
-    /** The connection has closed, or the whole response has been written. */
+    /**
+     * Releases the call's memory and buffers, when the connection has closed or the whole response has been written.
+     */
     public void release() {
         memory.end();
         releaseBody();
@@ -154,7 +165,7 @@ public final class GatewayCall extends ServerCall<Message, Object> {
         onlyResponse = Unpooled.EMPTY_BUFFER;
     }
 
-    /** The connection has closed. */
+    /** Cancels the call, because the connection has closed. */
     public void cancel() {
         run(() -> {
             cancelled = true;

@@ -27,7 +27,7 @@ public final class GatewayJson {
 
     private GatewayJson() {}
 
-    /** At least the number of fields in a body. */
+    /** An upper bound of the number of fields in a body, computed without parsing it. */
     static int fields(ByteBuf body) {
         int[] fields = {0};
         body.forEachByte(c -> {
@@ -87,7 +87,10 @@ public final class GatewayJson {
         }
     }
 
-    /** With the fields of both generations of the gateway: clients of etcd 3.5 read "error", those of 3.6 "message". */
+    /**
+     * The response for a failed call. It has the error's text in two fields, because clients of etcd 3.5 read "error",
+     * and those of 3.6 read "message".
+     */
     public static Page.Response error(Status status) {
         JsonObject error = codeAndMessage(status);
         error.add("error", error.get("message"));

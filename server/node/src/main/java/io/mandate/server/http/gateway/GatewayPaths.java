@@ -76,7 +76,10 @@ public final class GatewayPaths {
 
     private GatewayPaths() {}
 
-    /** The full name of the method at a path, in any of its earlier forms. */
+    /**
+     * The full name of the gRPC method at a path; empty if there is none. The paths of older etcd versions, such as
+     * {@code /v3beta/}, are accepted too.
+     */
     static Optional<String> methodAt(String path) {
         Matcher rest = PREFIX.matcher(path);
         return Optional.ofNullable(rest.matches() ? METHODS.get(rest.group(1)) : null)

@@ -34,7 +34,9 @@ public final class JsonGateway implements AutoCloseable {
     private static final String METADATA_PREFIX = "grpc-metadata-";
     private static final Pattern METADATA_NAME = Pattern.compile("[a-z0-9_.-]+(?<!-bin)");
 
-    /** Each connection has at most one body that waits. */
+    /**
+     * The most bodies that may wait to be parsed. It equals the limit of connections, each of which has at most one.
+     */
     private static final int BODIES_WAITING_MAX = 10_000;
 
     private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
@@ -117,7 +119,9 @@ public final class JsonGateway implements AutoCloseable {
     }
 
     /**
-     * A browser presents its certificate for whichever page asks, so another page's request is not that user's (CSRF).
+     * The call's attributes: the client's address and its TLS session. The session is omitted if another web page has
+     * sent the request: a browser presents its user's certificate for any page, so that page could act as the user
+     * (CSRF).
      */
     private static Attributes attributes(HttpExchange exchange) {
         Attributes.Builder attributes = Attributes.newBuilder()

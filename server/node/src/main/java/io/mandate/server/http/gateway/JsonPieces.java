@@ -40,7 +40,10 @@ record JsonPieces(ByteBuf text, boolean isStream) implements LongAnswer.Encoder 
         }
     }
 
-    /** The name comes with the first element, because a field without elements is left out. */
+    /**
+     * Writes what precedes an element: a comma if needed, and the field's name before the first element. The name is
+     * not written earlier, because a field without elements is omitted.
+     */
     private void separate(LongMessage parent, int index) {
         if (index > 0 || hasFields(parent.head())) {
             write(",");

@@ -45,17 +45,20 @@ final class JsonRequests {
     /** Gson throws the same exception for its limit of nesting as for bad syntax, but with this text. */
     private static final String TOO_DEEP = "Nesting limit";
 
-    /** A larger body is read where it is: as a text it would be on the heap five times. */
+    /**
+     * A body up to this size is copied into a string. A larger one in UTF-8 is parsed from its buffer, because copying
+     * would put it on the heap five times.
+     */
     private static final int COPIED_BYTES_MAX = 64 << 10;
 
-    /** The largest body that is copied all the same, because it is not in UTF-8. */
+    /** The size limit for a body that is not plain UTF-8, and so must be copied into a string whatever its size. */
     private static final long OTHER_TEXT_BYTES_MAX =
             Math.max(1 << 20, MemoryBudget.ofThisJvm().bytes(Share.REQUESTS));
 
     private final JsonReader json;
     private final Message prototype;
 
-    /** Throws the refusal of a body that is no text. */
+    /** Creates a reader for a body. Throws a {@code StatusRuntimeException} if the body cannot be decoded as text. */
     JsonRequests(ByteBuf body, Message prototype) {
         this.prototype = prototype;
         this.json = new JsonReader(

@@ -18,10 +18,16 @@ import java.util.stream.Collectors;
 
 /** Parses the values of scalar fields, such as numbers and bytes, by protobuf's JSON mapping. Thread-safe. */
 final class JsonScalars {
-    /** BigDecimal would compute all digits of a longer number before it could be refused, for minutes. */
+    /**
+     * The numbers that are accepted. Their digits and exponent are limited, because BigDecimal could spend minutes
+     * computing a longer number before it could be refused.
+     */
     private static final Pattern NUMBER = Pattern.compile("[-+]?\\d{0,39}(\\.\\d{0,39})?([eE][-+]?\\d{1,2})?");
 
-    /** Base64 is decoded in whole groups of so many digits, so that a large value needs no further large array. */
+    /**
+     * Base64 is decoded in chunks of this many digits, a multiple of four, so that a large value needs no further large
+     * array.
+     */
     private static final int DECODED_DIGITS = 40 << 10;
 
     private record Bounds(BigInteger min, BigInteger max) {
@@ -47,7 +53,10 @@ final class JsonScalars {
 
     private JsonScalars() {}
 
-    /** Whether a value of this kind is worth parsing. Anything may be in quotes. */
+    /**
+     * Whether a JSON token of this kind can be a value of the field. A string always can, because any value may be
+     * quoted.
+     */
     static boolean mayBe(FieldDescriptor field, JsonToken kind) {
         return kind == JsonToken.STRING
                 || switch (field.getJavaType()) {
@@ -88,7 +97,10 @@ final class JsonScalars {
         };
     }
 
-    /** In either alphabet, with or without padding, and in lines as the command {@code base64} prints it. */
+    /**
+     * Decodes base64 in the standard or the URL-safe alphabet, with or without padding, and with line breaks as the
+     * command {@code base64} prints them. The result is empty if the text is malformed.
+     */
     private static Optional<ByteString> base64(String text) {
         int end = text.length();
         while (end > 0 && "=\r\n".indexOf(text.charAt(end - 1)) >= 0) {
@@ -116,7 +128,10 @@ final class JsonScalars {
         }
     }
 
-    /** An unknown number is left to the service, as in gRPC. An unknown name is not: it would become the default. */
+    /**
+     * Parses an enum constant by its name or number. An unknown number is passed on to the service, as in gRPC. An
+     * unknown name gives an empty result, because ignoring it would silently select the default.
+     */
     private static Optional<EnumValueDescriptor> constant(FieldDescriptor field, String text) {
         EnumDescriptor type = field.getEnumType();
         return Optional.ofNullable(type.findValueByName(text))

@@ -18,7 +18,9 @@ final class ConsolePages {
         return pages;
     }
 
-    /** Read at the first request, and not on the loop. */
+    /**
+     * A page that serves one static file. The file is read at the first request, off the event loop, and then cached.
+     */
     private static Page file(String name) {
         CompletableFuture<String> asked = new CompletableFuture<>();
         CompletableFuture<Page.Response> response = asked.thenApplyAsync(ConsolePages::read);

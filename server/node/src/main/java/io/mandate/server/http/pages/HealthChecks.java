@@ -70,7 +70,10 @@ final class HealthChecks {
         return stallOf(replica).orElse(result);
     }
 
-    /** A stall fails a read at once: a probe that waited for the read would time out, and not say why. */
+    /**
+     * The result of a check that fails because the node is stalled; empty if it is not stalled. Such a check fails at
+     * once, because a probe that waited for the read would time out without learning the reason.
+     */
     private static Optional<CompletableFuture<String>> stallOf(Replica replica) {
         return replica.stall().map(Stall::description).map(CompletableFuture::completedFuture);
     }

@@ -50,7 +50,9 @@ public final class HttpExchange {
     private boolean streaming;
 
     /**
-     * @param origins those whose pages may call, or "*"
+     * Begins the exchange for a request.
+     *
+     * @param origins the origins whose web pages may call the node (CORS), or "*" for all
      * @param next runs when the response has been written, if the connection stays open: a client that does not read
      *     holds at most one response
      */
@@ -81,7 +83,7 @@ public final class HttpExchange {
         return channel;
     }
 
-    /** Whether a page has sent the request that must not. */
+    /** Whether the request comes from a web page whose origin is not allowed to call this node. */
     public boolean isFromForeignOrigin() {
         return fromOtherPage && !origins.contains(ANY_ORIGIN) && !origins.contains(origin);
     }

@@ -62,10 +62,11 @@ public final class ClientPort implements AutoCloseable {
     }
 
     /**
-     * Where the port listens, and for what: both, if the address has an http and an https URL.
+     * An address on which the port listens. It serves connections both with and without TLS if it has an http and an
+     * https URL.
      *
      * @param plain whether connections without TLS are served
-     * @param tls null if connections with TLS are not
+     * @param tls the TLS settings; null if connections with TLS are not served
      * @param monitoring whether only metrics and health checks are served
      */
     public record Address(
@@ -90,7 +91,7 @@ public final class ClientPort implements AutoCloseable {
      * @param messageBytesMax the largest gRPC message accepted
      * @param etcdVersion the version of etcd that is reported to clients
      * @param ownVersion the version of Mandate
-     * @param origins those whose pages may call the port (CORS), or "*"
+     * @param origins the origins whose web pages may call the port (CORS), or "*" for all
      * @param answersWait whether the services wait for the memory of answers that clients have not read
      * @param timesCalls whether the metrics have the durations of calls
      */
@@ -211,7 +212,7 @@ public final class ClientPort implements AutoCloseable {
                 .addServices(services.stream()
                         .map(service -> RequestParser.before(service, content.messageBytesMax(), memory))
                         .toList())
-                // A compressed request costs a thousand times what its client has sent.
+                // Compressed requests are refused, because one can expand to a thousand times the bytes that were sent.
                 .decompressorRegistry(DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
                 .channelFactory(() -> AcceptGate.on(
                         isFile ? new NioServerDomainSocketChannel() : new NioServerSocketChannel(),

@@ -28,7 +28,10 @@ final class ConnectionEnd extends ChannelDuplexHandler {
         return end;
     }
 
-    /** Whether a FIN or a reset has ended it. A timeout says nothing about the client's process. */
+    /**
+     * Whether the client has ended the connection, by a FIN or a reset. A timeout does not count, because it says
+     * nothing about the client's process.
+     */
     boolean isByClient() {
         return !endedHere
                 && (reset || !connection.isActive())

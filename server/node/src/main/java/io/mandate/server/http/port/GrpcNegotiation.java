@@ -29,9 +29,12 @@ public final class GrpcNegotiation {
         }
     }
 
-    /** A class of its own, so that the outer one links without gRPC's internal types. */
+    /**
+     * Uses gRPC's internal API once. It is a separate class, so that {@link GrpcNegotiation} can be linked even if the
+     * internal types are missing.
+     */
     private static final class Trial {
-        /** Binds nothing. */
+        /** Calls the internal methods, without binding a port. */
         @SuppressWarnings("CheckReturnValue")
         static void run() {
             NettyServerBuilder.forPort(0).protocolNegotiator(InternalProtocolNegotiators.serverPlaintext());

@@ -12,7 +12,10 @@ import io.netty.buffer.UnpooledHeapByteBuf;
  * payloads. Thread-safe.
  */
 final class HeaderBuffers extends AbstractByteBufAllocator {
-    /** A frame's header, or the compressed headers of an answer. A buffer grows if it must. */
+    /**
+     * Buffers requested with up to this size are on the heap. It is enough for a frame's header or the compressed
+     * headers of an answer, and a buffer grows if it must.
+     */
     private static final int HEADER_BYTES = 64;
 
     private final ByteBufAllocator pool;

@@ -29,7 +29,10 @@ final class Http2Limits extends Http2FrameListenerDecorator {
     private long windowStartNanos = System.nanoTime();
     private long resets;
 
-    /** A client may cancel all its streams twice in half a minute. */
+    /**
+     * Creates the limits of a connection. In half a minute, a client may cancel twice as many streams as it may have
+     * open.
+     */
     Http2Limits(Http2ConnectionDecoder decoder, HttpConnection.Site site, Runnable handshakeDone) {
         super(decoder.frameListener());
         this.resetsMax = 2L * site.limits().streamsPerConnectionMax();

@@ -113,7 +113,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         restartDeadline(context);
     }
 
-    /** Only whole requests count, so a client cannot keep its connection by a byte now and then. */
+    /**
+     * Restarts the timer that closes an idle connection. Only a complete request resets it, so a client cannot keep its
+     * connection open by sending a byte now and then.
+     */
     private void restartDeadline(ChannelHandlerContext context) {
         cancelDeadline();
         deadline = context.executor()
@@ -192,7 +195,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         } else if (!request.method().equals(HttpMethod.POST)) {
             exchange.send(GatewayJson.error(Status.UNIMPLEMENTED.withDescription(METHOD_NOT_ALLOWED)));
         } else if (exchange.isFromForeignOrigin()) {
-            // A browser sends a plain POST without asking first, and hides only the response.
+            // The node must refuse the call itself: a browser sends a simple POST without a CORS preflight, and only
+            // hides the response from the page.
             count(Refusals.Kind.FOREIGN_ORIGIN, context, request.headers().get(HttpHeaderNames.ORIGIN));
             exchange.send(GatewayJson.error(
                     Status.PERMISSION_DENIED.withDescription("mandate: this page's origin is not in --cors")));

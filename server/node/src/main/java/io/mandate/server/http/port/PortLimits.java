@@ -26,10 +26,10 @@ record PortLimits(
         Duration pingIntervalMin) {
 
     /**
-     * 10,000 connections ; 10,000 streams on each, since a process may have as many campaigns, locks or watches on its
-     * one connection; headers of 16 KiB, enough for a signed token; bodies as large as etcd's default gRPC message; 10
-     * seconds for the handshake, enough to retransmit a lost first packet; 2 minutes idle, longer than the intervals of
-     * pollers and browsers.
+     * The defaults: 10,000 connections; 10,000 streams on each, since a process may have as many campaigns, locks or
+     * watches on its one connection; headers of 16 KiB, enough for a signed token; bodies as large as etcd's default
+     * gRPC message; 10 seconds for the handshake, enough to retransmit a lost first packet; 2 minutes idle, longer than
+     * the intervals of pollers and browsers.
      */
     static final PortLimits DEFAULT =
             new PortLimits(10_000, 10_000, 16 << 10, 2 << 20, Duration.ofSeconds(10), Duration.ofMinutes(2));
@@ -49,7 +49,7 @@ record PortLimits(
         }
     }
 
-    /** With etcd's limit of one ping in 5 seconds. */
+    /** Creates limits that allow one ping in 5 seconds, as etcd does. */
     PortLimits(
             int connectionsMax,
             int streamsPerConnectionMax,
@@ -67,7 +67,7 @@ record PortLimits(
                 Duration.ofSeconds(5));
     }
 
-    /** With bodies that hold a message of this size in JSON, whose base64 takes a third more. */
+    /** Returns a copy whose limit for bodies fits a message of this size in JSON, where base64 takes a third more. */
     PortLimits forMessages(int messageBytesMax) {
         return new PortLimits(
                 connectionsMax,
@@ -79,7 +79,7 @@ record PortLimits(
                 pingIntervalMin);
     }
 
-    /** With no more connections than the budget holds. */
+    /** Returns a copy that allows no more connections than the memory budget holds. */
     PortLimits within(MemoryBudget budget) {
         return new PortLimits(
                 budget.count(Share.CONNECTIONS, CONNECTION_BYTES, connectionsMax),

@@ -125,7 +125,7 @@ final class ProtocolSniffer implements InternalProtocolNegotiator.ProtocolNegoti
                 refused = true;
                 site.refusals().add(kind, context.channel().remoteAddress(), detail);
             }
-            // Afterwards, so that TLS can send its alert.
+            // The connection is closed in a later task, so that TLS can send its alert first.
             context.executor().execute(context::close);
         }
 
@@ -170,7 +170,8 @@ final class ProtocolSniffer implements InternalProtocolNegotiator.ProtocolNegoti
             if (prefaceSoFar) {
                 context.channel().config().setAllocator(new HeaderBuffers(context.alloc()));
                 pipeline.addBefore(context.name(), null, new SmallWrites());
-                // Not replaced: the deadline must close the connection below gRPC, which would wait for an answer.
+                // gRPC's handler is added after this one instead of replacing it, so that the handshake timeout still
+                // closes the connection below gRPC. A close through gRPC would wait for the client's answer.
                 pipeline.addAfter(context.name(), null, grpcNegotiation).remove(this);
                 negotiationEvents.forEach(
                         event -> pipeline.fireUserEventTriggered(described(event, context.channel())));

@@ -15,7 +15,10 @@ import java.util.List;
 final class SmallWrites extends ChannelOutboundHandlerAdapter {
     static final int SMALL_BYTES_MAX = 1 << 10;
 
-    /** What waits here does not count when the connection decides whether it takes more. */
+    /**
+     * The buffered bytes at which they are written without waiting for a flush. They are bounded because Netty does not
+     * count them when it decides whether the connection is writable.
+     */
     static final int WAITING_BYTES_MAX = 16 << 10;
 
     private final List<ByteBuf> waiting = new ArrayList<>();
@@ -63,7 +66,7 @@ final class SmallWrites extends ChannelOutboundHandlerAdapter {
         });
     }
 
-    /** Returns the promises of the buffers. */
+    /** Releases the waiting buffers, and returns their promises for the caller to complete. */
     private List<ChannelPromise> releaseWaiting() {
         for (ByteBuf small : waiting) {
             small.release();

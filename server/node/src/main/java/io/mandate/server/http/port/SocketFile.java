@@ -19,7 +19,7 @@ final class SocketFile {
 
     private SocketFile() {}
 
-    /** Deletes it if it is a socket on which nobody listens. */
+    /** Deletes the file at an address if it is a socket on which nobody listens. */
     static void deleteIfStale(UnixDomainSocketAddress address) throws IOException {
         Path file = address.getPath();
         if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS) || !isSocket(file)) {
@@ -32,7 +32,10 @@ final class SocketFile {
         }
     }
 
-    /** Without Unix attributes, as on Windows, a socket is only known to be no file, directory or link. */
+    /**
+     * Whether a file is a socket. Without Unix attributes, as on Windows, anything that is not a regular file, a
+     * directory or a link counts as one.
+     */
     static boolean isSocket(Path file) throws IOException {
         if (!file.getFileSystem().supportedFileAttributeViews().contains("unix")) {
             return Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS)
