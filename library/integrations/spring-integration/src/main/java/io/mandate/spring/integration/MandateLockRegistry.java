@@ -57,7 +57,7 @@ public final class MandateLockRegistry implements LockRegistry, AutoCloseable {
                 || lockKey instanceof UUID
                 || lockKey instanceof Enum)) {
             throw new IllegalArgumentException("a " + lockKey.getClass().getName()
-                    + " may read differently in each process: use a text as the key");
+                    + " may have a different toString() in each process: use a text as the key");
         }
         String key = URLEncoder.encode(lockKey.toString(), StandardCharsets.UTF_8);
         if (key.isEmpty() || key.length() > KEY_CHARS_MAX) {
@@ -67,7 +67,7 @@ public final class MandateLockRegistry implements LockRegistry, AutoCloseable {
         return new TermLock(name, () -> open(name), () -> storeAnswers(name), holdings);
     }
 
-    /** Whether the store answers a read within a second, and has not failed the last request of the locks. */
+    /** Whether the store answers a read within a second, and the last request for these locks has not failed. */
     private boolean storeAnswers(String name) {
         Election probe = builders.get().name(name).join();
         try {

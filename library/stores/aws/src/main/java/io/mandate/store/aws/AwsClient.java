@@ -7,18 +7,24 @@ package io.mandate.store.aws;
  * @param <C> the client of a service
  */
 public interface AwsClient<C> extends AutoCloseable {
-    /** The client; always the same one. May block for seconds. */
+    /** Returns the client, which is the same object on each call. May block for seconds. */
     C get();
 
     /** Reports that the service has refused a request's credentials. Any thread may call this method. */
     default void credentialsRefused() {}
 
-    /** The source of credentials for which requests wait; empty if none is known. Any thread may call it. */
+    /**
+     * Returns the name of the credential source for which requests are waiting, or an empty string if none is known.
+     * Any thread may call this method.
+     */
     default String awaitedCredentials() {
         return "";
     }
 
-    /** Whether a custom endpoint is addressed with HTTPS, which it may not support. Any thread may call it. */
+    /**
+     * Whether the client uses HTTPS with a custom endpoint, which might not support TLS. Any thread may call this
+     * method.
+     */
     default boolean mayLackTls() {
         return false;
     }
@@ -27,7 +33,7 @@ public interface AwsClient<C> extends AutoCloseable {
     @Override
     void close();
 
-    /** A client of the application, which stays open. */
+    /** Wraps a client of the application. Closing the wrapper leaves that client open. */
     static <C> AwsClient<C> of(C client) {
         return new AwsClient<>() {
             @Override

@@ -27,14 +27,14 @@ public record AwsFailures(String store, String service, Duration timeout, UnaryO
     /**
      * Returns the exception for a failed request.
      *
-     * @param request such as "read an item"
-     * @param mayLackTls as {@link AwsClient#mayLackTls}
+     * @param request what the request does, such as "read an item"
+     * @param mayLackTls the result of {@link AwsClient#mayLackTls}
      */
     StoreException of(String request, Throwable failure, boolean mayLackTls) {
         if (failure instanceof StoreException explained) {
             return explained;
         }
-        // The SDK wraps what a provider of credentials throws.
+        // Use the cause if it is a StoreException, because the SDK wraps the exceptions of a credentials provider.
         return failure.getCause() instanceof StoreException explained
                 ? explained
                 : failed(request, reason(failure, mayLackTls), failure);
@@ -92,7 +92,7 @@ public record AwsFailures(String store, String service, Duration timeout, UnaryO
         return gist + "; " + forTheNetwork();
     }
 
-    /** The first sentence of what the SDK says. */
+    /** Returns the first sentence of the SDK's error message. */
     static String gist(Throwable failure) {
         return DETAILS.matcher(failure.getMessage() == null ? failure.toString() : failure.getMessage())
                 .replaceAll("");

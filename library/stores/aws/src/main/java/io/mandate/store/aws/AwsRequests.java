@@ -33,12 +33,15 @@ import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
  * @param <C> the client of a service
  */
 public final class AwsRequests<C> implements AutoCloseable {
-    /** The limit of lease requests in flight, and of other requests. Both fit the SDK's pool of 50 connections. */
+    /**
+     * The limit of requests in flight, which applies separately to lease requests and to other requests. Together they
+     * fit the SDK's pool of 50 connections.
+     */
     private static final int UNDER_WAY_MAX = 24;
 
     /**
-     * Limits the queue of the thread that calls the SDK. The slots do not bound that queue: while the SDK blocks,
-     * requests time out and pass their slots to the next ones.
+     * Limits the queue of the thread that calls the SDK. {@link #UNDER_WAY_MAX} does not bound that queue: while the
+     * SDK blocks, requests time out but stay queued, and new requests take their places in flight.
      */
     private static final int WAITING_MAX = 1_000;
 
@@ -87,7 +90,7 @@ public final class AwsRequests<C> implements AutoCloseable {
         return sentOnceWithin(limit());
     }
 
-    /** The timeout of the requests after the first. */
+    /** Returns the normal request timeout, which applies once the first request has completed. */
     public RequestTimeout timeout() {
         return timeout;
     }

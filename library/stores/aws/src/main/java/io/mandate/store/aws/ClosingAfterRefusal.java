@@ -18,7 +18,7 @@ import software.amazon.awssdk.utils.AttributeMap;
  * connection without announcing it, and the next write that reused it would fail with an unknown outcome.
  *
  * <p>{@code Connection: close} in the request would not do: the SDK pools a connection unless the <em>answer</em> has
- * that header. It does close one whose handler throws.
+ * that header. But the SDK closes a connection whose response handler throws, so this wrapper throws from the handler.
  */
 record ClosingAfterRefusal(SdkAsyncHttpClient client) implements SdkAsyncHttpClient {
     private static final int PRECONDITION_FAILED = 412;

@@ -29,7 +29,10 @@ import software.amazon.awssdk.regions.Region;
 public final class OwnAwsClient<C extends SdkClient> implements AwsClient<C> {
     private static final long CLOSE_MILLIS_MAX = 1_000;
 
-    /** Idle connections are closed early, because each dead one in the pool would cost a request its timeout. */
+    /**
+     * How long a connection may be idle. The limit is short, because each dead connection in the pool would make a
+     * request time out.
+     */
     private static final Duration CONNECTION_IDLE_MAX = Duration.ofSeconds(5);
 
     /**
@@ -93,9 +96,9 @@ public final class OwnAwsClient<C extends SdkClient> implements AwsClient<C> {
                 .connectionMaxIdleTime(CONNECTION_IDLE_MAX)
                 .connectionTimeToLive(CONNECTION_TTL);
         builder.httpClientBuilder(location.endpoint().isEmpty() ? http : new ClosingAfterRefusal.Factory(http));
-        // Complete the SDK's futures in a separate task on the network thread, so that they complete only after its
-        // current task. If a request failed before that task had ended, the SDK would abort it, and so close a
-        // connection that the next request may already be using.
+        // Complete the SDK's futures in a separate task on the network thread, so that they complete only after the
+        // task that handles the response. If a request failed before that task had ended, the SDK would abort the
+        // request, and so close a connection that the next request may already be using.
         builder.asyncConfiguration(
                 settings -> settings.advancedOption(SdkAdvancedAsyncClientOption.FUTURE_COMPLETION_EXECUTOR, network));
         if (!location.region().isEmpty()) {

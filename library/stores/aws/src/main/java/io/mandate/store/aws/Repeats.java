@@ -42,7 +42,7 @@ public final class Repeats {
 
     private Repeats() {}
 
-    /** The code of an error that the service has answered; empty if there is no answer. */
+    /** Returns the error code in the service's response, or an empty string if there was no response. */
     public static String code(Throwable failure) {
         return failure instanceof AwsServiceException refused && refused.awsErrorDetails() != null
                 ? String.valueOf(refused.awsErrorDetails().errorCode())

@@ -44,7 +44,7 @@ public record AzureBlobOptions(
     private static final Pattern ACCOUNT = Pattern.compile("[a-z0-9]{3,24}");
     private static final Pattern CONTAINER = Pattern.compile("(?=.{3,63}$)[a-z0-9]+(-[a-z0-9]+)*");
 
-    /** Characters that need no escape in a URL. */
+    /** The form of a prefix, which allows only characters that need no escaping in a URL. */
     private static final Pattern PREFIX = Pattern.compile("[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+)*");
 
     private static final Pattern ENDPOINT = Pattern.compile("https?://[^/@?#]+(/[a-z0-9]+)?/?");
@@ -161,7 +161,7 @@ public record AzureBlobOptions(
         return "Azure container " + account + "/" + container;
     }
 
-    /** The address of a record. */
+    /** Returns the URL of the blob that holds the record with this name. */
     URI blob(String name) {
         return URI.create(endpoint.toString().replaceFirst("/$", "") + "/" + container + "/" + prefix + "/" + name);
     }

@@ -56,7 +56,7 @@ public final class AzureBlobStoreProvider implements StoreProvider {
             throw new IllegalArgumentException("'" + address.replaceFirst("\\?.*", "?…")
                     + "' does not name a container of Azure: write azure-blob:account/container, and nothing more than"
                     + " a prefix and ?endpoint=https://…; " + KEY_VARIABLE + " or " + SIGNATURE_VARIABLE
-                    + " may have the credential");
+                    + " can supply the credential as an environment variable");
         }
         AzureBlobOptions options = AzureBlobOptions.of(parts.group("account"), parts.group("container"));
         if (parts.group("prefix") != null) {

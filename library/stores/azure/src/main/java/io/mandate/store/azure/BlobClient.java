@@ -60,7 +60,10 @@ final class BlobClient implements AutoCloseable {
                 : failures.withoutAnswer(failure);
     }
 
-    /** The answer may have any status; without one, the stage fails with a {@link StoreException}. */
+    /**
+     * Sends a request, and returns the response whatever its status. If there is no response, the stage fails with a
+     * {@link StoreException}.
+     */
     CompletableFuture<HttpResponse<String>> send(boolean forLease, BlobRequest request) {
         Call call = new Call(forLease, request);
         requests.ask(forLease, () -> call.with(secrets.get())).whenComplete((response, failure) -> {

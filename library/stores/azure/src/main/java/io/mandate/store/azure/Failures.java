@@ -45,7 +45,7 @@ final class Failures {
         this.options = options;
     }
 
-    /** The code of an error of Azure Storage; empty if the answer has none. */
+    /** Returns Azure Storage's error code, or an empty string if the response has none. */
     static String code(HttpResponse<?> answer) {
         return answer.headers().firstValue("x-ms-error-code").orElse("");
     }
@@ -77,7 +77,7 @@ final class Failures {
                 + (remedy == null ? "" : "; " + remedy));
     }
 
-    /** What to do about a request without an answer. */
+    /** Returns the remedy to suggest for a request that got no response. */
     String withoutAnswer(Throwable failure) {
         if (failure instanceof SSLException) {
             return "see whether the endpoint uses TLS, and whether this JVM trusts its certificate";

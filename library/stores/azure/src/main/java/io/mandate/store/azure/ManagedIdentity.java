@@ -41,7 +41,9 @@ final class ManagedIdentity implements Supplier<Issued<String>> {
 
     private static final String RESOURCE = "https://storage.azure.com/";
 
-    /** The metadata service of a virtual machine has the same address everywhere, and answers in milliseconds. */
+    /**
+     * The address of the Azure metadata service. It is the same on all virtual machines, and answers in milliseconds.
+     */
     private static final String METADATA_HOST = "http://169.254.169.254";
 
     /** A short connect timeout, because outside Azure the metadata address neither accepts nor refuses connections. */
@@ -61,7 +63,7 @@ final class ManagedIdentity implements Supplier<Issued<String>> {
 
     private final Map<String, String> environment;
 
-    /** Reads the environment later, when it is asked for a token. */
+    /** Creates the supplier. The environment variables are not examined until a token is requested. */
     ManagedIdentity(Map<String, String> environment) {
         this.environment = environment;
     }
@@ -117,7 +119,7 @@ final class ManagedIdentity implements Supplier<Issued<String>> {
         } catch (TimeoutException silent) {
             throw new IllegalStateException(
                     host + " gave no access token within " + ANSWER_MAX.toSeconds()
-                            + " s: see whether a firewall is between",
+                            + " s: see whether a firewall blocks the request",
                     silent);
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
@@ -182,7 +184,9 @@ final class ManagedIdentity implements Supplier<Issued<String>> {
                     .strip();
         } catch (IllegalArgumentException unreadable) {
             throw new IllegalStateException(
-                    "the file " + tokenFile + " that AZURE_FEDERATED_TOKEN_FILE names cannot be read", unreadable);
+                    "the file " + tokenFile + " that AZURE_FEDERATED_TOKEN_FILE names cannot be read: check its path"
+                            + " and its permissions",
+                    unreadable);
         }
         return HttpRequest.newBuilder(address)
                 .header("Content-Type", "application/x-www-form-urlencoded")

@@ -68,12 +68,12 @@ public record CassandraOptions(String keyspace, boolean perDatacenter, Duration 
         return "Cassandra keyspace " + keyspace;
     }
 
-    /** The keyspace in CQL. */
+    /** Returns the keyspace's name for use in CQL, quoted if necessary. */
     String keyspaceCql() {
         return CqlIdentifier.fromInternal(keyspace).asCql(true);
     }
 
-    /** The table in CQL. */
+    /** Returns the table's name for use in CQL, qualified with its keyspace. */
     String tableCql() {
         return keyspaceCql() + ".mandate";
     }

@@ -38,7 +38,11 @@ final class Failures {
         return failure instanceof NodeUnavailableException;
     }
 
-    /** @param request such as "read a record" */
+    /**
+     * Returns the exception for a failed request.
+     *
+     * @param request what the request does, such as "read a record"
+     */
     StoreException of(String request, Throwable failure) {
         return failure instanceof StoreException explained
                 ? explained

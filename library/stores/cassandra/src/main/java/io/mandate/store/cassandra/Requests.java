@@ -24,7 +24,10 @@ final class Requests implements AutoCloseable {
      */
     private static final long OPEN_MILLIS = 8_000;
 
-    /** The limit of lease requests in flight, and of other requests. The driver refuses more than 1,024. */
+    /**
+     * The limit of requests in flight, which applies separately to lease requests and to other requests. The driver
+     * refuses more than 1,024.
+     */
     private static final int UNDER_WAY_MAX = 128;
 
     private static final class Asked<A> {

@@ -23,7 +23,10 @@ final class RoleReplicas {
     private static final String REPLICATION =
             "SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = 'system_auth'";
 
-    /** Roles are read from a majority, and the smallest majority that survives a loss is two of three. */
+    /**
+     * The fewest replicas that tolerate the loss of a node. Roles are read from a majority, and the smallest majority
+     * that survives a loss is two of three.
+     */
     private static final int REPLICAS_MIN = 3;
 
     private RoleReplicas() {}

@@ -15,7 +15,7 @@ interface SessionSource extends AutoCloseable {
     @Override
     void close();
 
-    /** A session of the application, which stays open. */
+    /** Wraps a session of the application. Closing the wrapper leaves that session open. */
     static SessionSource of(CqlSession session) {
         return new SessionSource() {
             @Override

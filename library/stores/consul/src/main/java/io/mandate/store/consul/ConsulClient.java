@@ -67,18 +67,19 @@ final class ConsulClient implements AutoCloseable {
     }
 
     /**
-     * Sends a request. The answer may have any status.
+     * Sends a request, and returns the response whatever its status.
      *
-     * @param pathAndQuery with at least one parameter
+     * @param pathAndQuery the URL's path and query. It must contain a {@code ?}, because the datacenter is appended as
+     *     a further parameter
      */
     CompletableFuture<HttpResponse<String>> ask(boolean forLease, String method, String pathAndQuery, String body) {
         return requests.ask(forLease, () -> request(method, pathAndQuery, body));
     }
 
     /**
-     * As {@link #ask}, on the present thread, and with another limit.
+     * Like {@link #ask}, but blocks the calling thread, and uses the given timeout.
      *
-     * @throws StoreException without an answer
+     * @throws StoreException if there is no response
      */
     HttpResponse<String> askNow(String method, String pathAndQuery, String body, long limitNanos) {
         return requests.askNow(request(method, pathAndQuery, body), Duration.ofNanos(limitNanos));
@@ -92,7 +93,8 @@ final class ConsulClient implements AutoCloseable {
     }
 
     /**
-     * Consults the file for each request, because Consul may silently hide keys from a token that has lost its rights.
+     * Returns the ACL token. A token file is consulted for each request, and not only after a refusal, because Consul
+     * may silently hide keys from a token that has lost its rights.
      */
     private String token() {
         return tokenFile == null ? options.token() : tokenFile.lines().get(0).strip();

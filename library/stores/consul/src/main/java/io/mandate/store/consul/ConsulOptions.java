@@ -45,7 +45,7 @@ public record ConsulOptions(
     private static final Duration TIMEOUT_MIN = Duration.ofMillis(100);
     private static final Duration TIMEOUT_MAX = Duration.ofSeconds(60);
 
-    /** Characters that need no escape in a URL, in JSON and in the rules of a policy. */
+    /** The form of a root, which allows only characters that need no escaping in a URL, JSON or an ACL policy. */
     private static final Pattern ROOT = Pattern.compile("[A-Za-z0-9._-]+(/[A-Za-z0-9._-]+)*");
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]*");

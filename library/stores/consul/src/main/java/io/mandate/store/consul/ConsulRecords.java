@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * the plain KV API does not return the new version after a write. Thread-safe.
  */
 final class ConsulRecords implements CasStore, RequestTimeout.Owner {
-    /** Most operations in a transaction of Consul 1.8; later versions accept more. */
+    /** The maximum number of operations in one transaction of Consul 1.8. Later versions accept more. */
     private static final int OPERATIONS_MAX = 64;
 
     /** A suffix that keeps any key from being a prefix of another, because possibly missing keys are read by prefix. */

@@ -23,7 +23,7 @@ final class KindWatch {
      */
     private static final long ANSWER_NANOS_MAX = TimeUnit.SECONDS.toNanos(WAIT_SECONDS + WAIT_SECONDS / 16 + 2);
 
-    /** Changes during this pause are reported together. */
+    /** The pause between two queries. Changes during this pause are reported together. */
     private static final long PAUSE_MILLIS = 25;
 
     private static final long PAUSE_MILLIS_AFTER_FAILURE = 1_000;
@@ -34,7 +34,10 @@ final class KindWatch {
     private final List<Runnable> callbacks = new ArrayList<>();
     private boolean running;
 
-    /** Whether the server lacks namespaces. It then ignores them in transactions, but rejects them in this query. */
+    /**
+     * Whether the server has rejected the namespace or partition in this query, which is then sent without them. Only
+     * Consul Enterprise has these features; other editions ignore them in transactions, but reject them here.
+     */
     private volatile boolean refusesScope;
 
     /**
@@ -93,7 +96,10 @@ final class KindWatch {
         }
     }
 
-    /** Returns the index of the last change, once it differs from the given index; 0 after a failure. */
+    /**
+     * Sends a blocking query, which waits for a change after the given index or until its wait time ends. Returns the
+     * index of the last change, or 0 after a failure.
+     */
     private long awaitChange(long index) throws InterruptedException {
         try {
             String scope = refusesScope ? "" : place.scope().get().parameters();

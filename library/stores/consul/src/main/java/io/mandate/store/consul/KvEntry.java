@@ -13,10 +13,10 @@ import java.util.List;
  */
 record KvEntry(String key, String value, String modifyIndex) {
     /**
-     * The entries in the answer to a transaction that was carried out.
+     * Parses the entries in the response to a successful transaction.
      *
-     * @throws IllegalArgumentException if it is no such answer, or not all of it: a record that is missing in it would
-     *     make a lease that is held seem free
+     * @throws IllegalArgumentException if the text is not such a response, or is truncated. A partial result is not
+     *     acceptable, because a missing record would make a held lease seem free
      */
     static List<KvEntry> parse(String json) {
         Json answer = Json.parse(json);

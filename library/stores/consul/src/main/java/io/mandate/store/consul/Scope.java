@@ -11,12 +11,16 @@ record Scope(String namespace, String partition) {
     /** The ACL token's default scope, which applies when a request names no namespace or partition. */
     static final Scope OF_TOKEN = new Scope("", "");
 
-    /** Reads all keys that begin with a prefix. */
+    /** Returns the JSON of a transaction operation that reads all keys with this prefix. */
     String getTree(String prefix) {
         return operation("get-tree", prefix, "");
     }
 
-    /** @param more further members of the operation in JSON, each after a comma */
+    /**
+     * Returns the JSON of a transaction operation on a key in this scope.
+     *
+     * @param more further JSON members of the operation, each preceded by a comma
+     */
     String operation(String verb, String key, String more) {
         return "{\"KV\":{\"Verb\":\"" + verb + "\",\"Key\":\"" + key + "\"" + more
                 + (namespace.isEmpty() ? "" : ",\"Namespace\":\"" + namespace + "\"")

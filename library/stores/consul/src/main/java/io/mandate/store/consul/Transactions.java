@@ -65,7 +65,9 @@ final class Transactions {
                 });
     }
 
-    /** The new version of the key; empty if the operation has expected another one. */
+    /**
+     * Sends a compare-and-set. Returns the key's new version, or empty if the key did not have the expected version.
+     */
     CompletableFuture<Optional<String>> write(boolean forLease, String operation) {
         return client.ask(forLease, "PUT", "/v1/txn?", "[" + operation + "]").thenApply(answer -> {
             if (answer.statusCode() == CONFLICT && answer.body().contains("index is stale")) {
@@ -87,7 +89,7 @@ final class Transactions {
         try {
             return KvEntry.parse(answer.body());
         } catch (IllegalArgumentException foreign) {
-            // A proxy may answer with a page of its own.
+            // The body is not a transaction result. It may be a page from a proxy.
             StoreException failed = failure(request, answer);
             failed.addSuppressed(foreign);
             throw failed;

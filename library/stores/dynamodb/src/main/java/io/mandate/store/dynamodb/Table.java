@@ -35,7 +35,7 @@ import software.amazon.awssdk.services.dynamodb.model.TableStatus;
  * replicas in other regions can be added at any time. Thread-safe.
  */
 final class Table {
-    /** The only attribute of its key. */
+    /** The name of the only attribute in the table's primary key. */
     static final String KEY = "name";
 
     private static final List<KeySchemaElement> KEY_SCHEMA = List.of(
@@ -72,7 +72,7 @@ final class Table {
         return Objects.requireNonNull(item.get(KEY)).s();
     }
 
-    /** Completes if the table can be used. */
+    /** Returns a future that succeeds if the table can be used, and otherwise fails with the reason. */
     synchronized CompletableFuture<Boolean> ready() {
         CompletableFuture<Boolean> known = last;
         long nowNanos = nanoTime.getAsLong();
@@ -93,7 +93,10 @@ final class Table {
         last = verdict;
     }
 
-    /** Describes the table. If it is missing, the result is empty if it may be created, and a failure otherwise. */
+    /**
+     * Fetches the table's description. If the table is missing, the result is empty when the options allow creating it,
+     * and a failure otherwise.
+     */
     private CompletableFuture<Optional<TableDescription>> describe() {
         DescribeTableRequest request = DescribeTableRequest.builder()
                 .tableName(options.table())

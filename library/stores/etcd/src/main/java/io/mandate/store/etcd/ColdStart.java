@@ -13,8 +13,8 @@ final class ColdStart {
     private static final Duration AGE_MAX = Duration.ofMinutes(1);
 
     /**
-     * The CPU time between two checks from which the process counts as busy. One that only waits for a response uses
-     * less.
+     * The process counts as busy if it uses at least this much CPU time between two checks. A process that only waits
+     * for a response uses less.
      */
     private static final Duration WORK_MIN = Duration.ofMillis(100);
 
@@ -37,7 +37,7 @@ final class ColdStart {
                 () -> ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO));
     }
 
-    /** Whether the process is young, and has worked since the last call. */
+    /** Whether the JVM is still starting: it is less than a minute old, and has been busy since the last call. */
     boolean goesOn() {
         Duration now = cpuTime.get();
         Duration worked = now.minus(cpuTimeBefore);

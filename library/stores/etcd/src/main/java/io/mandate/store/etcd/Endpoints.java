@@ -12,8 +12,9 @@ import java.util.stream.IntStream;
  */
 final class Endpoints implements AutoCloseable {
     /**
-     * What a connection is for. Leases have their own: on a shared one a renewal would wait behind the writes of this
-     * process in both sockets, for the flow control window, and for the server's limit of streams.
+     * The kind of requests that a connection carries. Leases have a separate connection. On a shared connection, a
+     * renewal would queue behind this process's writes in the client's and the server's socket buffers, and would wait
+     * for the flow control window and for the server's limit of streams.
      */
     enum Lane {
         KEYS,
@@ -58,7 +59,7 @@ final class Endpoints implements AutoCloseable {
         return (lane == Lane.KEYS ? keys : leases).get(current.get());
     }
 
-    /** Changes to the next address, unless another caller already left this one. */
+    /** Switches to the next endpoint, unless another caller has already switched away from the failed one. */
     void leave(Link failed) {
         int next = (failed.endpoint() + 1) % count();
         if (current.compareAndSet(failed.endpoint(), next)) {
@@ -71,7 +72,7 @@ final class Endpoints implements AutoCloseable {
         return closed;
     }
 
-    /** The failure of requests after {@link #close}. */
+    /** Returns the exception for a request that is made after {@link #close}. */
     StoreException closedHere() {
         return new StoreException("the store at " + name + " has been closed here");
     }

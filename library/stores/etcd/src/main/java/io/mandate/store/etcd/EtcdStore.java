@@ -285,7 +285,7 @@ public final class EtcdStore implements LeaseStore, RequestTimeout.Owner {
         });
     }
 
-    /** For the transactions of a {@link StoreGuard}. */
+    /** Returns the object through which a {@link StoreGuard} sends its transactions. */
     KeyWrites writes() {
         return writes;
     }

@@ -14,7 +14,7 @@ final class Events {
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private final List<Runnable> calls = new ArrayList<>();
 
-    /** Handles an event now; from within another one, right after that. */
+    /** Runs an event's handler now. If called from within another handler, it queues the new one to run afterwards. */
     void handle(Runnable event) {
         if (Thread.holdsLock(this)) {
             waiting.add(event);
@@ -33,7 +33,8 @@ final class Events {
     }
 
     /**
-     * Defers a call to outside code until the queued events are handled and the lock is released. For handlers only.
+     * Defers a call to outside code until the queued events are handled and the lock is released. Only a handler may
+     * call this method.
      */
     void afterwards(Runnable call) {
         calls.add(call);

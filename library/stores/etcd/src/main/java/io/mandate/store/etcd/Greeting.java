@@ -118,7 +118,7 @@ final class Greeting {
         }
         if (group != 0) {
             throw new StoreException("group " + group + " was asked for, but what answers at " + endpoints.name()
-                    + " is no Mandate and has no groups: use group 0");
+                    + " is not a Mandate server and has no groups: use group 0");
         }
         return 0;
     }

@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends lease renewals over one etcd {@code LeaseKeepAlive} stream; the caller decides when to renew. If a lease's
  * previous renewal is still unanswered, the endpoint counts as failed, and the new renewal goes to the next endpoint or
- * over a new connection. A single endpoint keeps its stream until that earlier renewal times out or the {@link Link}
- * reconnects. The old stream stays open for its pending responses, because the server may only be slow. Thread-safe.
+ * over a new connection. If there is only one endpoint, the current stream stays in use until that earlier renewal
+ * times out or the {@link Link} reconnects. The old stream stays open for its pending responses, because the server may
+ * only be slow. Thread-safe.
  */
 final class KeepAlives implements AutoCloseable {
     private record Renewal(long sentNanos, CompletableFuture<Long> answer) {}
@@ -56,7 +57,10 @@ final class KeepAlives implements AutoCloseable {
         this.timeout = timeout;
     }
 
-    /** The TTL in seconds by the store's answer; 0 if there is no such lease. Fails after the timeout. */
+    /**
+     * Renews a lease, and returns the TTL in seconds that the store reports, or 0 if the lease does not exist. The
+     * future fails if there is no response within the request timeout.
+     */
     CompletableFuture<Long> renew(long leaseId) {
         return renew(
                 leaseId, Unary.TOKENS_MAX, System.nanoTime() + timeout.present().toNanos());
@@ -136,7 +140,10 @@ final class KeepAlives implements AutoCloseable {
             requests = requestStream;
         }
 
-        /** Whether the next renewal of this lease has a better chance on another stream. */
+        /**
+         * Whether the next renewal of this lease should use a new stream instead of this one. If an earlier renewal is
+         * still unanswered, this method also reports the endpoint as failed.
+         */
         boolean isGivenUp(long leaseId) {
             Queue<Renewal> unanswered = waiting.get(leaseId);
             if (unanswered != null) {

@@ -24,7 +24,7 @@ final class KeyValues {
                 return ByteString.copyFrom(Arrays.copyOf(end, last + 1));
             }
         }
-        // etcd's notation for "to the end".
+        // No key sorts after this prefix. In etcd, a single zero byte means that the range has no upper bound.
         return ByteString.copyFrom(new byte[1]);
     }
 

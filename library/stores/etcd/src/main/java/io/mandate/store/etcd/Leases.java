@@ -31,12 +31,13 @@ final class Leases {
     private final KeepAlives keepAlives;
     private final AtomicBoolean raisedTtlTold = new AtomicBoolean();
 
-    /** Each lease that is bound to its connection has a stream of its own. */
+    /** A separate keep-alive stream for each lease that is bound to its connection for early take-over, by lease id. */
     private final Map<Long, KeepAlives> bound = new ConcurrentHashMap<>();
 
     /**
-     * The exact TTL of each lease that was granted here. A renewal's response rounds the TTL up to whole seconds, which
-     * would promise too much. A lease is renewed through the store connection that granted it.
+     * The TTL in milliseconds of each lease that this object has granted. A renewal's response rounds the TTL up to
+     * whole seconds, so a holder that relied on it would overestimate its lease. This map is enough, because a lease is
+     * renewed through the same store object that granted it.
      */
     private final Map<Long, Long> ttlMillisByLease = new ConcurrentHashMap<>();
 

@@ -20,7 +20,7 @@ final class Link {
     /** How long requests must fail before a reconnect. It doubles each time, so that a slow handshake can finish. */
     private static final Backoff TIMEOUTS = Backoff.between(Duration.ofMillis(500), Duration.ofSeconds(8));
 
-    /** After a connection has lasted this long, the doubling begins anew. */
+    /** After a connection has lasted this long, {@link #TIMEOUTS} starts again from its shortest value. */
     private static final long SETTLED_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** The minimum interval between resets of gRPC's reconnect backoff, so that a starting server is not flooded. */
@@ -32,7 +32,7 @@ final class Link {
     private final LongSupplier nanoTime;
     private volatile long answeredNanos;
 
-    // Guarded by this.
+    // This field and the following ones are guarded by this object's lock.
     private int connection;
     private long connectedNanos;
     private long failingSinceNanos;
@@ -69,12 +69,15 @@ final class Link {
         return connection;
     }
 
-    /** The store has served a request. */
+    /** Records that the store has answered a request on this channel. */
     void answered() {
         answeredNanos = nanoTime.getAsLong();
     }
 
-    /** A request that was sent at this time has failed, or is overdue. */
+    /**
+     * Records that a request which was sent at this time has failed or is overdue, and forces a reconnect if requests
+     * have been failing for long enough.
+     */
     void failed(long sentNanos) {
         if (givesUp(sentNanos)) {
             channel.enterIdle();

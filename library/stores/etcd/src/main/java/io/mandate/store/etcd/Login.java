@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class Login {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** A login gets this time, or the timeout of the call that waits for it if that is longer. */
+    /** The timeout of a login. If the call that waits for the login has a longer timeout, that timeout applies. */
     private static final long LOGIN_SECONDS = 10;
 
     /**
@@ -229,7 +229,7 @@ final class Login {
         };
     }
 
-    /** Holds a call back until its token is there. */
+    /** Call credentials that delay a call until its auth token is available, and then attach the token. */
     private static final class Presented extends CallCredentials {
         private final CompletableFuture<Token> token;
 

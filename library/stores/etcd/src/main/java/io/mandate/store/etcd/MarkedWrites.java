@@ -37,10 +37,10 @@ final class MarkedWrites {
     private static final int USED_MARKS_AT_ONCE = 8;
     private static final String MARK = "/mandate/mark/";
 
-    /** The value of a mark that was put in the place of its write, so that the write never takes effect. */
+    /** The value of a mark that was created without its write, to keep that write from ever taking effect. */
     private static final ByteString CANCELLED = ByteString.copyFromUtf8("cancelled");
 
-    /** A term, its key in the election, and the version of the fence that names it. */
+    /** A term that may write, with its leader key in the election, and the version of the fence that names the term. */
     record Holder(Fence term, Entry leader, long fenceVersion) {
         boolean isOf(Term other) {
             return term.equals(Fence.of(other));
@@ -60,7 +60,7 @@ final class MarkedWrites {
     private final ByteString fenceKey;
     private final String id = UUID.randomUUID().toString();
 
-    /** Marks of writes that were sent once, and answered. Later writes delete them. */
+    /** The marks of writes that succeeded at the first attempt. No retry needs them, so later writes delete them. */
     private final Queue<ByteString> usedMarks = new ConcurrentLinkedQueue<>();
 
     MarkedWrites(EtcdStore store, String resource, ByteString fenceKey) {
@@ -69,7 +69,10 @@ final class MarkedWrites {
         this.resource = resource;
     }
 
-    /** Sends a write. If the fence has changed, the result is a conflict, or the failure of {@code admitAgain}. */
+    /**
+     * Sends a write. If it is refused because the fence has changed, this method calls {@code admitAgain}. The result
+     * is then a conflict if the term is admitted again, and otherwise the failure of that call.
+     */
     CompletableFuture<GuardedWrite<Long>> send(
             Term term, Holder holder, StoreChanges changes, Supplier<CompletableFuture<Holder>> admitAgain) {
         ByteString mark = ByteString.copyFromUtf8(resource + MARK + id + "/" + UUID.randomUUID());
@@ -144,7 +147,11 @@ final class MarkedWrites {
         return repeated ? cancelled(holder, mark, conflict) : CompletableFuture.completedFuture(conflict);
     }
 
-    /** Blocks delayed attempts by writing their mark, because a comparison that failed now could succeed later. */
+    /**
+     * Makes the conflict of a retried write final by creating its mark. An earlier attempt may still be in the network,
+     * and a comparison that failed now could succeed when it arrives. If such an attempt has taken effect in the
+     * meantime, the result is a successful write.
+     */
     private CompletableFuture<GuardedWrite<Long>> cancelled(
             Holder holder, ByteString mark, GuardedWrite<Long> conflict) {
         TxnRequest txn = TxnRequest.newBuilder()
@@ -175,7 +182,7 @@ final class MarkedWrites {
      */
     private CompletableFuture<GuardedWrite<Long>> superseded(Term term, boolean repeated) {
         return StoredElections.leader(store, term.election())
-                // The successor only improves the message: a failure to read it must not replace the outcome.
+                // The current leader is read only for the message, so a failed read must not replace the outcome.
                 .exceptionally(unread -> Optional.empty())
                 .thenCompose(first -> over(term, first))
                 .<GuardedWrite<Long>>thenApply(over -> {
@@ -191,7 +198,11 @@ final class MarkedWrites {
                 resource, why + "; repeat the write if it was done by once(…), else read first", cause);
     }
 
-    /** Ends a term that has no key in the store, and returns the refusal. */
+    /**
+     * Ends a term that has no key in the store, and returns the exception with which its write is refused.
+     *
+     * @param first the key of the election's current leader, or empty if none is known
+     */
     CompletableFuture<RuntimeException> over(Term term, Optional<Entry> first) {
         return StoredElections.tokenOffset(store, term.election())
                 .thenApply(offset -> over(

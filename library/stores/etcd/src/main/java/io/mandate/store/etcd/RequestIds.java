@@ -19,7 +19,7 @@ final class RequestIds {
 
     private final Map<Long, AtomicLong> sequences = new ConcurrentHashMap<>();
 
-    /** Call it when a lease was granted to this connection. */
+    /** Enables request ids for a lease. Call it when this client has been granted the lease. */
     void begin(long leaseId) {
         sequences.put(leaseId, new AtomicLong());
     }

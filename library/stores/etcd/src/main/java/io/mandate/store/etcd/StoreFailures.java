@@ -22,7 +22,10 @@ final class StoreFailures {
         });
     }
 
-    /** Everything that is not an answer becomes a failure of the store, with the store's own text. */
+    /**
+     * Converts a request's failure into a {@link StoreException}, which quotes the server's error text if there is any.
+     * A {@link StoreException} is returned as it is.
+     */
     StoreException translate(Throwable failure) {
         Throwable cause = Causes.unwrap(failure);
         if (cause instanceof StoreException known) {

@@ -34,7 +34,7 @@ final class StoreFence {
         this.termKey = ByteString.copyFromUtf8(resource + "/mandate/term");
     }
 
-    /** The key whose version changes with the fence. */
+    /** Returns the key whose version serves as the fence's version, because every write of the fence changes it. */
     ByteString key() {
         return electionKey;
     }
@@ -83,7 +83,8 @@ final class StoreFence {
                 return new Fence(name, Long.parseLong(fields.group(1)), Long.parseLong(fields.group(2)));
             }
         }
-        // Release 0.0.3 or earlier has written this fence. Any token above 0 binds the resource to the election.
+        // Release 0.0.3 or earlier has written this fence, which therefore has no token. Assume token 1, because any
+        // token above 0 is enough to bind the resource to the election.
         return new Fence(name, 1);
     }
 }

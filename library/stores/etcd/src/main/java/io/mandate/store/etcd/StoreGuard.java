@@ -267,7 +267,10 @@ public final class StoreGuard implements Guard<StoreChanges> {
                 && leader.value().equals(term.candidate());
     }
 
-    /** Deletes old operations, now and then. A failure here does not fail the operation, which is done. */
+    /**
+     * Counts an operation, and deletes old operations after every {@value #OPERATIONS_BETWEEN_CLEANINGS}. A failure is
+     * only logged, because the caller's operation has already been applied.
+     */
     private void forgetSome() {
         if (operationsDone.incrementAndGet() % OPERATIONS_BETWEEN_CLEANINGS != 0) {
             return;
@@ -303,7 +306,7 @@ public final class StoreGuard implements Guard<StoreChanges> {
         }
     }
 
-    /** An operation that was done, as the store remembers it. */
+    /** The time and the result of an applied operation, as they are kept in the store. */
     private record Operation(Instant at, String result) {
         String text() {
             return at.toEpochMilli() + " " + result;

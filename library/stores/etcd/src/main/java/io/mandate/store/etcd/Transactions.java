@@ -13,7 +13,9 @@ import java.util.List;
 final class Transactions {
     private Transactions() {}
 
-    /** Writes a key if it has this version, and answers what is there then. */
+    /**
+     * Returns a transaction that writes a key if it has the expected version, and then reads the key in either case.
+     */
     static TxnRequest swap(ByteString key, long expectedVersion, ByteString value, long leaseId) {
         return TxnRequest.newBuilder()
                 .addCompare(isAt(key, expectedVersion))
@@ -31,7 +33,10 @@ final class Transactions {
                 .build();
     }
 
-    /** Nests transactions in one. etcd evaluates all comparisons first, so they must not share keys. */
+    /**
+     * Combines transactions into one, as nested transactions. They must not share keys, because etcd evaluates all
+     * comparisons before it applies any write.
+     */
     static TxnRequest all(List<TxnRequest> transactions) {
         TxnRequest.Builder all = TxnRequest.newBuilder();
         transactions.forEach(each -> all.addSuccess(RequestOp.newBuilder().setRequestTxn(each)));

@@ -58,7 +58,7 @@ final class Unary {
         return ask(method, attempt -> request, attempt -> metadata);
     }
 
-    /** The content of an attempt, counted from 1. */
+    /** Supplies a value, such as the request or its headers, for each attempt. Attempts are numbered from 1. */
     interface OfAttempt<V> {
         V at(int attempt);
     }
@@ -145,7 +145,10 @@ final class Unary {
                     : timeout.least().toNanos() / 3;
         }
 
-        /** Whether the next attempt gets all of a timeout that has grown with the TTL. */
+        /**
+         * Whether the whole store seems slow, so that the next attempt gets the full request timeout. This is true only
+         * after several attempts have timed out, and only if the request timeout has grown with the TTL.
+         */
         private boolean isSlow() {
             return silences >= SILENCES_WHEN_SLOW && limit.compareTo(timeout.least()) > 0;
         }
@@ -172,7 +175,7 @@ final class Unary {
                 }
             }
             endpoints.leave(link);
-            // The pause grows when all endpoints have been tried.
+            // The pause grows only after each full round through all endpoints.
             long pauseMillis = RETRIES.pause((attempt - 1) / endpoints.count(), ThreadLocalRandom.current())
                     .toMillis();
             if (System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis) < endNanos) {
@@ -197,7 +200,9 @@ final class Unary {
                 status.asRuntimeException());
     }
 
-    /** Why TLS has failed, after a comma; empty if it has not. */
+    /**
+     * Returns a message suffix that begins with a comma and gives the TLS error, or an empty string if there is none.
+     */
     static String tlsFailure(Status status) {
         return Stream.iterate(status.getCause(), Objects::nonNull, Throwable::getCause)
                 .filter(SSLException.class::isInstance)

@@ -38,7 +38,7 @@ final class CheckedTable {
     /** How long a check stays valid. It is repeated in the background after half of this time. */
     static final long KNOWN_NANOS_MAX = TimeUnit.SECONDS.toNanos(20);
 
-    /** What the names of barriers begin with. */
+    /** The name prefix of the barrier rows. */
     static final String BARRIERS = "barrier/";
     /** The number of rows over which barriers are spread, so that many processes do not wait for one row's lock. */
     private static final int BARRIER_ROWS = 64;
@@ -61,7 +61,7 @@ final class CheckedTable {
     /** Whether a statement on the table has succeeded. Until then the table may be missing, so no check is cached. */
     private volatile boolean exists;
 
-    /** @param clock as {@link System#nanoTime} */
+    /** @param clock a monotonic clock in nanoseconds, like {@link System#nanoTime} */
     CheckedTable(JdbcOptions options, @Nullable TableOfPool ofPool, boolean notifies, LongSupplier clock) {
         this.notifies = notifies;
         this.clock = clock;
@@ -72,7 +72,7 @@ final class CheckedTable {
         return discovery.table();
     }
 
-    /** As {@link CasStore#readAll}. */
+    /** Reads records for {@link CasStore#readAll}, and then writes a barrier if they may not be replicated yet. */
     List<VersionedRecord> read(Connection connection, List<String> names, Duration limit) throws SQLException {
         return use(connection, limit, (table, session) -> {
             RecordTable.Read read = table.read(connection, names);
@@ -103,7 +103,7 @@ final class CheckedTable {
         });
     }
 
-    /** As {@link CasStore#existing}. */
+    /** Returns the names of the records with this prefix, for {@link CasStore#existing}. */
     Set<String> existing(Connection connection, String prefix, Duration limit) throws SQLException {
         return use(connection, limit, (table, session) -> table.existing(connection, prefix));
     }
@@ -121,8 +121,9 @@ final class CheckedTable {
     }
 
     /**
-     * Whether all records that were read are known to be replicated. Lease records are skipped: a holder relies only on
-     * acknowledged renewals, so its term is over when an observer ends its lease, whether or not that write survives.
+     * Whether all records that were read are known to be replicated. Lease records are skipped. A holder relies only on
+     * acknowledged renewals, so its term is already over when another process marks its lease as expired, whether or
+     * not that process's write survives a failover.
      */
     private boolean areReplicated(List<String> names, List<VersionedRecord> found) {
         for (int i = 0; i < names.size(); i++) {
@@ -157,7 +158,10 @@ final class CheckedTable {
                 + " writes at the version that it had just returned: see whether the database is overloaded");
     }
 
-    /** As {@link CasStore#compareAndSet}. A notification only speeds things up, so its refusal fails no write. */
+    /**
+     * Writes a record for {@link CasStore#compareAndSet}. If the user may not send notifications, the write is repeated
+     * without one, because notifications only reduce latency.
+     */
     Optional<String> write(Connection connection, RecordTable.Write write, Duration limit) throws SQLException {
         try {
             return writeOnce(connection, write, limit);
@@ -190,13 +194,16 @@ final class CheckedTable {
         });
     }
 
-    /** As {@link CasStore#checksWitness}. */
+    /** Whether a write can have a precondition on a second record; see {@link CasStore#checksWitness}. */
     boolean checksPrecondition() {
         Known database = known;
         return database != null && database.found.sql().isPostgresItself();
     }
 
-    /** Whether the timeout has not expired. A later success may be a commit whose wait for a replica was cancelled. */
+    /**
+     * Whether the timeout has not expired yet. A write that succeeds after the timeout may not be replicated, because
+     * its wait for a replica may have been cancelled.
+     */
     private boolean isInTime(long startNanos, Duration limit) {
         return clock.getAsLong() - startNanos < limit.toNanos();
     }

@@ -12,7 +12,7 @@ interface Connections extends AutoCloseable {
     /** Returns a connection. It may block indefinitely. */
     Connection take() throws SQLException;
 
-    /** As {@link #take()}, with a limit for the test of an idle connection. */
+    /** Like {@link #take()}, with a timeout for the validation of an idle connection. */
     default Connection take(int testSeconds) throws SQLException {
         return take();
     }
@@ -40,14 +40,14 @@ interface Connections extends AutoCloseable {
     @Override
     void close();
 
-    /** The connections of a user's data source, which stays open. */
+    /** Returns a source that borrows from the user's data source. Closing it leaves the data source open. */
     static Connections of(DataSource dataSource) {
         return new Connections() {
             @Override
             public Connection take() throws SQLException {
                 Connection connection = dataSource.getConnection();
                 if (connection == null) {
-                    throw new SQLException("the data source returned null and no connection");
+                    throw new SQLException("the data source returned null instead of a connection");
                 }
                 return connection;
             }
@@ -67,7 +67,7 @@ interface Connections extends AutoCloseable {
                     connection.abort(Runnable::run);
                     Queries.execute(connection, "SELECT 1");
                 } catch (SQLException expected) {
-                    // The failure has shown the pool that the connection is broken.
+                    // The statement was meant to fail, because that shows the pool that the connection is broken.
                 }
             }
 

@@ -45,7 +45,7 @@ public enum Dialect {
         this.bytesType = bytesType;
     }
 
-    /** The dialect of a database by its name in the metadata of a connection. */
+    /** Returns the dialect for the database product name that a connection's metadata reports. */
     static Dialect of(String product) {
         return switch (product) {
             case "PostgreSQL" -> POSTGRESQL;
@@ -61,7 +61,10 @@ public enum Dialect {
         };
     }
 
-    /** As {@link #of(String)}, but asks a server that calls itself PostgreSQL. */
+    /**
+     * Returns the dialect of a connection's database. If the product name is PostgreSQL, it also queries the server's
+     * version, because CockroachDB reports that name too.
+     */
     static Dialect of(Connection connection) throws SQLException {
         Dialect named = of(connection.getMetaData().getDatabaseProductName());
         return named == POSTGRESQL
@@ -83,7 +86,7 @@ public enum Dialect {
                 + (this == SPANNER ? others + " PRIMARY KEY (name)" : " PRIMARY KEY" + others);
     }
 
-    /** A name as a statement has it: MySQL and GoogleSQL have other quotes. */
+    /** Returns a name as it is written in SQL. MySQL and GoogleSQL need backticks instead of double quotes. */
     String inSql(String name) {
         return this == MYSQL || this == SPANNER ? name.replace('"', '`') : name;
     }
@@ -92,7 +95,10 @@ public enum Dialect {
         return this == SPANNER || this == SPANNER_POSTGRESQL;
     }
 
-    /** Whether a failover may lose commits, depending on a set-up that only the user knows. */
+    /**
+     * Whether the user should declare the {@link Replication}. That is so if a failover of this database may lose
+     * commits, depending on a set-up that only the user knows.
+     */
     boolean needsDeclaredReplication() {
         return this != H2 && this != COCKROACHDB && !isSpanner();
     }
@@ -106,8 +112,9 @@ public enum Dialect {
     }
 
     /**
-     * An expression of SQL that is empty or {@link RecordVersion#STANDBY}, for a server without timelines. Empty if
-     * only {@link Safeguards} ask for the role.
+     * Returns the SQL expression that takes the place of the timeline on a server without timelines. It evaluates to
+     * {@link RecordVersion#STANDBY} on a standby, and to an empty string on a primary. For a dialect that has no such
+     * expression, this method returns an empty string, and any check for a standby is left to the {@link Safeguards}.
      */
     String role() {
         return switch (this) {

@@ -20,9 +20,10 @@ final class Discovery {
     private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
 
     /**
-     * How to use a database.
+     * The result of a check: the SQL and the safeguards to use with the database.
      *
-     * @param settings the value of {@link RecordSql#settings} with which this holds; empty if reads do not tell
+     * @param settings the value of {@link RecordSql#settings} at the time of the check. The result stays valid while
+     *     reads return the same value. It is empty if reads do not return the settings
      */
     record Found(RecordSql sql, Safeguards safeguards, String settings) {}
 
@@ -112,8 +113,8 @@ final class Discovery {
         if (!role.equals("PRIMARY")) {
             throw UnsuitableServerException.standby(table(), " (DATABASE_ROLE is " + role + ")");
         }
-        // Always require a barrier, because other sessions can read a commit before its redo is written, here or on a
-        // standby.
+        // Always require a barrier write (see CheckedTable), because other sessions can read a commit before its redo
+        // is written, on this server or on a standby.
         return () -> true;
     }
 
@@ -141,7 +142,8 @@ final class Discovery {
         String show = "SHOW VARIABLE " + prefix;
         requireSetting("read_only_staleness", Queries.text(connection, show + "READ_ONLY_STALENESS"), "STRONG");
         String mode = Queries.text(connection, show + "AUTOCOMMIT_DML_MODE");
-        // The mode with a fallback partitions only statements that change very many rows.
+        // Also accept the transactional mode that falls back to partitioned DML, because it does so only for statements
+        // that change very many rows.
         requireSetting(
                 "autocommit_dml_mode", mode.startsWith("TRANSACTIONAL") ? "TRANSACTIONAL" : mode, "TRANSACTIONAL");
         return Safeguards.Session.PLAIN;
@@ -154,7 +156,10 @@ final class Discovery {
         }
     }
 
-    /** Returns the timeline that a server has answered; empty for none, which is null in Oracle. */
+    /**
+     * Throws if the timeline that a query has returned marks a standby, and otherwise returns that timeline. Null
+     * becomes an empty string, because Oracle returns null for an empty string.
+     */
     static String requirePrimary(String table, @Nullable String timeline) throws UnsuitableServerException {
         if (RecordVersion.STANDBY.equals(timeline)) {
             throw UnsuitableServerException.standby(table, "");
@@ -195,7 +200,9 @@ final class Discovery {
         mayLoseCommits(setting, remedy);
     }
 
-    /** Warns once of a setting that may lose commits, where the server lacks the facts to tell whether it does. */
+    /**
+     * Warns once of a setting that may lose commits. Use it if the server cannot show whether commits are really lost.
+     */
     void mayLoseCommits(String cause, String remedy) {
         if (warned.add(cause)) {
             LOG.warn(
@@ -206,7 +213,7 @@ final class Discovery {
         }
     }
 
-    /** The refusal of a table that does not keep its rows. */
+    /** Returns the exception for a table that can lose its rows in a crash or failover, such as an unlogged table. */
     StoreException volatileTable(String kind, String remedy) {
         return new StoreException("table " + table() + " is " + kind + ", so a crash or a failover can lose its rows"
                 + " and fencing tokens could repeat: run " + remedy);

@@ -23,7 +23,10 @@ import org.slf4j.LoggerFactory;
  */
 final class DriverConnections implements Connections {
     private static final Logger LOG = LoggerFactory.getLogger(DriverConnections.class);
-    /** A connection is not validated if it was idle for less than this, or if its last use took at least this long. */
+    /**
+     * A connection is reused without validation if it was idle for less than this time, or if its last use took at
+     * least this time.
+     */
     private static final long TRUSTED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** How long a spare connection may be idle. This limit does not apply to the most recently used one. */
@@ -72,7 +75,7 @@ final class DriverConnections implements Connections {
         this(login, System::nanoTime);
     }
 
-    /** @param clock as {@link System#nanoTime} */
+    /** @param clock a monotonic clock in nanoseconds, like {@link System#nanoTime} */
     DriverConnections(Login login, LongSupplier clock) {
         this.login = login;
         this.clock = clock;
@@ -92,7 +95,7 @@ final class DriverConnections implements Connections {
         return kept == null ? taken(login.open(), now) : kept;
     }
 
-    /** Returns an open connection that works; null if that would take a login. */
+    /** Returns a working idle connection, or null if there is none and a new connection would have to be opened. */
     @Nullable
     Connection takeIdle(int testSeconds) throws SQLException {
         Idle kept = idle.poll();
@@ -166,7 +169,10 @@ final class DriverConnections implements Connections {
         }
     }
 
-    /** Closes the idle connections too, because they lead to the same server and would each fail a request. */
+    /**
+     * Closes a broken connection, and all idle connections too, because they lead to the same server and would each
+     * fail a request.
+     */
     @Override
     public void discard(Connection connection) {
         lent.remove(connection);

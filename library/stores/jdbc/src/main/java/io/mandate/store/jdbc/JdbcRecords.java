@@ -74,7 +74,7 @@ final class JdbcRecords implements CasStore, RequestTimeout.Owner {
         this.connections = connections;
         this.direct = direct;
         this.table = new CheckedTable(options, ofPool, hears != Hears.NOWHERE, System::nanoTime);
-        // The guarantees are declared before the database is known. If its failovers turn out to be able to lose
+        // Declare the store as safe although the database is not known yet. If it turns out that a failover can lose
         // commits unnoticed, each request fails instead.
         this.guarantees = CasGuarantees.of("database table " + options.table(), true)
                 .withRecordBytesMax(RECORD_BYTES_MAX)

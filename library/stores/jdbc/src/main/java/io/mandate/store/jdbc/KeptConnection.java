@@ -29,7 +29,10 @@ import java.util.stream.Collectors;
  * connections have seen the lock. Otherwise other clients could take a live holder for dead.
  */
 final class KeptConnection implements LeaseBinding {
-    /** Identifies one run of the server. A backend's crash clears locks and statistics, but keeps the start time. */
+    /**
+     * The SQL expression for the incarnation, which identifies one run of the server. The start time is not enough: the
+     * crash of a backend clears all locks and resets the statistics, but keeps the start time.
+     */
     private static final String INCARNATION = "concat((extract(epoch FROM pg_postmaster_start_time()) * 1000)::bigint,"
             + " '/', (extract(epoch FROM pg_stat_get_bgwriter_stat_reset_time()) * 1000)::bigint)";
 
@@ -37,7 +40,10 @@ final class KeptConnection implements LeaseBinding {
             + " WHERE CASE WHEN pg_try_advisory_xact_lock_shared(split_part(name, '@', 1)::bigint)"
             + " THEN split_part(name, '@', 2) = " + INCARNATION + " END";
 
-    /** The server must not close the connection of a holder that is only silent. Older servers lack some of these. */
+    /**
+     * The statement that adjusts the session's timeouts, so that the server does not close the connection of a holder
+     * that is only silent. It sets only the settings that exist, because older servers lack some of them.
+     */
     private static final String TOLERATE_SILENCE =
             "SELECT set_config(name, CASE name WHEN 'tcp_keepalives_idle' THEN ? ELSE '0' END, false) FROM pg_settings"
                     + " WHERE name IN ('idle_session_timeout', 'tcp_user_timeout', 'tcp_keepalives_idle')";
@@ -54,8 +60,8 @@ final class KeptConnection implements LeaseBinding {
     private static final Duration PAUSE_MAX = Duration.ofMillis(3_200);
 
     /**
-     * The first retry is delayed too, so that after a reset of all connections the urgent lease renewal reconnects
-     * first.
+     * The pauses between connection attempts. Even the first retry is delayed, so that after a reset of all connections
+     * the urgent lease renewal reconnects first.
      */
     private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(100), PAUSE_MAX);
 
@@ -67,10 +73,10 @@ final class KeptConnection implements LeaseBinding {
     private final LongFunction<CompletableFuture<Boolean>> isSeenByStore;
     private final CasStore.ConnectionListener listener;
     private final CountDownLatch closed = new CountDownLatch(1);
-    /** Confined to the connection's thread. */
+    /** The number of connection attempts since a name was last published. Confined to the connection's thread. */
     private int triesSinceOpened;
 
-    /** @param isSeenByStore asks {@link #isLocked} on a connection of the store */
+    /** @param isSeenByStore runs {@link #isLocked} for a key on one of the store's ordinary connections */
     KeptConnection(
             Connections connections,
             LongFunction<CompletableFuture<Boolean>> isSeenByStore,
@@ -82,7 +88,7 @@ final class KeptConnection implements LeaseBinding {
         this.listener = listener;
     }
 
-    /** As {@link CasStore#closedAmong}. */
+    /** Returns those of the named connections that have closed, for {@link CasStore#closedAmong}. */
     static Set<String> closedAmong(Connection connection, Set<String> names) throws SQLException {
         return Queries.rows(connection, CLOSED, String.join(" ", names)).stream()
                 .map(row -> row.get(0))
@@ -116,7 +122,7 @@ final class KeptConnection implements LeaseBinding {
         }
     }
 
-    /** Holds the lock on a connection, and then discards it, because its session has been changed. */
+    /** Holds the lock on a connection, and then discards the connection, because its session has been changed. */
     private void use(Connection connection) throws SQLException {
         String obstacle = "";
         try {

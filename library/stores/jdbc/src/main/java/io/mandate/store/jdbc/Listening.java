@@ -7,10 +7,10 @@ import java.util.concurrent.CompletableFuture;
  * latency, because records are also polled. Thread-safe.
  */
 interface Listening {
-    /** Begins to listen if that has not begun, and returns whether it works already. */
+    /** Starts listening if it has not started yet, and returns whether notifications are already being received. */
     boolean hears();
 
-    /** Is told of each request of the store. */
+    /** Called for each request that the store sends for a record, with the future of its result. */
     void asked(CompletableFuture<?> request);
 
     void close();

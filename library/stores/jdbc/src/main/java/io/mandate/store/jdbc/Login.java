@@ -34,7 +34,10 @@ interface Login {
         return () -> DriverManager.getConnection(url, properties);
     }
 
-    /** Returns the driver's socket timeouts. PostgreSQL's {@code loginTimeout} would leave a waiting thread behind. */
+    /**
+     * Returns the driver properties that set the connect and socket timeouts. PostgreSQL's {@code loginTimeout} is not
+     * used, because it would leave a waiting thread behind.
+     */
     private static Map<String, Long> timeouts(String url, Duration limit) {
         long seconds = limit.toSeconds();
         long millis = limit.toMillis();

@@ -103,7 +103,8 @@ final class MySqlSafeguards implements Safeguards {
                 "SELECT engine FROM information_schema.tables WHERE table_name = ? AND table_schema = "
                         + (name.size() == 1 ? "database()" : "?"),
                 name.size() == 1 ? new String[] {name.get(0)} : new String[] {name.get(1), name.get(0)});
-        // Aria survives a crash, but Galera does not replicate it.
+        // Reject the Aria engine only on Galera, which does not replicate it. Elsewhere it is safe, because it survives
+        // a crash.
         if (VOLATILE_ENGINES.contains(engine.toUpperCase(Locale.ROOT))
                 || (server.isGalera() && engine.equals("Aria"))) {
             throw discovery.volatileTable(

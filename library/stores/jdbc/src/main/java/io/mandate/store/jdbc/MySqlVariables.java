@@ -36,7 +36,7 @@ record MySqlVariables(Map<String, String> values) {
         return shown(connection, "SHOW VARIABLES WHERE Variable_name IN ('" + String.join("', '", WANTED) + "')");
     }
 
-    /** The result of {@code SHOW VARIABLES} or {@code SHOW STATUS}. */
+    /** Runs a {@code SHOW VARIABLES} or {@code SHOW STATUS} statement, and returns its names and values. */
     static MySqlVariables shown(Connection connection, String sql) throws SQLException {
         Map<String, String> values = new HashMap<>();
         Queries.rows(connection, sql).forEach(row -> values.put(row.get(0).toLowerCase(Locale.ROOT), row.get(1)));
@@ -55,7 +55,7 @@ record MySqlVariables(Map<String, String> values) {
         return new MySqlVariables(present);
     }
 
-    /** Empty if the server has no such variable. */
+    /** Returns a variable's value, or an empty string if the server has no such variable. */
     String text(String name) {
         return values.getOrDefault(name, "");
     }

@@ -12,7 +12,7 @@ import java.sql.SQLFeatureNotSupportedException;
 final class NetworkTimeout {
     private NetworkTimeout() {}
 
-    /** Leaves the connection with the timeout that it had. */
+    /** Runs the request with this network timeout, and then restores the connection's previous timeout. */
     static <A> A run(Connection connection, int millis, Requests.Request<A> request) throws SQLException {
         int usual;
         try {

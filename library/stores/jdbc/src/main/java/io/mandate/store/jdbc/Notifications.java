@@ -25,16 +25,19 @@ final class Notifications implements Listening {
     private static final Logger LOG = LoggerFactory.getLogger(Notifications.class);
     static final String CHANNEL = "mandate";
 
-    /** How long a listener may outlive {@link #close}. */
+    /** The length of one wait for notifications, which is also how long a listener may outlive {@link #close}. */
     private static final int WAIT_MILLIS = 1_000;
 
     /** How often the connection is tested, how long an answer may take, and the pause before another connection. */
     private static final int INTERVAL_MILLIS = 5_000;
 
-    /** A listener that shows no progress for so many intervals hangs in the driver. */
+    /** A listener that shows no progress for this many intervals is assumed to hang in the driver, and is replaced. */
     private static final int INTERVALS_MAX = 3;
 
-    /** The limit of listener threads, including those that hang. Each of those doubles the pause before the next. */
+    /**
+     * The limit of listener threads, including those that hang. Each hanging thread doubles the pause before the next
+     * listener starts.
+     */
     private static final int LISTENERS_MAX = 16;
 
     private final Connections connections;
@@ -87,8 +90,8 @@ final class Notifications implements Listening {
     }
 
     /**
-     * Stops listening for good if a request fails, and none has succeeded since the listener took its connection. That
-     * connection is probably the only one of a pool, and JDBC has no way to ask.
+     * Stops listening for good if a request fails, and none has succeeded since the listener took its connection. The
+     * listener then probably holds the pool's only connection, and JDBC has no way to ask for a pool's size.
      */
     @Override
     public void asked(CompletableFuture<?> request) {

@@ -18,9 +18,9 @@ record PasswordFile(Path file) {
             "; name a file whose first line is the password, and replace it by renaming another one";
 
     /**
-     * As {@link Login#at}, with the password that the file has at each login.
+     * Returns a login like {@link Login#at}, which reads the password from the file for each new connection.
      *
-     * @throws IllegalArgumentException if it has none now
+     * @throws IllegalArgumentException if the file cannot be read now, or its first line is empty
      */
     Login login(String url, Properties given, Duration timeout) {
         read();

@@ -58,8 +58,8 @@ final class PoolLogins {
 
     /**
      * Whether the pool needs a new connection: all of its connections are in use, and it may grow. HikariCP makes a
-     * caller wait for the login, so it counts only while a caller waits. The other pools fail the caller if the login
-     * is refused, so they count even before anybody asks.
+     * caller wait until a login succeeds, so for HikariCP the result is true only while a caller waits. The other pools
+     * fail the caller if the login is refused, so for them it is true even before a caller asks.
      */
     static boolean needsLogin(DataSource dataSource) {
         DataSource pool = WatchedDataSource.targetOf(dataSource);
@@ -136,7 +136,7 @@ final class PoolLogins {
         return overrides(pool, "getCredentials") ? require(pool, "getCredentials") : pool;
     }
 
-    /** Returns the user and the password that a pool has now, as properties of a driver; empty if it does not tell. */
+    /** Returns a pool's current user and password as driver properties, or an empty map if they cannot be read. */
     static Map<String, String> credentials(DataSource pool) {
         Map<String, String> found = new HashMap<>();
         try {
@@ -168,7 +168,7 @@ final class PoolLogins {
                 request.get(START_POLL_MILLIS, TimeUnit.MILLISECONDS);
                 return;
             } catch (TimeoutException starting) {
-                // The pool may run by now.
+                // Keep waiting, unless the loop's condition finds that the pool has started.
             } catch (ExecutionException refused) {
                 throw new InvocationTargetException(refused.getCause());
             } catch (InterruptedException interrupted) {

@@ -15,7 +15,10 @@ import java.util.Set;
 final class PostgresDriver {
     private PostgresDriver() {}
 
-    /** The notifications of one connection. Finding the driver's method costs more than a poll, so it is done once. */
+    /**
+     * Receives the notifications of one connection. It looks up the driver's method only once, because that lookup
+     * costs more than a poll.
+     */
     static final class Inbox {
         private final Connection connection;
         private final Class<?> driver;
@@ -90,7 +93,10 @@ final class PostgresDriver {
         }
     }
 
-    /** The function of the server that has sent a warning; empty if the driver does not tell. */
+    /**
+     * Returns the name of the server's internal routine that raised a warning, or an empty string if the driver does
+     * not provide it.
+     */
     private static String routine(SQLWarning warning) {
         try {
             Object message =

@@ -13,11 +13,14 @@ final class PostgresSafeguards {
     static final String TIMELINE = "substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)"
             + " || (SELECT system_identifier FROM pg_control_system())";
 
-    /** Raises {@code synchronous_commit} from off to local, or a crash could lose commits within one timeline. */
+    /**
+     * An expression for {@code synchronous_commit} that raises off to local, and keeps any other value. With off, a
+     * crash could lose commits without starting a new timeline.
+     */
     private static final String LOCAL_COMMIT =
             "coalesce(nullif(current_setting('synchronous_commit'), 'off'), 'local')";
 
-    /** Waits for the synchronous standbys, if there are any. */
+    /** An expression for {@code synchronous_commit} with which a commit waits for any synchronous standbys. */
     private static final String REPLICATED_COMMIT =
             "CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END";
 
@@ -62,7 +65,7 @@ final class PostgresSafeguards {
                 settings);
     }
 
-    /** Whether a read has found that commits wait for no standby. */
+    /** Whether the {@link #SETTINGS} that a read has returned show that no synchronous standbys are configured. */
     static boolean showsNoStandbys(String settings) {
         return settings.matches("\\w \\w+ ");
     }
@@ -100,7 +103,10 @@ final class PostgresSafeguards {
         return PostgresSafeguards::begin;
     }
 
-    /** Checks for synchronous standbys even with timelines, because a failover could still lose a job's claim. */
+    /**
+     * Returns a session that requires a barrier if the server has synchronous standbys. This applies even if the server
+     * has timelines, because a failover could still lose a job's claim.
+     */
     private static Safeguards.Session begin(Connection connection) {
         return () -> !Queries.text(connection, STANDBYS).isEmpty();
     }

@@ -17,7 +17,10 @@ record RecordSql(Dialect dialect, String table, String timeline, String settings
         this(dialect, table, timeline, "");
     }
 
-    /** Whether it is PostgreSQL, and not only a database with its protocol. */
+    /**
+     * Whether the server is PostgreSQL with a readable timeline. It is false for a database that only speaks
+     * PostgreSQL's protocol.
+     */
     boolean isPostgresItself() {
         return timeline.contains(PostgresSafeguards.TIMELINE);
     }
@@ -47,7 +50,7 @@ record RecordSql(Dialect dialect, String table, String timeline, String settings
                         + " AS timeline) server LEFT JOIN " + name() + " ON" + where;
     }
 
-    /** Returns the query for the timeline and the names that are like its parameter. */
+    /** Returns the query for the timeline and the record names that match a {@code LIKE} pattern, its parameter. */
     String selectNames() {
         return timeline.isEmpty()
                 ? "SELECT '', name FROM " + name() + " WHERE name LIKE ?"
@@ -72,9 +75,9 @@ record RecordSql(Dialect dialect, String table, String timeline, String settings
     }
 
     /**
-     * Makes PostgreSQL end a wait for a row by itself. The timeout of a statement is a cancel request, which some
-     * proxies drop, and each retry would then leave another session waiting. The setting ends with the statement's
-     * transaction.
+     * Returns a clause that sets PostgreSQL's {@code lock_timeout}, so that the server itself ends a wait for a row
+     * lock. JDBC's statement timeout is not enough: it sends a cancel request, which some proxies drop, and each retry
+     * would then leave another session waiting. The setting ends with the statement's transaction.
      */
     private String lockTimeout(Duration limit) {
         // Set the timeout only if set_config is known to work, because a PostgreSQL-compatible server may lack it.
@@ -88,7 +91,7 @@ record RecordSql(Dialect dialect, String table, String timeline, String settings
         return " AND EXISTS (SELECT 1 FROM " + name() + " witness WHERE witness.name = ? AND witness.version = ?)";
     }
 
-    /** What an administrator has to run if the user may not create the table. */
+    /** Returns the SQL that an administrator must run if the user may not create the table. */
     String setup(String user) {
         if (dialect.isSpanner()) {
             // Omit the GRANT, because Spanner's users get their rights from IAM roles.

@@ -32,7 +32,11 @@ final class RecordTable {
             String summary,
             @Nullable Witness precondition) {}
 
-    /** @param settings the value of {@link RecordSql#settings}; empty for none */
+    /**
+     * The result of a read.
+     *
+     * @param settings the value of {@link RecordSql#settings}, or an empty string if the query does not include it
+     */
     record Read(List<VersionedRecord> records, String settings) {}
 
     private final RecordSql sql;
@@ -40,7 +44,7 @@ final class RecordTable {
     private final Duration timeout;
     private final boolean notifies;
 
-    /** @param notifies whether others hear of writes, if the database has notifications */
+    /** @param notifies whether writes send a notification to other processes, if the database supports that */
     RecordTable(RecordSql sql, Duration timeout, boolean notifies) {
         this.sql = sql;
         this.setup = new TableSetup(sql);
@@ -48,7 +52,7 @@ final class RecordTable {
         this.notifies = notifies && sql.isPostgresItself();
     }
 
-    /** As {@link io.mandate.election.store.records.CasStore#readAll}. */
+    /** Reads records with one query, for {@link io.mandate.election.store.records.CasStore#readAll}. */
     Read read(Connection connection, List<String> names) throws SQLException {
         return setup.run(connection, () -> select(connection, names));
     }
@@ -84,7 +88,7 @@ final class RecordTable {
                 names.stream().map(name -> found.getOrDefault(name, absent)).toList(), settings);
     }
 
-    /** As {@link io.mandate.election.store.records.CasStore#existing}. */
+    /** Returns the record names with this prefix, for {@link io.mandate.election.store.records.CasStore#existing}. */
     Set<String> existing(Connection connection, String prefix) throws SQLException {
         return setup.run(connection, () -> {
             Set<String> names = new HashSet<>();
@@ -106,7 +110,10 @@ final class RecordTable {
         return new VersionedRecord(new String(content, StandardCharsets.UTF_8), version.toString(), version.epoch());
     }
 
-    /** As {@link io.mandate.election.store.records.CasStore#compareAndSet}. */
+    /**
+     * Writes a record for {@link io.mandate.election.store.records.CasStore#compareAndSet}. Returns the new version, or
+     * empty if the write was refused.
+     */
     Optional<String> write(Connection connection, Write write) throws SQLException {
         String name = write.name;
         Witness precondition = write.precondition;

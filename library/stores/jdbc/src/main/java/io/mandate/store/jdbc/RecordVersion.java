@@ -11,8 +11,9 @@ import java.util.UUID;
  * lost commits. Timelines restart in a new cluster, as after pg_upgrade or logical replication. So the column stores
  * the epoch and the timeline of its write, and the epoch continues from there.
  *
- * @param stored what the table has: epoch, timeline and a random part; empty if there is no such record
- * @param timeline its number in 8 hexadecimal digits, and the id of the cluster; empty if the database has none
+ * @param stored the value of the version column: epoch, timeline and a random part; empty if there is no such record
+ * @param timeline the timeline's number in 8 hexadecimal digits, followed by the id of the cluster; empty if the
+ *     database has no timelines
  */
 record RecordVersion(String stored, String timeline) {
     /** The value that a standby server returns in place of a timeline. */
@@ -50,7 +51,7 @@ record RecordVersion(String stored, String timeline) {
         return timeline.isEmpty() ? "" : timeline.substring(NUMBER_CHARS);
     }
 
-    /** The version of the next write, which no other write has, even if the record was deleted in between. */
+    /** Returns the version for the next write. It is unique, even if the record is deleted and created again. */
     RecordVersion next() {
         return new RecordVersion(epoch() + ":" + timeline + ":" + UUID.randomUUID(), timeline);
     }

@@ -46,12 +46,15 @@ final class Requests {
     private static final int WAITING_MAX = 1_000;
     private static final int LEASES_WAITING_MAX = 10_000;
 
-    /** The delay from a request's timeout to the abort. Statement timeouts start later, and have whole seconds. */
+    /**
+     * The delay from a request's timeout until its connection is aborted. It lets the database cancel the statement
+     * first: a statement's timeout starts later than the request's, and is rounded up to whole seconds.
+     */
     static final long ABORT_MILLIS = 1_500;
     /**
-     * The approximate number of statements with which the first request checks the database. Where the timeout has
-     * grown with the TTL, each may be slow, so the abort is delayed by that growth for each one. Otherwise an abort
-     * would make every later request begin the checks anew.
+     * The approximate number of statements with which the first request checks the database. If the request timeout has
+     * grown with the TTL, each statement may be slow, so the abort is delayed by this number times the growth of the
+     * timeout. Otherwise the checks could be aborted every time, and every later request would begin them anew.
      */
     private static final int STATEMENTS_MAX = 10;
 
@@ -67,9 +70,9 @@ final class Requests {
     /** How long requests may use several connections after load or a slow request. */
     private static final long PARALLEL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** What to do on a connection. */
+    /** The JDBC calls of one request. */
     interface Request<A> {
-        /** Runs on a connection that commits each statement. */
+        /** Runs the request on a connection that is in auto-commit mode. */
         A run(Connection connection) throws SQLException;
     }
 
@@ -80,7 +83,8 @@ final class Requests {
     private final Transactions transactions = new Transactions();
     private final ExecutorService threads;
 
-    // Guarded by this, which is never held while a driver or a caller runs.
+    // This field and the next seven are guarded by this object's lock, which is never held while code of the driver or
+    // of a caller runs.
     private final Workers workers;
     private final Set<Asked<?>> leases = new LinkedHashSet<>();
     private final Set<Asked<?>> others = new LinkedHashSet<>();
@@ -90,7 +94,10 @@ final class Requests {
     private boolean checkScheduled;
     private boolean closed;
 
-    /** How long the test of an idle connection may take: on a slow database, as long as the last request may. */
+    /**
+     * The timeout for validating an idle connection. It is one second, unless the request timeout has grown with the
+     * TTL; then it follows the timeout of the latest request, because the database may be slow.
+     */
     private volatile int testSeconds = 1;
 
     /**
@@ -119,7 +126,7 @@ final class Requests {
         return enqueue(new Asked<>(request, others, limit), WAITING_MAX);
     }
 
-    /** As {@link #ask}, before all requests that are not for leases. */
+    /** Like {@link #ask}, for a lease request, which runs before all requests that are not for leases. */
     <A> CompletableFuture<A> askForLease(Duration limit, Request<A> request) {
         return enqueue(new Asked<>(request, leases, limit), LEASES_WAITING_MAX);
     }
@@ -241,7 +248,10 @@ final class Requests {
         return workers.count(Workers.Task.LEASES, now) + workers.count(Workers.Task.KEYS, now);
     }
 
-    /** Whether one worker is enough. A lease never waits for a slow request, however scarce connections are. */
+    /**
+     * Whether one worker is enough for the current load. It is never enough while a lease request waits behind a slow
+     * request, even if connections are scarce.
+     */
     private boolean oneWorkerSuffices(int waiting, long now) {
         boolean slow = waiting > 0 && workers.hasSlowOne(TimeUnit.MILLISECONDS.toNanos(SLOW_MILLIS), now);
         if (slow || waiting + running(now) >= LOAD_REQUESTS) {
@@ -264,7 +274,7 @@ final class Requests {
         return CONNECTIONS_FOR_KEYS_MAX - workers.count(Workers.Task.KEYS, now);
     }
 
-    /** Returns the next worker for this thread; null if none is needed. */
+    /** Runs a worker, and returns the next worker that this thread should run, or null if none is needed. */
     private Workers.@Nullable Worker work(Workers.Worker worker) {
         boolean givenBack = false;
         try {
@@ -276,7 +286,10 @@ final class Requests {
         return end(worker, givenBack);
     }
 
-    /** Returns whether a connection was given back. */
+    /**
+     * Takes a connection, and runs the most urgent waiting request on it. Returns true if the connection was given back
+     * for reuse, and false if it was discarded or could not be obtained.
+     */
     private boolean serve(Workers.Worker worker) {
         try {
             Connection connection = connect(worker);
@@ -310,7 +323,10 @@ final class Requests {
         }
     }
 
-    /** Picks the request to fail after a failed connect: a lease request last, and none if the attempt is overdue. */
+    /**
+     * Picks the waiting request that fails because a worker got no connection. It picks a lease request only if no
+     * other request waits. Returns null if none waits, or if the worker's connection attempt was already overdue.
+     */
     private synchronized @Nullable Asked<?> refusedWith(Workers.Worker worker) {
         long now = System.nanoTime();
         if (worker.isOverdue(now)) {
@@ -411,7 +427,7 @@ final class Requests {
             this.queue = queue;
         }
 
-        /** Returns whether the connection may be used again. */
+        /** Runs the request and completes its future. Returns whether the connection may be used again. */
         boolean runOn(Connection connection) {
             used = connection;
             sent = true;

@@ -16,18 +16,21 @@ interface Safeguards {
      */
     Session begin(Connection connection) throws SQLException;
 
-    /** A connection during one request. */
+    /** The checks and temporary settings that apply to a connection during one request. */
     interface Session extends AutoCloseable {
-        /** One in which nothing was set, and nothing is left to check. */
+        /** A session that has changed no settings, and needs no further checks. */
         Session PLAIN = () -> false;
 
-        /** Whether a commit is only safe from a failover once a replica has it, which may be after others read it. */
+        /**
+         * Whether commits on this server wait for a replica. Other sessions may then read a commit before it is safe
+         * from a failover, so a read needs a barrier (see {@link CheckedTable}).
+         */
         boolean waitsForReplica() throws SQLException;
 
         /** Fails if the write that has just been acknowledged may be lost all the same. */
         default void confirmWrite() throws SQLException {}
 
-        /** Leaves the connection as it was. */
+        /** Restores the connection's settings that this session has changed. */
         @Override
         default void close() throws SQLException {}
     }

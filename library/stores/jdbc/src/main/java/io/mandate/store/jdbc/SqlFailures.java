@@ -20,13 +20,16 @@ final class SqlFailures {
      */
     private static final Set<String> CONFLICTS = Set.of("40001", "40P01", "90131");
 
-    /** A duplicate key, in most databases. */
+    /** The SQLState of a duplicate key in most databases. */
     private static final String DUPLICATE = "23505";
 
-    /** Any violated constraint, in the other databases. */
+    /** The SQLState of any violated constraint, in databases that do not use {@link #DUPLICATE}. */
     private static final String VIOLATION = "23000";
 
-    /** A duplicate key in MySQL, and from drivers for SQL Server and Oracle that are not recognized. */
+    /**
+     * The vendor error codes of a duplicate key in MySQL, SQL Server and Oracle. The last two are needed for drivers
+     * that are not recognized.
+     */
     private static final Set<Integer> DUPLICATE_CODES = Set.of(1062, 2627, 1);
 
     /**
@@ -41,7 +44,7 @@ final class SqlFailures {
      */
     private static final Set<String> MISSING_FUNCTIONS = Set.of("42883", "42501", "0A000", "55000", "42704");
 
-    /** PostgreSQL: the session has such a prepared statement already, or has none. */
+    /** PostgreSQL's SQLStates for a prepared statement that already exists in the session, or does not exist in it. */
     private static final Set<String> PREPARED_ELSEWHERE = Set.of("42P05", "26000");
 
     /**
@@ -72,7 +75,10 @@ final class SqlFailures {
 
     private SqlFailures() {}
 
-    /** Whether another request may use the connection, and would not fare better on a new one. */
+    /**
+     * Whether the connection may be reused after this failure. It may not if it is broken, or if a new connection could
+     * reach a more suitable server.
+     */
     static boolean leavesConnectionSound(Throwable thrown) {
         if (thrown instanceof StoreException) {
             return thrown.getCause() == null || leavesConnectionSound(thrown.getCause());
@@ -146,12 +152,15 @@ final class SqlFailures {
         return MISSING_FUNCTIONS.contains(state(failure));
     }
 
-    /** Whether the table, its schema or the user's rights are not as they must be. */
+    /** Whether the failure is caused by a missing or wrong table or schema, or by missing privileges. */
     static boolean isOfDefinition(SQLException failure) {
         return DEFINITIONS.matcher(state(failure)).matches();
     }
 
-    /** Whether a proxy gives the statements of a connection to several sessions. */
+    /**
+     * Whether the failure shows that a pooler spreads one connection's statements over several server sessions, which
+     * do not share their prepared statements.
+     */
     static boolean isPreparedElsewhere(SQLException failure) {
         return PREPARED_ELSEWHERE.contains(state(failure));
     }

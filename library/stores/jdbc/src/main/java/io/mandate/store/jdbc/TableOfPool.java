@@ -21,10 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a store on the same table when an application changes it from its connection pool to a JDBC URL. The pool may
- * select a schema that the URL does not show, and a second table would allow a second leader. Pools select schemas in
- * many ways, so this class does not read their settings. It reads some of the records' random versions through the
- * pool, and finds the schema whose table has them. Thread-safe.
+ * Keeps a store on the same table when an application opens it by a JDBC URL, after having opened it on its connection
+ * pool before. The pool may select a schema that the URL does not show, and a second table would allow a second leader.
+ * Pools select schemas in many ways, so this class does not read their settings. It reads some of the records' random
+ * versions through the pool, and finds the schema whose table has them. Thread-safe.
  *
  * <p>The URL's default table is used if it already has records, or if the URL names another database or schema than the
  * pool's URL.
@@ -33,7 +33,7 @@ final class TableOfPool {
     private static final Logger LOG = LoggerFactory.getLogger(TableOfPool.class);
 
     private static final int VERSIONS_MAX = 100;
-    /** MySQL's answer if the URL names no database. */
+    /** The SQLState with which MySQL refuses a query if the URL names no database. */
     private static final String NO_DATABASE = "3D000";
 
     private static final Pattern DATABASE = Pattern.compile("(?s)[^?;]*?//[^/?;]*/?([^?;]*).*");
@@ -54,7 +54,7 @@ final class TableOfPool {
     private final String url;
     private final String table;
 
-    /** @param table as in {@link JdbcOptions#table} */
+    /** @param table the table's name, in the form of {@link JdbcOptions#table} */
     TableOfPool(DataSource pool, String url, String table) {
         this.pool = pool;
         this.url = url;
@@ -66,8 +66,9 @@ final class TableOfPool {
     }
 
     /**
-     * The name by which a connection of the URL reaches the store. The pool is asked only if that connection sees a
-     * table of this name, so a store on a server of its own does not depend on the pool.
+     * Returns the table name that the store must use on its own connections, qualified with a schema if necessary. The
+     * pool is queried only if {@code own} sees a table of the configured name in some schema, so a store on a separate
+     * server does not depend on the pool.
      */
     String find(Connection own, Dialect dialect) throws SQLException {
         List<String> schemas = JdbcOptions.partsOf(table).size() == 1 ? schemasWithTable(own) : List.of();
@@ -92,7 +93,7 @@ final class TableOfPool {
         for (String schema : schemas) {
             if (!Collections.disjoint(seen.versions, versions(own, dialect, in(schema)))) {
                 LOG.info(
-                        "store-follows-pool table={} remedy=\"to fix the choice, name this table in the options"
+                        "store-follows-pool table={} remedy=\"to make this permanent, name this table in the options"
                                 + " (Spring Boot: mandate.store.jdbc.table)\"",
                         LogText.word(in(schema)));
                 return in(schema);
@@ -146,12 +147,15 @@ final class TableOfPool {
                 return new Seen(versions(committing, dialect, table), String.valueOf(schema), user);
             });
         } catch (IllegalStateException noTarget) {
-            // A data source that routes by the calling thread has no target for the store's threads.
+            // Treat this as no records. A data source that routes by the calling thread has no target for the store's
+            // threads.
             return Seen.NOTHING;
         }
     }
 
-    /** Whether a URL names another database than the pool's does, or a schema that the pool's does not. */
+    /**
+     * Whether the store's URL names a different database than the pool's URL, or a schema that the pool's URL lacks.
+     */
     static boolean leadsElsewhere(String url, String ofPool) {
         return !database(url).equals(database(ofPool)) || !schemas(ofPool).containsAll(schemas(url));
     }

@@ -26,7 +26,7 @@ record TableView(String table, Duration limit) {
         void take(ResultSet row) throws SQLException;
     }
 
-    /** As {@link CasStore#peek}. */
+    /** Reads records without any write, for {@link CasStore#peek}. */
     List<VersionedRecord> peek(Connection connection, List<String> names) throws SQLException {
         Map<String, VersionedRecord> found = new HashMap<>();
         select(
@@ -44,7 +44,7 @@ record TableView(String table, Duration limit) {
                 .toList();
     }
 
-    /** As {@link CasStore#list}. */
+    /** Lists the records with this prefix without any write, for {@link CasStore#list}. */
     Map<String, String> list(Connection connection, String prefix) throws SQLException {
         Map<String, String> versions = new HashMap<>();
         select(

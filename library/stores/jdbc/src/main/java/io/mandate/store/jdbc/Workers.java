@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A connection attempt can hang forever in a driver without timeouts. So an overdue worker no longer counts against
  * the limit, and another one replaces it. While the database is unresponsive, replacements start one at a time, each
- * after half of the outage so far. An outage of a minute thus costs a dozen threads, and one of a day about thirty.
+ * after a pause of half the outage's length so far. An outage of a minute thus costs a dozen threads, and an outage of
+ * a day about thirty.
  */
 final class Workers {
     /** The limit of all workers, including overdue ones. */
@@ -20,7 +21,7 @@ final class Workers {
         CONNECT,
         LEASES,
         KEYS,
-        /** Holds a connection that nobody needs, until a request comes. */
+        /** The worker holds a connection that nobody needs, and pauses until a request arrives. */
         REST,
         GIVE_BACK
     }
@@ -85,7 +86,7 @@ final class Workers {
         return (int) all.stream().filter(worker -> !worker.isOverdue(nowNanos)).count();
     }
 
-    /** Whether a worker that is not overdue has been at work for so long. */
+    /** Whether a worker that is neither resting nor overdue has been busy for at least {@code nanos}. */
     boolean hasSlowOne(long nanos, long nowNanos) {
         return all.stream()
                 .anyMatch(worker -> worker.task != Task.REST

@@ -24,7 +24,7 @@ record Access(
         this(token, List.of(), tls, null);
     }
 
-    /** Omits the token, which is secret. */
+    /** Returns a fixed text, so that the secret token is never shown. */
     @Override
     public String toString() {
         return "Access";

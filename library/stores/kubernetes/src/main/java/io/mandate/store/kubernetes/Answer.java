@@ -69,7 +69,7 @@ final class Answer {
         }
     }
 
-    /** What went wrong and the remedy, as the end of a sentence that begins with the name of the server. */
+    /** Returns the error and its remedy, as the end of a sentence that begins with the name of the server. */
     String problem(String namespace) {
         String message = object.text("message");
         if (message.isEmpty()) {

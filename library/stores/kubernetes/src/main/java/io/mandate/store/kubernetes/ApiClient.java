@@ -33,7 +33,10 @@ import org.jspecify.annotations.Nullable;
  * it had no effect: after status 401 with new credentials, and after status 429. Thread-safe.
  */
 final class ApiClient implements AutoCloseable {
-    /** The limit of lease requests in flight, and of other requests. Each uses a connection to a shared server. */
+    /**
+     * The limit of requests in flight, which applies separately to lease requests and to other requests. It is low,
+     * because each request uses its own connection to a server that the whole cluster shares.
+     */
     private static final int UNDER_WAY_MAX = 16;
 
     private static final long IDLE_THREAD_SECONDS = 10;
@@ -74,7 +77,8 @@ final class ApiClient implements AutoCloseable {
     }
 
     private HttpClient open(Access access) {
-        // With HTTP/2 all requests would share a connection, and Java's client does not notice when it is dead.
+        // Use HTTP/1.1. With HTTP/2 all requests would share one connection, and Java's client does not notice when
+        // that connection is dead.
         HttpClient.Builder client = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .sslContext(access.tls())
@@ -91,18 +95,18 @@ final class ApiClient implements AutoCloseable {
         return thread;
     }
 
-    /** The store in messages. */
+    /** Returns the name of the store in messages. */
     String name() {
         return name;
     }
 
     /**
-     * Sends a request. The answer may have any status; without one, the stage fails with a {@link StoreException}
-     * within the timeout, and the pauses that {@link Throttling} adds to it.
+     * Sends a request, and returns the response whatever its status. If there is no response, the stage fails with a
+     * {@link StoreException} within the timeout plus the pauses that {@link Throttling} adds.
      *
-     * @param forLease whether it goes before the requests for other records
-     * @param path below the address of the server
-     * @param body in JSON; empty for none
+     * @param forLease whether the request has priority over requests for other records
+     * @param path the path relative to the server's address
+     * @param body the JSON body, or an empty string for none
      */
     CompletableFuture<Answer> send(boolean forLease, String method, String path, String body) {
         Call call = new Call(forLease, method, path, body, HttpRequests.text(), timeout.present());

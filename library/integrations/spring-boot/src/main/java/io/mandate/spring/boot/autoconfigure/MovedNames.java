@@ -24,10 +24,10 @@ import org.springframework.util.ClassUtils;
  * are scanned. Thread-safe.
  */
 final class MovedNames {
-    /** The region of the starter's registry for Spring Integration. */
+    /** The region (the prefix of the lock names) of the starter's lock registry for Spring Integration. */
     static final String REGISTRY = "locks";
 
-    /** The annotation is referenced by name, because ShedLock is an optional dependency. */
+    /** The class name of ShedLock's annotation. It is a string, because ShedLock is an optional dependency. */
     private static final String SCHEDULER_LOCK = GuardedSchedulerLocks.ANNOTATION;
 
     private static final String SHEDLOCK = "shedlock";
@@ -52,7 +52,7 @@ final class MovedNames {
         inCode.remove(name);
     }
 
-    /** Returns the names in Mandate's annotations and properties, and the added ones. */
+    /** Returns the {@link #configured} names, together with the names that were passed to {@link #add}. */
     NavigableSet<String> declared() {
         NavigableSet<String> names = configured();
         names.addAll(inCode);
@@ -100,7 +100,10 @@ final class MovedNames {
         return names;
     }
 
-    /** A rename leaves the other elections and the locks as they are. */
+    /**
+     * Whether the move only renames the default election within the same store. Such a move leaves the other elections
+     * and the locks as they are.
+     */
     private boolean isOnlyRename() {
         return properties.formerElection() != null && properties.from() == null;
     }
@@ -110,7 +113,11 @@ final class MovedNames {
         return made == null ? beans.getType(bean, false) : AopUtils.getTargetClass(made);
     }
 
-    /** Returns a method's ShedLock name. Locks move singly, because other applications may share the store. */
+    /**
+     * Returns the name to move for a method's {@code @SchedulerLock}, or null if it has no such annotation. Each lock
+     * is moved by its own name, because other applications may have ShedLock locks in the same store. Only if that name
+     * is invalid or contains SpEL is the result the common parent of all ShedLock locks.
+     */
     private @Nullable String schedulerLock(Method method) {
         MergedAnnotation<?> annotation = MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
                 .get(SCHEDULER_LOCK);

@@ -17,16 +17,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides what a move to another store does with a lock or election that the application builds in code. Such a name is
- * known only at its first use, and then joins the {@link MovedNames}. Its parent is not moved in its place, because
- * another application may have other names below that parent. A name that cannot be moved gets a warning, and no
- * refusal, because the move's settings may have outlived the former store and the old instances. Thread-safe.
+ * known only at its first use, and then joins the {@link MovedNames}. Only the name itself is moved, and not its parent
+ * ({@code a} for {@code a/b}), because another application may have other names below that parent. A name that cannot
+ * be moved causes a warning and can still be used, because the move's settings may have stayed in the configuration
+ * after the former store and the old instances are gone. Thread-safe.
  */
 final class NamesInCode {
     private static final Logger LOG = LoggerFactory.getLogger(NamesInCode.class);
 
     /**
-     * Each name takes a second to move, and leaves records that every term reads. More names than this are taken to be
-     * the keys of one lock.
+     * The maximum number of names from code that are moved one by one. Each name takes a second to move, and leaves
+     * records that every term reads. An application with more names is assumed to use one lock with many keys.
      */
     private static final int MOVED_MAX = 16;
 
@@ -40,7 +41,7 @@ final class NamesInCode {
     /** The names that need no further check. An entry also covers all names below it. */
     private final Set<String> settled = ConcurrentHashMap.newKeySet();
 
-    /** The first parts of the names that got a warning. */
+    /** The first segment, up to the first slash, of each name that was left out of the move with a warning. */
     private final Set<String> omitted = ConcurrentHashMap.newKeySet();
 
     /** @param stores opens the former store */
@@ -56,7 +57,7 @@ final class NamesInCode {
         settled.addAll(properties.except());
     }
 
-    /** Whether the application changes its store, and the move does not know this name. Sends no request. */
+    /** Whether a move to another store is configured and does not cover this name yet. Sends no request. */
     boolean isNew(String name) {
         if ((properties.from() == null && properties.to() == null)
                 || isSettled(name)
@@ -70,7 +71,7 @@ final class NamesInCode {
         return !isSettled(name);
     }
 
-    /** Adds a name to the move, and returns true, unless it has moved already or cannot be moved. */
+    /** Adds a name to the move and returns true. Returns false if the name has moved already or cannot be moved. */
     boolean add(String name) {
         StoredElections.requireName(name);
         StoreProperties from = properties.from();
@@ -93,7 +94,7 @@ final class NamesInCode {
         return obstacle.isEmpty();
     }
 
-    /** Notes that an added name has moved, or will move at the start. */
+    /** Records that an added name needs no further check, because it has moved or will move at startup. */
     void settle(String name) {
         settled.add(name);
     }

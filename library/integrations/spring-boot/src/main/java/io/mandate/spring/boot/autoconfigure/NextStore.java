@@ -25,8 +25,10 @@ final class NextStore implements AutoCloseable {
     private final Map<String, LeaseStore> storesOfCandidates = new ConcurrentHashMap<>();
 
     /**
-     * @param inNext a builder for any election in the next store. Its name does not matter, because a follower sees all
-     *     names that leave the present store
+     * Starts to watch for names that move from the present store to the next store.
+     *
+     * @param inNext a builder for any election in the next store. The election's name does not matter, because the
+     *     watch covers all names that leave the present store
      */
     NextStore(LeaseStore present, LeaseStore next, ElectionBuilder inNext) {
         this.present = present;
@@ -41,7 +43,7 @@ final class NextStore implements AutoCloseable {
         return follower.storeOf(name);
     }
 
-    /** Makes each of these candidates join again whenever its election has changed its store. */
+    /** Makes each of these candidates rejoin its election whenever that election has moved to another store. */
     void takeAlong(ApplicationCandidates candidates) {
         follower.onChange(() -> candidates.all().forEach(candidate -> {
             LeaseStore now = storeOf(candidate.name());
@@ -51,7 +53,7 @@ final class NextStore implements AutoCloseable {
         }));
     }
 
-    /** Closes only the store, because the runtime has already closed the follower. */
+    /** Closes the next store. The {@code follower} needs no closing here, because the runtime has closed it already. */
     @Override
     public void close() {
         next.close();

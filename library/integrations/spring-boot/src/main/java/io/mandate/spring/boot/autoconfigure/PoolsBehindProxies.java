@@ -13,7 +13,10 @@ import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider;
  * pool's fields, which are empty in the proxy, so the pool's gauges would otherwise vanish.
  */
 final class PoolsBehindProxies implements BeanPostProcessor {
-    /** The providers' interface moved to a module of its own in Spring Boot 4, which an application may lack. */
+    /**
+     * The class name of the providers' interface. An application may lack that interface, because Spring Boot 4 has it
+     * in a separate module.
+     */
     static final String PROVIDER = "org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider";
 
     @Override

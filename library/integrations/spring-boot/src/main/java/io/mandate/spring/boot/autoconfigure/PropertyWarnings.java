@@ -72,7 +72,7 @@ final class PropertyWarnings implements BindHandler {
         return result;
     }
 
-    /** Spring Boot reads a duration without a unit in milliseconds, but {@code 30} is usually meant as seconds. */
+    /** Warns if a duration has no unit. Spring Boot reads it as milliseconds, but {@code 30} usually means seconds. */
     private static void warnIfBare(ConfigurationPropertyName name, String text, Duration duration) {
         if (text.matches("\\d+")) {
             LOG.warn(
@@ -102,7 +102,10 @@ final class PropertyWarnings implements BindHandler {
         }
     }
 
-    /** Returns whether the property is set that switches its section on. */
+    /**
+     * Returns whether the property that enables a section is set. If it is not, this method warns that the section's
+     * other properties are ignored.
+     */
     private boolean requireFor(String section, String property) {
         boolean set = given.containsKey(section + property);
         if (!set) {

@@ -144,8 +144,9 @@ class StoreConfiguration {
     }
 
     /**
-     * The command line's variable {@code MANDATE_STORE} counts only if nothing else names a store: {@code mandate run}
-     * sets it for its command, and must not move that application's elections.
+     * Returns the store's URL, or null if none is configured. The command-line tool's variable {@code MANDATE_STORE} is
+     * used only if nothing else selects a store. {@code mandate run} sets that variable for the program that it starts,
+     * and must not thereby send that program's elections to another store.
      */
     private static @Nullable String url(
             StoreProperties properties, ObjectProvider<DataSource> dataSources, Environment environment) {
@@ -204,7 +205,10 @@ class StoreConfiguration {
                 : JdbcStore.on(pool, options);
     }
 
-    /** Unwraps the proxies that are known to use their target's database. Spring JDBC is optional, hence the names. */
+    /**
+     * Unwraps the proxies that are known to use their target's database. Spring's proxies are recognized by their class
+     * names, because Spring JDBC is an optional dependency.
+     */
     private static DataSource withoutSpringProxies(DataSource dataSource) {
         if (dataSource instanceof WatchedDataSource watched) {
             return withoutSpringProxies(watched.unwatched());

@@ -38,7 +38,7 @@ record StoreHealth(String status, Map<String, Object> details) {
         if (!refusals.isEmpty()) {
             details.put("refusals", refusals);
         }
-        // Read a key below an election, because a user with few permissions may read those keys too.
+        // Read a key under an election's name, because even a store user with few permissions may read there.
         String key = (states.isEmpty() ? "mandate" : states.firstKey()) + "/health";
         await(store.read(key), details);
         if (!details.containsKey("error") && !candidates.lockNames().isEmpty()) {
@@ -52,7 +52,7 @@ record StoreHealth(String status, Map<String, Object> details) {
         return new StoreHealth(details.containsKey("error") ? "DOWN" : "UP", details);
     }
 
-    /** Waits for the store; its failure becomes the entry "error" of the report. */
+    /** Waits for the store's answer, and puts any failure or timeout into the report under the key "error". */
     static void await(CompletionStage<?> answer, Map<String, Object> report) {
         try {
             answer.toCompletableFuture()

@@ -18,7 +18,7 @@ import org.springframework.context.event.ContextRefreshedEvent;
 final class UnusedElections implements ApplicationListener<ContextRefreshedEvent> {
     private static final Logger LOG = LoggerFactory.getLogger(UnusedElections.class);
 
-    /** Bounds the names that a start remembers, since it may take any number of locks. */
+    /** Limits the names that are remembered during startup, when the application may take any number of locks. */
     private static final int NAMES_MAX = 50;
 
     private final Set<String> configured;
@@ -31,11 +31,11 @@ final class UnusedElections implements ApplicationListener<ContextRefreshedEvent
         this.context = context;
     }
 
-    /** The application has asked for an election or a lock. */
+    /** Records that the application has asked for the election or lock with this name. Ignored after startup. */
     void used(String name) {
         if (!started) {
             synchronized (used) {
-                // Most names with a slash are the keys of a lock.
+                // Skip a name with a slash unless it is configured, because most such names belong to keyed locks.
                 if (configured.contains(name) || (used.size() < NAMES_MAX && !name.contains("/"))) {
                     used.add(name);
                 }
@@ -45,7 +45,7 @@ final class UnusedElections implements ApplicationListener<ContextRefreshedEvent
 
     @Override
     public void onApplicationEvent(ContextRefreshedEvent event) {
-        // The events of child contexts come here too.
+        // Ignore the events of child contexts, which Spring also delivers to this listener.
         if (event.getApplicationContext() != context) {
             return;
         }

@@ -71,7 +71,8 @@ public final class AsyncCalls {
         } else if (executor instanceof TaskExecutorAdapter) {
             addDecorator(executor, task -> inQueue(task, SessionGuard::handOver));
         } else if (executor instanceof ThreadPoolTaskScheduler || executor instanceof SimpleAsyncTaskExecutor) {
-            // A task that repeats is a job of its own, which would be refused for good after the next change of leader.
+            // Give a periodic task no guard. It outlives the run that scheduled it, so with that run's guard it would
+            // be refused forever after the next change of leader.
             addDecorator(
                     executor,
                     task -> task instanceof RunnableScheduledFuture<?> scheduled && scheduled.isPeriodic()
@@ -101,7 +102,10 @@ public final class AsyncCalls {
         return true;
     }
 
-    /** Leaves a comparable task as it is, because a priority queue needs the original object. */
+    /**
+     * Wraps a task so that it runs under the current job's guard. A {@link Comparable} task stays unwrapped and causes
+     * a warning, because a priority queue needs the original object.
+     */
     private static Runnable inQueue(Runnable task, UnaryOperator<Callable<Object>> handOver) {
         Runnable wrapped = handedOver(task, handOver);
         if (wrapped != task && task instanceof Comparable) {

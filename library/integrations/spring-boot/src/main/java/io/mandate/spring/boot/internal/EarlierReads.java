@@ -24,12 +24,12 @@ public final class EarlierReads {
 
     private final long fencesBefore = FENCES.get().get();
 
-    /** Notes a fence on this thread. */
+    /** Records that this thread has called a guard's fence. */
     public static void fenced() {
         FENCES.get().incrementAndGet();
     }
 
-    /** Whether this thread has entities or a snapshot. */
+    /** Whether this thread has a database snapshot, or JPA entities that another transaction may have changed. */
     public static boolean exist() {
         return EarlierEntities.mayBeOutdated()
                 || (TransactionSynchronizationManager.isActualTransactionActive()
@@ -44,7 +44,7 @@ public final class EarlierReads {
                     && !holder.getConnection().toString().startsWith("Lazy Connection")
                     && Snapshots.hasBegun(holder.getConnection());
         } catch (SQLException broken) {
-            // The application's next statement reports that.
+            // Ignore the broken connection. The application's next statement will report it.
             return false;
         }
     }

@@ -36,7 +36,10 @@ import org.springframework.util.function.SingletonSupplier;
 public final class JobGuards {
     private static final String TRANSACTIONS_MAX = "mandate.jobs.transactions-max";
 
-    /** How long a start waits for the owners of all jobs. A pool waits much longer for a database that is down. */
+    /**
+     * How long startup waits to read the {@link JobOwner} of all jobs. Without this limit, the connection pool would
+     * wait much longer for a database that is down.
+     */
     private static final long OWNERS_SECONDS_MAX = 5;
 
     private final ListableBeanFactory beans;
@@ -61,7 +64,8 @@ public final class JobGuards {
     }
 
     /**
-     * Prepares a job. An application may start while its database is down; the first run then completes this.
+     * Creates a job's guard, and returns a supplier of the object that guards the job's runs. An application may start
+     * while its database is down; the job's first run then completes the setup.
      *
      * @throws IllegalArgumentException if the job cannot be guarded
      */
@@ -90,7 +94,10 @@ public final class JobGuards {
         return guards.guard();
     }
 
-    /** Returns the owner that a job had at the start; empty if its database did not answer then. */
+    /**
+     * Returns the job's owner, which names the election in which the job has committed, as read from the database at
+     * startup. The result is empty if the database did not answer then.
+     */
     public Optional<JobOwner> ownerOf(String job) {
         return Optional.ofNullable(owners.obtain().get(job));
     }
@@ -106,7 +113,7 @@ public final class JobGuards {
                                 read.put(job, JobOwner.read(job, guard));
                             }
                         } catch (RuntimeException noTenant) {
-                            // A routing data source may have no database outside a run.
+                            // Skip this job, because a routing data source may select no database outside a run.
                         }
                     });
                     over.complete(true);
@@ -133,7 +140,8 @@ public final class JobGuards {
                 throw new IllegalArgumentException(failure.getMessage(), failure);
             }
         } catch (RuntimeException failure) {
-            // A routing data source may have no tenant yet. Each tenant gets the tables at its first piece.
+            // Ignore the failure of a routing data source, which may have no tenant yet. Each tenant gets the tables at
+            // its first piece.
             if (Tenants.routingIn(dataSource) == null) {
                 throw failure;
             }
@@ -142,7 +150,7 @@ public final class JobGuards {
         return runs;
     }
 
-    /** Returns 0 unless the application has set a limit. */
+    /** Returns the configured limit of open job transactions, or 0 if the application has set none. */
     private int transactionsMax() {
         BindResult<Integer> set = Binder.get(beans.getBean(Environment.class)).bind(TRANSACTIONS_MAX, Integer.class);
         if (set.orElse(1) < 1) {
@@ -154,7 +162,7 @@ public final class JobGuards {
 
     private static WatchedDataSource watched(DataSource dataSource) {
         if (dataSource instanceof ScopedObject scoped) {
-            // The scope has another pool after each refresh.
+            // Look up the target for each call, because a scoped bean gets a new pool whenever its scope is refreshed.
             return ProxyFactory.getProxy(WatchedDataSource.class, (MethodInterceptor)
                     call -> AopUtils.invokeJoinpointUsingReflection(
                             watched((DataSource) scoped.getTargetObject()), call.getMethod(), call.getArguments()));

@@ -14,16 +14,17 @@ public interface JobObserver {
     /** The settings of a job that decide whether a slot is repeated, and how many runs it has. */
     record Policies(MissedRuns missedRuns, FailedRuns failedRuns, int attemptsMax, int partitions) {}
 
-    /** Learns of a job at the application's start. */
+    /** Called for each scheduled job when the application starts. */
     void declared(String election, String job, RunWork work, Policies policies, boolean isGuardedAsItIs);
 
-    /** Returns what the application gets in place of a connection that it has opened. */
+    /** Called for each connection that the application opens. Returns that connection, or a wrapper to use instead. */
     Connection opened(Connection connection);
 
     /**
-     * Learns that a {@code @WithLock} method has returned on this thread.
+     * Called on the calling thread after a {@code @WithLock} method has returned.
      *
-     * @param staleMethod its name if it had a snapshot or entities from before the lock, and otherwise null
+     * @param staleMethod the method's name if it had a snapshot or entities from before the lock and called no fence,
+     *     and otherwise null
      */
     default void locked(String lock, @Nullable String staleMethod) {}
 }

@@ -44,7 +44,7 @@ record JobTransactions(
     private static final boolean HAS_HIBERNATE =
             ClassUtils.isPresent("org.hibernate.Session", JobTransactions.class.getClassLoader());
 
-    /** Set while the work of a slot or piece runs. */
+    /** Tracks the tenant of this thread's job transaction. It is null unless the work of a slot or piece is running. */
     private static final ThreadLocal<@Nullable Tenants> TENANTS = new ThreadLocal<>();
 
     private static final List<Integer> JOINING = List.of(
@@ -133,7 +133,8 @@ record JobTransactions(
         }
         TransactionStatus transaction = manager.getTransaction(definition);
         Object holder = TransactionSynchronizationManager.getResource(dataSource);
-        // A transaction that suspends this one may be another tenant's.
+        // Check the tenant only while this transaction is the current one, because an inner transaction that suspends
+        // it may belong to another tenant.
         Runnable endOfWatch = hibernate == null
                 ? () -> {}
                 : hibernate.watch(() ->
@@ -146,7 +147,10 @@ record JobTransactions(
         }
     }
 
-    /** Unlike a template, this keeps the work's exception if the rollback fails too. */
+    /**
+     * Runs the work, and rolls the transaction back if the work fails. Unlike Spring's {@code TransactionTemplate}, it
+     * throws the work's exception even if the rollback fails too.
+     */
     private void runOrRollBack(TransactionStatus transaction, @Nullable Object bound, GuardedAction<Connection> work)
             throws Exception {
         try {

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Replaces Spring's exception about a failed rollback with the guard's own exception, when a new leader has terminated
  * the stale leader's database session. The guard's transaction synchronization sees the failure first, but Spring
- * swallows its exceptions. So it leaves a check in a thread-local here, and the transaction manager's listener runs
- * that check.
+ * swallows its exceptions. So the synchronization leaves a check in a thread-local here, and the transaction manager's
+ * listener runs that check.
  */
 public final class LostSessions {
     private static final ThreadLocal<@Nullable Consumer<Exception>> VERDICT = new ThreadLocal<>();
@@ -19,7 +19,11 @@ public final class LostSessions {
         VERDICT.set(verdict);
     }
 
-    /** Runs the registered check if a rollback has failed. The failure is null after any other outcome. */
+    /**
+     * Removes the registered check, and runs it if the transaction's rollback has failed.
+     *
+     * @param failure the exception of the failed rollback, or null after any other outcome
+     */
     public static void completed(@Nullable Throwable failure) {
         Consumer<Exception> verdict = VERDICT.get();
         VERDICT.remove();

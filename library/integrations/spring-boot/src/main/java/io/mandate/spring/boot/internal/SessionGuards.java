@@ -19,8 +19,8 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Supplies the application's {@link SessionGuard}, and rejects configurations in which it could not keep its promise.
- * Thread-safe.
+ * Supplies the application's {@link SessionGuard}, and rejects configurations in which that guard could not stop a
+ * stale leader's writes. Thread-safe.
  */
 public final class SessionGuards {
     private final ListableBeanFactory beans;
@@ -52,11 +52,12 @@ public final class SessionGuards {
         List<String> names = List.of(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, DataSource.class));
         Set<String> unguarded = guarding.unguardedDataSources();
         if (names.isEmpty()) {
-            throw new IllegalArgumentException("the guard protects SQL databases, and there is no DataSource bean");
+            throw new IllegalArgumentException("the guard protects SQL databases, and there is no DataSource bean:"
+                    + " define one, or run the job without the guard");
         }
         if (!names.containsAll(unguarded)) {
             throw new IllegalArgumentException(SessionGuarding.UNGUARDED_DATA_SOURCES + " names " + unguarded
-                    + ", but the data sources are " + names);
+                    + ", but the data sources are " + names + ": list only the names of these beans");
         }
         if (ClassUtils.isPresent(
                         "jakarta.transaction.UserTransaction", getClass().getClassLoader())
@@ -91,7 +92,10 @@ public final class SessionGuards {
         }
     }
 
-    /** Another post-processor may have wrapped the proxy. */
+    /**
+     * Returns the proxy through which the guard sees a data source's connections. It may have to be unwrapped, because
+     * another post-processor may have wrapped it.
+     */
     private static WatchedDataSource watched(DataSource dataSource, String name, String orLeaveOut) {
         try {
             return dataSource instanceof WatchedDataSource watched

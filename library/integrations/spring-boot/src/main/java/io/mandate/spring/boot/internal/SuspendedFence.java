@@ -43,7 +43,7 @@ public final class SuspendedFence implements TransactionSynchronization {
 
     private SuspendedFence() {}
 
-    /** Follows the current transaction, which is about to be fenced. */
+    /** Starts to monitor the current transaction, which is about to be fenced. */
     public static SuspendedFence register() {
         SuspendedFence suspended = INNERMOST.get();
         if (suspended != null) {
@@ -125,11 +125,13 @@ public final class SuspendedFence implements TransactionSynchronization {
         if (!"MySQL".equals(fenced.getMetaData().getDatabaseProductName())) {
             return fenced.isValid(PING_SECONDS);
         }
-        // While rows are streamed, Connector/J closes the connection at a ping, but only refuses a query.
+        // Test with a query instead of a ping. If the application is streaming rows, a ping makes Connector/J close the
+        // connection, whereas a query is only refused.
         try (Statement statement = fenced.createStatement()) {
             return statement.execute("SELECT 1");
         } catch (SQLException refused) {
-            // MySQL may report a query whose session is being ended only as interrupted.
+            // Count "query interrupted" as a lost session, because MySQL may report nothing else while it ends a
+            // session.
             boolean interrupted = "70100".equals(refused.getSQLState());
             return !fenced.isClosed() && !interrupted && !SqlStates.isOutage(refused);
         }

@@ -25,7 +25,11 @@ final class Tenants {
     private static final Method KEY = ofRouting("determineCurrentLookupKey");
     private static final Method TARGET = ofRouting("determineTargetDataSource");
 
-    /** @param target null if the current key has none */
+    /**
+     * The tenant that is selected at one moment, by the routing data source and by Hibernate's resolver.
+     *
+     * @param target the data source to which the routing leads, or null if there is none for the current lookup key
+     */
     private record Tenant(
             @Nullable DataSource target,
             @Nullable Object key,
@@ -37,7 +41,7 @@ final class Tenants {
     private final Tenant first;
     private final IdentityHashMap<DataSource, Boolean> hasSameData = new IdentityHashMap<>();
 
-    /** @param connection of the transaction that has just begun */
+    /** @param connection the connection of the transaction that has just begun */
     Tenants(DataSource dataSource, @Nullable HibernateTenants hibernate, Connection connection) {
         this.dataSource = dataSource;
         this.hibernate = hibernate;
@@ -76,7 +80,7 @@ final class Tenants {
         }
     }
 
-    /** Returns null while the transaction's tenant is current, and otherwise names both tenants. */
+    /** Returns null if the current tenant is the transaction's tenant, and otherwise a text that names both. */
     @Nullable
     String other() {
         Tenant now = current();

@@ -6,14 +6,15 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The names in {@code @WithLock} under which a method has run without passing a fence. Other instances run that method
- * too, so the fence does not show all writes under such a lock. Thread-safe.
+ * too. So for these locks, an unchanged fence does not prove that no other holder has written, and loaded JPA entities
+ * must be refreshed anyway. Thread-safe.
  */
 public final class UnfencedLocks {
     private static final Set<String> NAMES = ConcurrentHashMap.newKeySet();
 
     private UnfencedLocks() {}
 
-    /** Adds the name in an annotation, which has no key. */
+    /** Adds a lock's name as the annotation gives it, without the key. The entry covers all keys of that lock. */
     public static void add(String name) {
         NAMES.add(name);
     }

@@ -32,7 +32,10 @@ import org.springframework.util.function.SingletonSupplier;
  * a {@link JobObserver}.
  */
 public final class WatchedDataSources implements BeanPostProcessor {
-    /** Without {@link RawTargetAccess}, Spring would return the proxy in place of its target. */
+    /**
+     * The interface of the data source proxies. It extends {@link RawTargetAccess}, because Spring would otherwise make
+     * {@link #unwatched} return the proxy instead of the real data source.
+     */
     public interface Watched extends WatchedDataSource, RawTargetAccess {
         @Override
         DataSource unwatched();
@@ -75,13 +78,18 @@ public final class WatchedDataSources implements BeanPostProcessor {
                 : bean;
     }
 
-    /** @param isLeftOut whether a session guard must not guard its connections */
+    /**
+     * Wraps a data source in a proxy that shows its connections to the guards, unless it has such a proxy already.
+     *
+     * @param isLeftOut true if the data source is configured as unguarded, so that the session guard must ignore it
+     */
     private DataSource watched(DataSource target, boolean isLeftOut) {
         if (target instanceof WatchedDataSource) {
             return target;
         }
         if (target instanceof TransactionAwareDataSourceProxy aware) {
-            // Transactions are bound to its target, whose connections it hands out.
+            // Wrap the target instead of Spring's proxy, because transactions are bound to the target, and the proxy
+            // hands out the target's connections.
             aware.setTargetDataSource(watched(Objects.requireNonNull(aware.getTargetDataSource()), isLeftOut));
             return aware;
         }

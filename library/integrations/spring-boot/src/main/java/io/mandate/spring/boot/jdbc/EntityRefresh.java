@@ -1,9 +1,9 @@
 package io.mandate.spring.boot.jdbc;
 
-/** When a fence reads the JPA entities again that were loaded before it. */
+/** Selects in which cases a fence reloads the JPA entities that were loaded before the fence. */
 enum EntityRefresh {
     NEVER,
-    /** Unless it is certain that no other holder has written since they were loaded. */
+    /** Reloads the entities, unless it is certain that no other holder has written since they were loaded. */
     IF_IN_DOUBT,
     ALWAYS
 }

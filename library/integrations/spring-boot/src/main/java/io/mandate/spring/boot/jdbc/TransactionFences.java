@@ -28,7 +28,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * Confined to the transaction's thread.
  */
 final class TransactionFences implements TransactionSynchronization {
-    /** One guard and term. */
+    /** One fence of the transaction, by one guard for one term. The {@code number} counts the fences from 1. */
     private record Fence(JdbcGuard guard, JdbcTemplate jdbc, Term term, long number, FencedTransaction transaction) {}
 
     /** The transaction's fences, in the order in which they were entered. */
@@ -57,7 +57,7 @@ final class TransactionFences implements TransactionSynchronization {
         return first;
     }
 
-    /** Fences the transaction, and has that checked before the commit. */
+    /** Fences the transaction, and registers the fence to be checked again before the commit. */
     FencedTransaction enter(JdbcGuard guard, JdbcTemplate jdbc, Term term, Connection connection, EntityRefresh refresh)
             throws SQLException {
         EarlierReads.fenced();
@@ -117,7 +117,10 @@ final class TransactionFences implements TransactionSynchronization {
         }
     }
 
-    /** Notifies the fences in reverse order, as they were confirmed: a resource's first fence wrote the row last. */
+    /**
+     * Notifies the fences of the commit in reverse order, which is the order in which {@link #beforeCommit} confirmed
+     * them. If a resource has several fences, its first fence wrote the fence row last, and so must be notified last.
+     */
     @Override
     public void afterCommit() {
         for (int i = fences.size() - 1; i >= 0; i--) {

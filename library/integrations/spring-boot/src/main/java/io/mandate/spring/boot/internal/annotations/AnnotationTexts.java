@@ -52,9 +52,9 @@ public final class AnnotationTexts {
     }
 
     /**
-     * A duration with its unit; empty for an empty text.
+     * Resolves a text, and parses it as a duration, which must have a unit. The result is empty for an empty text.
      *
-     * @param attribute for the message
+     * @param attribute the name of the annotation's attribute, for error messages
      */
     public Optional<Duration> duration(String attribute, String text) {
         String value = resolve(text).strip();
@@ -64,7 +64,7 @@ public final class AnnotationTexts {
         return value.isEmpty() ? Optional.empty() : Optional.of(parse(attribute, value));
     }
 
-    /** A number without a unit is in milliseconds. */
+    /** Parses a duration such as {@code 30s}, {@code 1h30m} or {@code PT90M}. A bare number means milliseconds. */
     public static Duration parse(String attribute, String value) {
         try {
             return DurationStyle.detectAndParse(value);

@@ -21,12 +21,18 @@ public final class BehaveLike implements BeanFactoryPostProcessor, DisposableBea
 
     private final Runnable takeBack;
 
-    /** Being a post-processor, this bean is created before the beans that depend on the switch. */
+    /**
+     * Applies the switch. This bean is a post-processor so that Spring creates it before the beans that depend on the
+     * switch.
+     */
     public BehaveLike(Environment environment) {
         takeBack = ofApplication(environment).contains("0.0.4") ? Frameworks.behaveLike("0.0.4") : () -> {};
     }
 
-    /** Whether a lock or a leader-only call ends with its method, even within the caller's transaction. */
+    /**
+     * Returns true if a call releases its lock or leadership as soon as its method returns, as in 0.0.3, and false if
+     * the caller's transaction keeps them until it completes.
+     */
     public static boolean releasesAtReturn(Environment environment) {
         try {
             return ofApplication(environment).contains("0.0.3") || Frameworks.behavesLike("0.0.3");
@@ -35,7 +41,7 @@ public final class BehaveLike implements BeanFactoryPostProcessor, DisposableBea
         }
     }
 
-    /** Returns the releases that the application's properties name, apart from the system property. */
+    /** Returns the releases that the application's Spring properties name, ignoring the system property. */
     private static List<String> ofApplication(Environment environment) {
         String value = environment.getProperty(PROPERTY, "");
         List<String> named = value.isEmpty() || value.equals(System.getProperty(PROPERTY))

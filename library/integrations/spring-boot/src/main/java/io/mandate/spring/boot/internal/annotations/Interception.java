@@ -128,7 +128,10 @@ public final class Interception {
         }
     }
 
-    /** Asks the proxy, because the annotation may be on the class or an interface, or be one of the application's. */
+    /**
+     * Whether Spring runs the method asynchronously. This inspects the proxy's advisors, because {@code @Async} may be
+     * on the class or an interface, and the application may use an annotation of its own instead.
+     */
     public static boolean isAsynchronous(Object bean, Method method) {
         Class<?> type = AopUtils.getTargetClass(bean);
         return bean instanceof Advised proxy

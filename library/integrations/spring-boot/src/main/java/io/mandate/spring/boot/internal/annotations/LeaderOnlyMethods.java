@@ -44,7 +44,8 @@ public final class LeaderOnlyMethods {
         if (isHiddenFromProxy(method, type)) {
             return false;
         }
-        // A public final method is refused at the start; other final methods count as the class's own helpers.
+        // Exempt a final method only if it is not public, because it then counts as an internal helper of the class. A
+        // public final method is rejected at startup.
         int exempt =
                 Modifier.PRIVATE | Modifier.STATIC | (Modifier.isPublic(method.getModifiers()) ? 0 : Modifier.FINAL);
         return Lifecycle.class.isAssignableFrom(type)

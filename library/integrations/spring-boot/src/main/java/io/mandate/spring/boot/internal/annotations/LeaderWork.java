@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks this instance's leader-only methods, listeners and beans in one election, and warns if the current leader
- * lacks some of them, because those then run nowhere. An overdue job can request a hand-over in that case, but such
- * work has no due time. Thread-safe.
+ * lacks some of them, because those then run nowhere. A scheduled job that the leader lacks becomes overdue and then
+ * requests a hand-over, but the work tracked here has no schedule, so it never becomes overdue. Thread-safe.
  *
  * <p>Each leader writes the hashes of its work's names to the store, and followers compare them with their own. Only
  * the warning depends on that record.
@@ -51,7 +51,7 @@ public final class LeaderWork {
         this.key = KeyLayout.historyPrefix() + election + "/work/leader";
     }
 
-    /** Adds work by a name that is the same on all instances. */
+    /** Registers a leader-only method, listener or bean, under a name that is the same on all instances. */
     public void add(String name) {
         names.add(name);
     }

@@ -32,7 +32,8 @@ final class LockKeys {
     private LockKeys() {}
 
     /**
-     * Parses a key. SpEL evaluates an unknown variable to null, so calls would share a lock because of a typo.
+     * Parses a key expression, and rejects unknown variables. SpEL would evaluate them to null, so a typo would make
+     * unrelated calls share one lock.
      *
      * @throws IllegalArgumentException if it names an argument that the method does not have
      */
@@ -70,8 +71,8 @@ final class LockKeys {
         if (value == null
                 || text.isEmpty()
                 || text.equals(value.getClass().getName() + "@" + Integer.toHexString(value.hashCode()))) {
-            throw new IllegalArgumentException(
-                    "its value '" + text + "' is null or empty, or has no toString() of its own");
+            throw new IllegalArgumentException("its value '" + text + "' is null or empty, or has no toString() of its"
+                    + " own; use a key whose text is the same in every process, such as an id");
         }
         String encoded = URLEncoder.encode(text, StandardCharsets.UTF_8);
         return encoded.length() <= CHARS_MAX ? encoded : "#" + HexFormat.of().formatHex(sha256(text));

@@ -61,7 +61,10 @@ public final class WithLockAdvisor extends AdmissionAdvisor {
     private record Lock(
             Method method, String name, Optional<Expression> key, Duration timeout, Optional<Duration> holdLimit) {}
 
-    /** Two application contexts can have locks of one name in different stores. */
+    /**
+     * Identifies a lock. It includes the advisor, because two application contexts can have locks of the same name in
+     * different stores.
+     */
     private record Key(WithLockAdvisor context, String name) {}
 
     private final Calls calls;
@@ -101,9 +104,9 @@ public final class WithLockAdvisor extends AdmissionAdvisor {
     }
 
     /**
-     * Stops the start if the annotation of a method cannot work.
+     * Validates a method's annotation at startup, and throws if it cannot work.
      *
-     * @return the name of its lock, unless that depends on a key
+     * @return the name of the method's lock, or empty if that name depends on a key
      */
     public Optional<String> check(Method method, Class<?> type) {
         try {
@@ -179,7 +182,7 @@ public final class WithLockAdvisor extends AdmissionAdvisor {
                 || Calls.transactionsOfThread().open().stream().anyMatch(each -> each.has(new Key(this, name)));
     }
 
-    /** Whether the call will see what its thread has read before. */
+    /** Whether the method may see stale data, through a snapshot or JPA entities that its thread already has. */
     private static boolean followsReads(MethodInvocation call) {
         return !Calls.isDeferred(call.getMethod())
                 && (Calls.transactionsOfThread().active().isEmpty() || !DeclaredTransactions.leavesCaller(call))
@@ -228,7 +231,10 @@ public final class WithLockAdvisor extends AdmissionAdvisor {
         });
     }
 
-    /** The lock object stays open, so that its lease serves the next call. */
+    /**
+     * Acquires the lock in the store. The lock object is not closed afterwards, so that the next call can reuse its
+     * lease.
+     */
     private static CompletableFuture<Admission> acquire(Lock lock, DistributedLock opened, Key key, Duration timeout) {
         CompletableFuture<LockHandle> acquired = timeout.isZero()
                 ? opened.tryAcquireAsync().orTimeout(TRY_SECONDS_MAX, TimeUnit.SECONDS)

@@ -17,12 +17,12 @@ public final class Admission {
     private final Supplier<CompletableFuture<Void>> leave;
     private final @Nullable SharedAdmission shared;
 
-    /** @param leave is called once */
+    /** @param leave releases the permit; it is called at most once */
     public Admission(Term term, Supplier<CompletableFuture<Void>> leave) {
         this(term, leave, null);
     }
 
-    /** @param shared the shared admission to which this share belongs */
+    /** @param shared the shared admission of which this permit is one share, or null if it is not shared */
     Admission(Term term, Supplier<CompletableFuture<Void>> leave, @Nullable SharedAdmission shared) {
         this.shared = shared;
         this.term = term;

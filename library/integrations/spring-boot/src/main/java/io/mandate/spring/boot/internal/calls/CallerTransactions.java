@@ -12,8 +12,8 @@ import java.util.stream.Stream;
  * The Spring transactions that are open when a {@code LeaderOnly} or {@code WithLock} method is called. The active
  * transactions keep the call's lock or leadership until they complete, and later calls within them reuse it.
  *
- * @param open all uncompleted transactions, the outermost first. Even a suspended transaction waits for the call, so
- *     waiting for a lock that it keeps would deadlock
+ * @param open all uncompleted transactions, the outermost first. Suspended transactions are included: they cannot
+ *     complete before the call returns, so the call would deadlock if it waited for a lock that one of them keeps
  * @param active the open transactions that the call works in
  */
 public record CallerTransactions(List<KeptAdmissions> open, List<KeptAdmissions> active) {
@@ -34,7 +34,10 @@ public record CallerTransactions(List<KeptAdmissions> open, List<KeptAdmissions>
         admission.shared().ifPresent(shared -> active.forEach(transaction -> transaction.keep(shared)));
     }
 
-    /** Admits a call to a term that one of the transactions keeps. */
+    /**
+     * Returns a share of the lock or leadership that an open transaction keeps under this key, or empty if none keeps
+     * it in a term that is still valid.
+     */
     public Optional<Admission> again(Object key) {
         for (KeptAdmissions transaction : open) {
             Optional<Admission> kept = transaction.again(key);

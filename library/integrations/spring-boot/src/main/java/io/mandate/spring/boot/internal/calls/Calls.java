@@ -52,12 +52,15 @@ public final class Calls {
         return Future.class.isAssignableFrom(type) || CompletionStage.class.isAssignableFrom(type);
     }
 
-    /** Whether nothing happens before somebody subscribes to a value of this type. */
+    /** Whether this is a reactive type, such as {@code Mono}, whose work starts only when somebody subscribes. */
     public static boolean isReactive(Class<?> type) {
         return REACTOR && !isFuture(type) && ReactiveCalls.knows(type);
     }
 
-    /** Whether the method's work would go on after the call, and cannot be followed with the libraries at hand. */
+    /**
+     * Whether the method is a suspending function or returns a stream, and the class path lacks the libraries (Reactor,
+     * and its Kotlin support) that are needed to track its work after the call has returned.
+     */
     public static boolean needsReactor(Method method) {
         Class<?> type = method.getReturnType();
         if (KotlinDetector.isSuspendingFunction(method)) {
@@ -86,7 +89,10 @@ public final class Calls {
         return TRANSACTIONS ? ThreadTransactions.current() : CallerTransactions.NONE;
     }
 
-    /** The transactions of a caller, as the called method will find them. */
+    /**
+     * Returns the caller's transactions as they apply to the called method. None of them is active if the method
+     * suspends them, or if transactions must not prolong an admission ({@code releasesAtReturn}).
+     */
     CallerTransactions within(MethodInvocation call, CallerTransactions transactions) {
         return !transactions.active().isEmpty()
                         && (releasesAtReturn || DeclaredTransactions.suspendsCaller(call, beans))
@@ -101,7 +107,10 @@ public final class Calls {
                 : proceedAtOnce(call, gate);
     }
 
-    /** As {@link #proceed}, but does not follow a reactive result. */
+    /**
+     * Like {@link #proceed}, but always admits and invokes the method immediately. It does not hold the admission for
+     * the subscription to a reactive result.
+     */
     @Nullable
     public Object proceedAtOnce(MethodInvocation call, Gate gate) throws Throwable {
         TermScope caller = TermScope.INNERMOST.get();
@@ -177,7 +186,7 @@ public final class Calls {
         try {
             future.get();
         } catch (ExecutionException | InterruptedException over) {
-            // The caller has the future, and learns of its failure.
+            // Ignore the failure, because the caller has the same future and gets the failure from it.
         }
     }
 }

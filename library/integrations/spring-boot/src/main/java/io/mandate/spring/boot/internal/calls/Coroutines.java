@@ -37,9 +37,9 @@ public final class Coroutines {
     }
 
     /**
-     * Runs a suspending function on this thread. An interruption cancels it.
+     * Runs a suspending function, and blocks this thread until it completes. An interrupt cancels the function.
      *
-     * @param call gets the continuation, and returns what the function does
+     * @param call invokes the function with the given continuation, and returns the result of that invocation
      */
     public static @Nullable Object runBlocking(TermScope current, Function<Object, @Nullable Object> call)
             throws InterruptedException {

@@ -21,7 +21,7 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
 public final class DeclaredTransactions {
     private DeclaredTransactions() {}
 
-    /** Whether the method has a transaction attribute that takes effect within the admission. */
+    /** Whether the method is transactional, and its transaction advice runs after the call has been admitted. */
     static boolean isTransactional(MethodInvocation call) {
         return attribute(call).isPresent();
     }
@@ -31,8 +31,9 @@ public final class DeclaredTransactions {
     }
 
     /**
-     * Whether none of the method's work is in the caller's transaction. With several managers, the method may suspend
-     * one manager's transaction and write in another manager's transaction.
+     * Whether the method certainly does no work in its caller's transactions. This is false if the application has
+     * several transaction managers, because the method may then suspend one manager's transaction and still write in
+     * another manager's transaction.
      */
     static boolean suspendsCaller(MethodInvocation call, ListableBeanFactory beans) {
         return leavesCaller(call) && beans.getBeanNamesForType(TransactionManager.class).length == 1;
@@ -47,7 +48,10 @@ public final class DeclaredTransactions {
                 .isPresent();
     }
 
-    /** Asks the proxy, because an application may have ordered its transactions before the admission. */
+    /**
+     * Returns the method's transaction attribute, if it applies after the admission. This inspects the proxy's
+     * advisors, because an application may have ordered its transaction advisor before the admission advisor.
+     */
     private static Optional<TransactionAttribute> attribute(MethodInvocation call) {
         if (!(call instanceof ProxyMethodInvocation proxied && proxied.getProxy() instanceof Advised proxy)) {
             return Optional.empty();

@@ -19,7 +19,7 @@ public final class KeptAdmissions {
 
     private final Map<Object, SharedAdmission> latest = new HashMap<>();
 
-    /** For each lock, completes when the calls that have come so far have left. */
+    /** For each lock, a future that completes when all calls that are queued so far have finished or given up. */
     private final Map<Object, CompletableFuture<Void>> queues = new ConcurrentHashMap<>();
 
     private boolean completed;
@@ -35,7 +35,7 @@ public final class KeptAdmissions {
         return latest.containsKey(key);
     }
 
-    /** Admits a further call to a term that is kept, unless the term is over. */
+    /** Returns a share of the admission kept under this key, or empty if there is none or its term has ended. */
     synchronized Optional<Admission> again(Object key) {
         return Optional.ofNullable(latest.get(key))
                 .filter(shared -> !shared.term().remaining().isZero())
@@ -45,8 +45,8 @@ public final class KeptAdmissions {
     /**
      * Queues a call for a lock.
      *
-     * @param left completes when the call has left or given up
-     * @return completes when all earlier calls have
+     * @param left completes when this call has released its admission or given up
+     * @return a future that completes when all earlier calls have released their admissions or given up
      */
     CompletableFuture<Void> queue(Object key, CompletableFuture<Void> left) {
         CompletableFuture<Void> last = new CompletableFuture<>();
@@ -59,7 +59,7 @@ public final class KeptAdmissions {
         return earlierCalls.copy();
     }
 
-    /** Leaves the latest admission with a key before the transaction has completed. */
+    /** Releases the transaction's share of the latest admission with this key, without waiting for the commit. */
     public synchronized void release(Object key) {
         Optional.ofNullable(latest.remove(key)).map(kept::remove).ifPresent(Admission::leave);
     }
@@ -73,7 +73,7 @@ public final class KeptAdmissions {
         return completed;
     }
 
-    /** Leaves all admissions. Harmless when repeated. */
+    /** Marks the transaction as completed, and releases its shares of all admissions. It is idempotent. */
     CompletableFuture<Void> complete() {
         List<Admission> shares;
         synchronized (this) {

@@ -45,7 +45,10 @@ public final class ManagerListeners implements BeanPostProcessor {
             }
         }
 
-        /** Comes after all synchronizations, which may have made further calls. */
+        /**
+         * Checks that the terms on which the transaction relies are still held. Spring calls this after all
+         * synchronizations, so the check also covers the calls that those have made.
+         */
         @Override
         public void beforeCommit(TransactionExecution execution) {
             find(execution).ifPresent(open -> open.beforeCommit(execution.isReadOnly()));

@@ -32,8 +32,9 @@ public final class ReactiveCalls {
     }
 
     /**
-     * Admits and calls the method at each subscription, because {@code @Scheduled} calls it only once. For a suspending
-     * function, Spring's proxies pass a {@code Mono}, or a {@code Flux} for a flow.
+     * Returns a publisher that obtains an admission and invokes the method for each subscription. Doing so once would
+     * not be enough, because {@code @Scheduled} calls the method only once and then subscribes repeatedly. For a
+     * suspending function the result is what Spring's proxies expect: a {@code Mono}, or a {@code Flux} for a flow.
      */
     static Object proceed(ProxyMethodInvocation call, Gate gate, Calls calls) {
         boolean suspends = KotlinDetector.isSuspendingFunction(call.getMethod());
@@ -49,7 +50,8 @@ public final class ReactiveCalls {
                     admission -> Mono.fromFuture(admission, true)
                             .flatMap(Mono::justOrEmpty)
                             .flatMapMany(granted -> {
-                                // The dispatcher of a coroutine may take it back to the subscriber's thread.
+                                // The thread's transactions apply only if the work runs on the subscriber's thread.
+                                // Assume that for a coroutine, because its dispatcher may return it to that thread.
                                 boolean worksOnThread = suspends || Thread.currentThread() == subscriber;
                                 calls.within(call, worksOnThread ? transactions : ofContext)
                                         .keep(granted);
@@ -94,7 +96,7 @@ public final class ReactiveCalls {
         }
         Term term = current.term();
         AtomicBoolean cut = new AtomicBoolean();
-        // Clean-up is never cancelled, because a listener for the term's end runs after that end.
+        // Never cancel clean-up work, because a listener for the term's end runs when the term is already over.
         Mono<Boolean> over = current.cleansUp()
                 ? Mono.never()
                 : Mono.create(sink -> sink.onDispose(TermEnds.whenOver(term, () -> sink.success(true))::run));

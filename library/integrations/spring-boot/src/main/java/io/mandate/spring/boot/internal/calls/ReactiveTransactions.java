@@ -23,7 +23,10 @@ final class ReactiveTransactions {
 
     private ReactiveTransactions() {}
 
-    /** The context's transactions in which calls were made. It is a transaction resource, so it survives suspension. */
+    /**
+     * The open transactions of a context in which annotated methods were called. This list is stored as a transaction
+     * resource, so that it survives the suspension of a transaction.
+     */
     private record Met(List<KeptAdmissions> open) {}
 
     private record Open(KeptAdmissions admissions, Met met) implements TransactionSynchronization {
@@ -46,7 +49,7 @@ final class ReactiveTransactions {
             return CallerTransactions.NONE;
         }
         TransactionContext transactions = context.get(TransactionContext.class);
-        // The calls of one transaction can be subscribed to on several threads.
+        // Synchronize, because the calls of one transaction can be subscribed to on several threads.
         synchronized (transactions) {
             Met met = (Met) transactions
                     .getResources()

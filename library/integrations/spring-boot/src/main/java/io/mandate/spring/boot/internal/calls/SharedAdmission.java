@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A reference count on a held lock or leadership ({@link Admission}). The call that obtained it, the transactions that
- * it works in, and later calls in those transactions each hold a share, and it is released when the last share is.
- * Thread-safe.
+ * it works in, and later calls in those transactions each hold a share, and the lock or leadership is released together
+ * with the last share. Thread-safe.
  */
 public final class SharedAdmission {
     private final Object key;
@@ -25,9 +25,9 @@ public final class SharedAdmission {
     }
 
     /**
-     * Returns the share of the call that was admitted.
+     * Makes an admission shareable, and returns the first share, which belongs to the admitted call.
      *
-     * @param key equal for the admissions to one lock or election of one application context
+     * @param key identifies the lock or election within its application context
      */
     public static Admission of(Object key, Admission admission, boolean hasHoldLimit) {
         return new SharedAdmission(key, admission, hasHoldLimit).share();
@@ -63,7 +63,10 @@ public final class SharedAdmission {
         return admission.leave();
     }
 
-    /** Throws if the term was lost. A hold limit is no loss: the application has chosen to go on without the lock. */
+    /**
+     * Throws if the term was lost. A term that ended at its hold limit does not count as lost, because by setting that
+     * limit the application has chosen to continue without the lock.
+     */
     void requireHeld() {
         try {
             term().requireValid(Duration.ZERO);

@@ -23,7 +23,7 @@ public final class TermCalls {
         return term;
     }
 
-    /** Empty if no call may begin any more. */
+    /** Admits and counts a call. The result is empty if this object is closed or the term has ended. */
     public synchronized Optional<Admission> admit() {
         if (closed || term.remaining().isZero()) {
             return Optional.empty();
@@ -46,7 +46,7 @@ public final class TermCalls {
         }
     }
 
-    /** Waits until it is closed, and all calls have returned. */
+    /** Waits until {@link #close} has been called, and all admitted calls have returned. */
     public void await() throws InterruptedException {
         returned.await();
     }

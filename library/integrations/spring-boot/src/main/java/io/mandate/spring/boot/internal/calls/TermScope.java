@@ -30,12 +30,15 @@ public final class TermScope {
         return term;
     }
 
-    /** The term of an election or a lock in a call or in one of its callers. */
+    /** Returns the term of the named election or lock in this scope or an enclosing one, or empty if none has it. */
     public static Optional<Term> of(String election, @Nullable TermScope innermost) {
         return find(election::equals, innermost);
     }
 
-    /** The term of a partition of one of an election's jobs, in a call or in one of its callers. */
+    /**
+     * Searches this scope and the enclosing ones for the term of a job partition, whose job must belong to the named
+     * election. The result is empty if there is no such term.
+     */
     public static Optional<Term> ofPartitionIn(String election, @Nullable TermScope innermost) {
         return find(
                 name -> JobPartition.named(name).count() > 1
@@ -57,12 +60,12 @@ public final class TermScope {
         return entered;
     }
 
-    /** Ends what {@link #enter} has begun. */
+    /** Undoes {@link #enter}: makes the enclosing scope this thread's innermost scope again. */
     public void leave() {
         INNERMOST.set(outer);
     }
 
-    /** Goes on with an intercepted call in this term, on whichever thread. */
+    /** Proceeds with an intercepted call, with this scope as the current thread's innermost scope until it returns. */
     @Nullable
     Object proceed(MethodInvocation call) throws Throwable {
         TermScope before = INNERMOST.get();
@@ -74,7 +77,10 @@ public final class TermScope {
         }
     }
 
-    /** Marks that this thread now stops beans and notifies listeners, which a refused call must not cut short. */
+    /**
+     * Marks this scope as clean-up work, which stops beans and notifies listeners. Leader-only calls in it do not throw
+     * if the term has ended, because that would abort the clean-up.
+     */
     public void beginCleanUp() {
         cleansUp = true;
     }

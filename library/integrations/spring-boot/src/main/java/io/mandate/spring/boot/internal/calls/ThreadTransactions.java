@@ -18,7 +18,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * including those that a container has begun, are found through synchronization.
  */
 final class ThreadTransactions {
-    /** The outermost first; null if there is none. */
+    /** This thread's open transactions, with the outermost first; null if there are none. */
     private static final ThreadLocal<@Nullable List<Open>> OPEN = new ThreadLocal<>();
 
     private static final Object UNKNOWN_MANAGER = new Object();
@@ -35,8 +35,10 @@ final class ThreadTransactions {
         Set<Object> managers = new HashSet<>();
         for (int i = open.size() - 1; i >= 0; i--) {
             Open each = open.get(i);
-            // A manager suspends its transaction for a new one, or for work without any. Another manager suspends only
-            // the synchronization, and the call can still write in the transaction.
+            // Only the innermost transaction of each manager is active, because a manager suspends its own transaction
+            // when it starts another. The thread's innermost transaction is also inactive if it was suspended for work
+            // without a transaction. Starting a transaction of another manager suspends only the synchronization, so
+            // the call can still write in the first manager's transaction.
             boolean isLeftOut = i == open.size() - 1 && each.suspended && !isActual;
             if (managers.add(each.manager) && !isLeftOut) {
                 active.add(each.admissions);

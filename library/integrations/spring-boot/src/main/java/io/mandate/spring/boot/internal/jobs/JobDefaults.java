@@ -31,7 +31,7 @@ public final class JobDefaults implements ApplicationListener<ApplicationReadyEv
 
     @Override
     public void onApplicationEvent(ApplicationReadyEvent event) {
-        // The events of child contexts come here too.
+        // Ignore the events of child contexts, which Spring also delivers to this listener.
         if (event.getApplicationContext() == context) {
             ready.complete(true);
         }

@@ -46,7 +46,10 @@ import org.springframework.util.ReflectionUtils;
  * until that result completes.
  */
 public final class JobMethod implements RunWork {
-    /** With these annotations, Spring would also call the method on every instance, outside the job. */
+    /**
+     * The annotations that a job must not have. With them, Spring would also call the method on every instance, outside
+     * the job.
+     */
     private static final List<Class<? extends Annotation>> OTHER_CALLERS =
             List.of(Scheduled.class, Schedules.class, EventListener.class, PostConstruct.class);
 
@@ -62,10 +65,10 @@ public final class JobMethod implements RunWork {
     private final RunObservations observations;
     private final SchedulerLockFirst schedulerLock;
 
-    /** Null unless the method is a {@code GuardedJob}. */
+    /** Supplies the guard for the runs of a {@code GuardedJob}; null for any other job. */
     private final @Nullable Supplier<GuardedRuns> guarded;
 
-    /** Null unless the method is guarded as it is. */
+    /** The guard of a job that is guarded without a change to its transactions; null for any other job. */
     private final @Nullable SessionGuard sessionGuard;
 
     /** @throws IllegalArgumentException if the method cannot be a job */
@@ -113,8 +116,8 @@ public final class JobMethod implements RunWork {
         if (!Set.of(Run.class, Term.class, Instant.class, JobPartition.class, Pieces.class)
                         .containsAll(parameters)
                 || (guarded == null && takesPieces())) {
-            throw new IllegalArgumentException(
-                    "a job takes at most a Run, a Term, an Instant and a JobPartition, and a @GuardedJob also Pieces");
+            throw new IllegalArgumentException("a job takes at most a Run, a Term, an Instant and a JobPartition, and a"
+                    + " @GuardedJob also Pieces: remove the method's other parameters");
         }
         Class<?> result = method.getReturnType();
         if (guarded != null && result != void.class) {
@@ -191,7 +194,12 @@ public final class JobMethod implements RunWork {
         return ReflectionUtils.invokeMethod(method, bean, arguments(run, other));
     }
 
-    /** @param other for the parameter that the run does not fill: the pieces, or a coroutine's continuation */
+    /**
+     * Returns the method's arguments for a run.
+     *
+     * @param other the argument for a parameter that does not come from the run: the pieces, or a coroutine's
+     *     continuation
+     */
     private Object[] arguments(Run run, Object other) {
         Map<Class<?>, Object> offered = Map.of(
                 Run.class,
@@ -207,7 +215,10 @@ public final class JobMethod implements RunWork {
                 .toArray();
     }
 
-    /** The end of the term and the time limit interrupt this thread. */
+    /**
+     * Waits for the job's result, and cancels it if this thread is interrupted. That happens when the term ends or the
+     * job's time limit passes.
+     */
     private static void await(Future<?> result) throws Exception {
         try {
             result.get();

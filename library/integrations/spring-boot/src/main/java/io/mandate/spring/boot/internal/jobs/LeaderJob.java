@@ -35,7 +35,7 @@ public record LeaderJob(
         Schedule schedule,
         AnnotationTexts texts,
         JobDefaults defaults) {
-    /** Empty for a job that its annotation turns off. */
+    /** Creates the job for an annotated method. The result is empty if its schedule is "-", which disables it. */
     public static Optional<LeaderJob> of(
             String beanName,
             Object bean,
@@ -76,7 +76,7 @@ public record LeaderJob(
         return work;
     }
 
-    /** Null unless the method is a {@link GuardedJob}. */
+    /** Returns the supplier of the guard for a {@link GuardedJob}, or null if the method lacks that annotation. */
     private static @Nullable Supplier<GuardedRuns> guarded(
             String name, Object bean, Method method, AnnotationTexts texts, JobDefaults defaults) {
         GuardedJob guarded = AnnotatedElementUtils.findMergedAnnotation(method, GuardedJob.class);
@@ -122,7 +122,10 @@ public record LeaderJob(
                         : Schedule.cron(cron, zone));
     }
 
-    /** Converts Spring's expression, with macros expanded, so that the library's rule for clock changes applies. */
+    /**
+     * Converts Spring's cron expression, whose macros are already expanded, into a Mandate schedule. Mandate's rule for
+     * clock changes then applies instead of Spring's.
+     */
     private static Schedule cron(CronExpression expression, ZoneId zone) {
         return Schedule.cron(expression.toString(), zone);
     }
@@ -136,7 +139,10 @@ public record LeaderJob(
         return isEnabled() && !defaults.spreads(annotation) && annotation.partitions() == 1;
     }
 
-    /** Refuses a {@link GuardedJob} that has left the election in which it has committed. */
+    /**
+     * Throws if this is a {@link GuardedJob} that is assigned to a different election than the one in which it has
+     * committed earlier runs.
+     */
     public void requireOwner(LeaseStore store, String election, Set<String> joined) {
         try {
             if (isEnabled() && work.countsOnce()) {

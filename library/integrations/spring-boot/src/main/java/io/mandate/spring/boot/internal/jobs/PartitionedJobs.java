@@ -17,16 +17,19 @@ import java.util.concurrent.TimeUnit;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
-/** Stops the start of an application whose jobs cannot run with their counts of partitions. */
+/** Fails the application's startup if a job cannot run with its declared number of partitions. */
 public final class PartitionedJobs {
-    /** After this time the application starts, and a job with a wrong count runs nothing. */
+    /**
+     * How long startup waits for the store. After that the application starts unchecked, and a job with a wrong number
+     * of partitions does not run.
+     */
     private static final long STORE_SECONDS_MAX = 5;
 
     private PartitionedJobs() {}
 
     /**
-     * Refuses a job that runs with another count on other instances, or has done so until now. That concerns jobs
-     * without partitions too, because this start may be a rollback.
+     * Throws if a job runs with a different number of partitions on other instances, or has done so until now. Jobs
+     * without partitions are checked too, because this deployment may be a rollback from a version that had partitions.
      *
      * @param declared the application's jobs, for each of its elections
      */
@@ -41,7 +44,10 @@ public final class PartitionedJobs {
         }
     }
 
-    /** A name that is invalid is reported when the job starts. */
+    /**
+     * Checks a job's number of partitions against the store, and returns the error if they conflict. Other failures
+     * give an empty result; an invalid name, for example, is reported when the job starts.
+     */
     private static CompletableFuture<Optional<MandateConfigurationException>> check(
             LeaseStore store, String election, LeaderJob job) {
         int count = job.annotation().partitions();

@@ -13,12 +13,15 @@ import reactor.util.context.Context;
  * the job returns. It is a separate class because Reactor is an optional dependency.
  */
 final class ReactiveRuns {
-    /** As {@code ObservationThreadLocalAccessor.KEY}, whose class needs Micrometer's context propagation. */
+    /**
+     * The context key of the observation. It copies {@code ObservationThreadLocalAccessor.KEY}, because that class
+     * cannot be loaded without Micrometer's context propagation library.
+     */
     private static final String OBSERVATION = "micrometer.observation";
 
     private ReactiveRuns() {}
 
-    /** Returns a publisher whose context has the observation, and this thread's MDC under the same keys. */
+    /** Returns a publisher whose context has the observation, and each entry of this thread's MDC under its MDC key. */
     static Object inContext(Object result, Observation observation) {
         Map<String, String> logged = Objects.requireNonNullElse(MDC.getCopyOfContextMap(), Map.of());
         Context context = Context.of(OBSERVATION, observation);

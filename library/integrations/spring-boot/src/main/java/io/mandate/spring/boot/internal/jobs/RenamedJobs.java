@@ -26,7 +26,8 @@ public final class RenamedJobs {
     private RenamedJobs() {}
 
     /**
-     * Reads the store in the background, with a single attempt. Call it before the jobs start and enter the store.
+     * Looks for renamed jobs by reading the store in the background, with a single attempt. Call it before the jobs
+     * start, because a job that has written its record to the store does not count as new.
      *
      * @param declared the application's jobs, for each of its elections
      */

@@ -15,7 +15,7 @@ import org.springframework.util.ClassUtils;
  * that existing dashboards and conventions apply. Thread-safe.
  */
 record RunObservations(ObservationRegistry registry, Object bean, Method method) {
-    /** Spring observes scheduled methods since Spring Boot 3.2. */
+    /** Whether Spring has observations for scheduled methods, as it does since Spring Boot 3.2. */
     private static final boolean SPRING_OBSERVES = ClassUtils.isPresent(
             "org.springframework.scheduling.support.ScheduledTaskObservationContext",
             RunObservations.class.getClassLoader());
@@ -33,12 +33,15 @@ record RunObservations(ObservationRegistry registry, Object bean, Method method)
         }
     }
 
-    /** A class of its own, which is loaded only if Spring has its types. */
+    /** Holds the code that uses Spring's observation types, so that it is loaded only if those types exist. */
     private static final class LikeSpring {
         private static final ScheduledTaskObservationConvention CONVENTION =
                 new DefaultScheduledTaskObservationConvention();
 
-        /** Job, slot and token are not meter tags, because Prometheus needs the same tags on all timers of one name. */
+        /**
+         * Runs the work in an observation. Job, slot and token are high-cardinality values and not meter tags, because
+         * Prometheus needs the same tags on all timers of one name, and Spring's own timers lack these.
+         */
         static void observe(RunObservations of, Run run, Observed work) throws Exception {
             ScheduledTaskObservationContext context = new ScheduledTaskObservationContext(of.bean, of.method);
             Observation observation = ScheduledTaskObservationDocumentation.TASKS_SCHEDULED_EXECUTION

@@ -23,8 +23,10 @@ import org.springframework.aop.support.AopUtils;
  * commit. ShedLock writes its lock in transactions of its own, which the job would refuse. The lock is reentrant, so
  * ShedLock's own interception of the method's call succeeds. Thread-safe.
  *
- * <p>A lock that is held means that an older instance runs the slot. But the job itself may have kept it, through a
- * crash or {@code lockAtLeastFor}. So a repeated attempt waits for the lock, and so does a slot of a backlog.
+ * <p>If the lock is already held, an instance with an older version of the application is normally running the slot, so
+ * the run is skipped. But the job itself may still hold the lock, after a crash or because of {@code lockAtLeastFor}.
+ * So a repeated attempt waits for the lock instead, and so does a slot that was already due when this instance last
+ * took the lock.
  */
 final class SchedulerLockFirst {
     private static final Logger LOG = LoggerFactory.getLogger(SchedulerLockFirst.class);

@@ -18,7 +18,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * not simply detached, because a later update or delete would then be ignored silently.
  */
 final class DeletedRows implements TransactionSynchronization {
-    /** Hibernate has listeners only for a whole session factory. */
+    /**
+     * The listener registries that already have this class's listener. Hibernate has one registry for a whole session
+     * factory, so the listener is added only once to each.
+     */
     private static final Set<EventListenerRegistry> LISTENED = Collections.newSetFromMap(new WeakHashMap<>());
 
     private final IdentityHashMap<Object, LoadedEntity> entities = new IdentityHashMap<>();

@@ -37,7 +37,10 @@ public final class EarlierEntities {
         return JPA && HIBERNATE;
     }
 
-    /** Returns a time before which none of a data source's entities was read; unknown if there are none. */
+    /**
+     * Returns a lower bound for the time at which this thread read its entities of a data source. The result is
+     * {@code ReadTime.unknown()} if there are no such entities, or if their age is unknown.
+     */
     public static ReadTime readTime(DataSource dataSource) {
         return (JPA && LISTENS ? sessionsOn(dataSource) : List.of())
                 .stream()
@@ -52,7 +55,10 @@ public final class EarlierEntities {
         return anySession(session -> SessionRefresh.hasEntities(session));
     }
 
-    /** Whether another transaction can have changed one of this thread's entities. It cannot change a new entity. */
+    /**
+     * Whether another transaction may have changed the row of one of this thread's entities. New entities and locked
+     * rows do not count, because no other transaction can change them.
+     */
     public static boolean mayBeOutdated() {
         return anySession(session -> SessionRefresh.mayBeOutdated(session));
     }

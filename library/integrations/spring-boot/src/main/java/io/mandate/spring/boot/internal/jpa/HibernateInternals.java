@@ -56,7 +56,10 @@ final class HibernateInternals {
         return values;
     }
 
-    /** Whether each class of an entity's hierarchy has a table. The annotation misses mappings in XML. */
+    /**
+     * Whether an entity uses joined inheritance, with a table for each class. It prefers Hibernate's persister to the
+     * annotation, because a mapping in XML has no annotation.
+     */
     static boolean isJoined(EntityPersister mapping, Class<?> entity) {
         if (HAS_JOINED) {
             return mapping instanceof JoinedSubclassEntityPersister;

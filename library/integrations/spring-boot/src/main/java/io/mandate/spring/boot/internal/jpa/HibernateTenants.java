@@ -22,18 +22,24 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Tells a guarded job the tenant of Hibernate's resolver, and refuses changes of entities that are meant for another
- * tenant than the transaction's. Hibernate sends those only at a flush, when the tenant may have changed back, so the
- * job's connection cannot tell. Thread-safe.
+ * Tells a guarded job which tenant Hibernate's resolver currently selects, and refuses entity changes that are meant
+ * for a different tenant than the transaction's. The job's connection cannot detect such changes, because Hibernate
+ * sends them only at a flush, when the job may have switched back to the transaction's tenant. Thread-safe.
  */
 public final class HibernateTenants {
-    /** Its return type differs between versions of Hibernate. */
+    /**
+     * The resolver's method. It is called by reflection, because its return type differs between Hibernate versions.
+     */
     private static final Method RESOLVE =
             ClassUtils.getMethod(CurrentTenantIdentifierResolver.class, "resolveCurrentTenantIdentifier");
 
     private static final Set<Object> FOLLOWED = Collections.newSetFromMap(new WeakHashMap<>());
 
-    /** @param loaded the entities that were loaded under another tenant */
+    /**
+     * The state of {@link #watch} for one thread.
+     *
+     * @param loaded maps each entity that was loaded under another tenant to the text that names both tenants
+     */
     private record Watch(Supplier<@Nullable String> otherTenant, IdentityHashMap<Object, String> loaded) {}
 
     private static final ThreadLocal<@Nullable Watch> WATCH = new ThreadLocal<>();
@@ -44,7 +50,10 @@ public final class HibernateTenants {
         this.resolver = resolver;
     }
 
-    /** Returns null unless the factory is Hibernate's, and has a resolver or a routing data source. */
+    /**
+     * Creates an instance for an entity manager factory. Returns null if the factory is not Hibernate's, or if it has
+     * neither a tenant resolver nor a routing data source.
+     */
     public static @Nullable HibernateTenants of(@Nullable Object factory, boolean isRouted) {
         if (!(factory instanceof EntityManagerFactory jpa
                 && (jpa instanceof EntityManagerFactoryInfo proxy ? proxy.getNativeEntityManagerFactory() : jpa)
@@ -96,7 +105,7 @@ public final class HibernateTenants {
         }
     }
 
-    /** Returns what the resolver says now; null if there is none, or if it knows no tenant. */
+    /** Returns the resolver's current tenant id, or null if there is no resolver or it knows no tenant. */
     public @Nullable Object current() {
         try {
             return resolver == null ? null : ReflectionUtils.invokeMethod(RESOLVE, resolver);
@@ -105,7 +114,12 @@ public final class HibernateTenants {
         }
     }
 
-    /** Watches the entities of this thread until the returned action is run. */
+    /**
+     * Checks this thread's entity changes for a wrong tenant, until the returned action is run.
+     *
+     * @param otherTenant returns null while the transaction's tenant is current, and otherwise a text that names both
+     *     tenants
+     */
     public Runnable watch(Supplier<@Nullable String> otherTenant) {
         WATCH.set(new Watch(otherTenant, new IdentityHashMap<>()));
         return WATCH::remove;

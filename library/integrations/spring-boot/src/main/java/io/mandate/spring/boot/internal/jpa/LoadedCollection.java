@@ -45,7 +45,12 @@ final class LoadedCollection {
         this.type = attribute.getElementType(session.getFactory());
     }
 
-    /** @param moved the entities of the session whose rows are gone, or refer to other entities than they did */
+    /**
+     * Throws a concurrency exception if the collection, as it was loaded, differs from the fresh copy.
+     *
+     * @param moved the session's entities whose rows are deleted, or whose references to other entities have changed in
+     *     the database
+     */
     void requireCurrent(Set<Object> moved) {
         List<Element> stored = elementsOf(copy);
         if (!stored.stream().allMatch(element -> values.canCompare(type, element.value))) {
@@ -56,8 +61,8 @@ final class LoadedCollection {
         List<Element> added = without(stored, loaded);
         List<Element> removed = without(loaded, stored);
         if (mapping.isInverse() && mapping.isOneToMany()) {
-            // The children's rows define this collection, and applications save and delete children without updating
-            // the parent.
+            // Ignore the differences that the application may have caused itself. The children's rows define this
+            // collection, and applications save and delete children without updating the parent.
             added.removeIf(child -> managed(child) != null && !moved.contains(managed(child)));
             removed.removeIf(child -> !moved.contains(managed(child)));
         }
@@ -74,7 +79,7 @@ final class LoadedCollection {
         return id == null ? null : session.getPersistenceContext().getEntity(session.generateEntityKey(id, persister));
     }
 
-    /** Hibernate's snapshot of a set is a map. */
+    /** Returns the non-null elements of a collection or of its snapshot. Hibernate's snapshot of a set is a map. */
     private List<Element> elementsOf(Object collection) {
         boolean isIndexed = mapping.hasIndex() && !mapping.isInverse();
         List<Element> elements = new ArrayList<>();
@@ -87,7 +92,7 @@ final class LoadedCollection {
         return elements;
     }
 
-    /** Returns the multiset difference: each of the others removes at most one equal element. */
+    /** Returns the multiset difference: each entry of {@code others} removes at most one equal element. */
     private List<Element> without(List<Element> elements, List<Element> others) {
         Map<Integer, List<Element>> byHash = new HashMap<>();
         others.forEach(other -> byHash.computeIfAbsent(values.hash(type, other.value), first -> new ArrayList<>())

@@ -103,13 +103,15 @@ record LoadedEntity(SessionImplementor session, Object entity, EntityEntry entry
 
     /**
      * Applies the database's changes to the entity, and returns whether a reference to another entity has changed. The
-     * version stays, so that optimistic locking still refuses a write that rests on the earlier read.
+     * version attribute is not updated, so that optimistic locking still refuses a write that is based on the earlier
+     * read.
      */
     boolean update(Object[] stored) {
         EntityPersister persister = entry.getPersister();
         Values values = new Values(session);
         Object[] loaded = loadedState();
-        // What differs in a row that this transaction has written whole comes from defaults and triggers.
+        // If this transaction has written all columns of the row, skip their comparison. Any difference then comes from
+        // defaults and triggers, and not from another transaction.
         boolean ownsRow = isWritten() && !has(DynamicUpdate.class) && !spansTables();
         boolean hasMoved = false;
         for (int i = 0; i < loaded.length; i++) {
@@ -152,8 +154,9 @@ record LoadedEntity(SessionImplementor session, Object entity, EntityEntry entry
     }
 
     /**
-     * False if the application's changes are unknown, if optimistic locking rests on the loaded values, or if a
-     * callback has derived other state from them.
+     * Whether attributes of this entity may be overwritten with the database's values. They may not if Hibernate has no
+     * snapshot that shows the application's changes, if optimistic locking compares the loaded values, or if a
+     * {@code @PostLoad} callback may have derived other state from those values.
      */
     private boolean canChangeInPlace() {
         return entry.getLoadedState() != null

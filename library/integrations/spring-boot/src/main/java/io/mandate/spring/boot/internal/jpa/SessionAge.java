@@ -13,23 +13,33 @@ import org.jspecify.annotations.Nullable;
  * Follows a Hibernate session to know how old its entities can be. It only listens, and sends no statement. Confined to
  * the session's thread.
  *
- * <p>The base class is needed for Hibernate 6.1, whose interface has no default methods. Without it, ages are unknown.
+ * <p>The base class is needed for Hibernate 6.1, whose listener interface has no default methods. If a Hibernate
+ * version lacks that base class, this class is not used, and the age of all entities is unknown.
  */
 final class SessionAge extends BaseSessionEventListener {
     private static final long serialVersionUID = 1L;
 
     private static final Map<Object, SessionAge> OPEN = Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** The fields are null in a session that was serialized. */
+    /** The observed session. This field and the next two are null after the session was deserialized. */
     private final transient @Nullable WeakReference<SessionImplementor> session;
 
-    /** Null if an entity may be older than the session, or may have come from another server. */
+    /**
+     * When the session was opened. It is null if an entity may be older than that, or may have come from another
+     * server.
+     */
     private transient @Nullable ReadTime ofSession = ReadTime.now();
 
-    /** Null unless the present transaction has read all entities. */
+    /**
+     * When the current transaction sent its first statement, if the session had no entities at that time; otherwise
+     * null.
+     */
     private transient @Nullable ReadTime ofTransaction;
 
-    /** Whether a statement was sent since the last transaction. Its cursor can still deliver entities. */
+    /**
+     * Whether a statement was sent since the last transaction ended. That statement's cursor may still deliver
+     * entities, even if the session has none yet.
+     */
     private boolean hasRead;
 
     private SessionAge(SessionImplementor session) {
@@ -45,7 +55,7 @@ final class SessionAge extends BaseSessionEventListener {
         }
     }
 
-    /** Returns a time before which the session has read none of its entities. */
+    /** Returns a lower bound for the time at which the session read its entities, or {@code ReadTime.unknown()}. */
     static ReadTime of(Object session) {
         SessionAge age = OPEN.get(session);
         if (age != null && age.ofTransaction != null) {
@@ -69,7 +79,7 @@ final class SessionAge extends BaseSessionEventListener {
         hasRead = false;
     }
 
-    /** The second-level cache can lack a write of any age. */
+    /** Forgets the age after a hit in the second-level cache, because a cached entity can be arbitrarily stale. */
     @Override
     public void cacheGetEnd(boolean hit) {
         if (hit) {

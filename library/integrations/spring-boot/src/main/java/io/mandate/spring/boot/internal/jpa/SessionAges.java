@@ -12,13 +12,14 @@ import org.springframework.util.ReflectionUtils;
  * sessions have an unknown age.
  */
 public final class SessionAges implements BeanPostProcessor {
-    /** The class of Hibernate that this needs. */
+    /** The name of the Hibernate class that {@link SessionAge} extends, and that must be on the class path. */
     public static final String LISTENER = "org.hibernate.BaseSessionEventListener";
 
     @Override
     @SuppressWarnings("unchecked")
     public Object postProcessBeforeInitialization(Object bean, String name) {
-        // The application's own initializer must stay, and Spring has no getter for it.
+        // Read the application's own initializer, so that it is kept. This needs reflection, because Spring has no
+        // getter.
         Field field = ReflectionUtils.findField(
                 AbstractEntityManagerFactoryBean.class, "entityManagerInitializer", Consumer.class);
         if (bean instanceof AbstractEntityManagerFactoryBean factory && field != null && field.trySetAccessible()) {

@@ -35,7 +35,7 @@ final class SessionRefresh {
     /** The batch size for reloading entities, which is below every database's limit for an IN list. */
     private static final int IDS_PER_QUERY = 500;
 
-    /** Reading so many entities takes about a second. */
+    /** A warning is logged once a transaction has reloaded more entities than this, which takes about a second. */
     private static final int COSTLY_ENTITIES = 100_000;
 
     private static final CallerWarning COSTLY = new CallerWarning(
@@ -111,8 +111,8 @@ final class SessionRefresh {
     }
 
     /**
-     * Some entities only map the result of a native query. They have no table, so the first entity of each type is
-     * loaded within a savepoint as a test.
+     * Whether the entity's type has a table. Some types have none, because they only map the result of a native query.
+     * To find out, the first entity of each type is loaded within a savepoint.
      */
     private boolean hasTable(LoadedEntity sample, Connection connection) throws SQLException {
         Boolean known = HAS_TABLE.get(sample.entry().getPersister());
@@ -137,7 +137,7 @@ final class SessionRefresh {
         return found;
     }
 
-    /** The new session has the tenant and the filters of the application's session. */
+    /** Opens a second session on the connection, with the tenant and the filters of the application's session. */
     private SessionImplementor openOn(Connection connection) {
         SessionBuilder options = session.sessionWithOptions();
         SessionImplementor copies =

@@ -38,7 +38,8 @@ record Values(SessionImplementor session) {
     }
 
     /**
-     * False for a mutable value such as a JSON map: the application may hold it, and its later changes would be lost.
+     * Whether an attribute's value may be replaced by another object. A mutable value such as a JSON map may not,
+     * because the application may still refer to the old object, and its later changes to that object would be lost.
      */
     static boolean canBeReplaced(Type type, @Nullable Object value) {
         return type instanceof CompositeType
@@ -52,7 +53,10 @@ record Values(SessionImplementor session) {
                         && Stream.of(embedded.getSubtypes()).anyMatch(Values::hasCollection));
     }
 
-    /** False for a large object, for what is not fetched, and for a value that differs even from its own copy. */
+    /**
+     * Whether {@link #agree} gives a meaningful result for this value. It does not for a LOB, for a lazy attribute that
+     * was not fetched, and for a value that differs even from its own copy.
+     */
     boolean canCompare(Type type, @Nullable Object stored) {
         return type.isCollectionType()
                 || (stored != LazyPropertyInitializer.UNFETCHED_PROPERTY
@@ -82,7 +86,7 @@ record Values(SessionImplementor session) {
                                 type.disassemble(value, session, null), type.disassemble(stored, session, null)));
     }
 
-    /** Values that {@link #agree} have the same hash. */
+    /** Returns a hash code that is equal for values that {@link #agree}. */
     int hash(Type type, @Nullable Object value) {
         if (type instanceof CompositeType embedded) {
             Object[] parts = partsOf(embedded, value);
@@ -97,7 +101,10 @@ record Values(SessionImplementor session) {
         return isExact ? Objects.hashCode(value) : 0;
     }
 
-    /** An embedded object that is null has the same columns as one whose attributes are null. */
+    /**
+     * Returns the attribute values of an embedded object. For a null object they are all null, because the database
+     * stores both cases alike.
+     */
     Object[] partsOf(CompositeType type, @Nullable Object value) {
         return value == null || value == LazyPropertyInitializer.UNFETCHED_PROPERTY
                 ? new Object[type.getSubtypes().length]
@@ -132,7 +139,7 @@ record Values(SessionImplementor session) {
                                     .compareTo(rounded.ulp())
                             <= 0;
         } else if (value instanceof Float exact && stored instanceof Float rounded) {
-            // MySQL returns six digits.
+            // Round to six significant digits, which is all that MySQL returns for a float.
             return Float.isFinite(exact)
                     && BigDecimal.valueOf(exact).round(new MathContext(6)).floatValue() == rounded;
         } else if (value instanceof Date exact && stored instanceof Timestamp rounded) {
