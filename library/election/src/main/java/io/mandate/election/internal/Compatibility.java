@@ -52,7 +52,7 @@ public final class Compatibility {
         return named.contains(release);
     }
 
-    /** Adds a release for the whole process, and returns the action that takes it back. */
+    /** Adds a release to the switch for the whole process, and returns an action that removes it again. */
     public static Runnable add(String release) {
         if (!RELEASES.containsValue(release)) {
             throw new IllegalArgumentException(

@@ -22,7 +22,7 @@ public final class FacadeAccess<F, B> {
         this.facade = facade;
     }
 
-    /** Called once, by the initialiser of the public class. */
+    /** Registers the two conversions. Called once, by the initialiser of the public class. */
     public void install(Function<B, F> create, Function<F, B> behind) {
         installed = new Functions<>(create, behind);
     }

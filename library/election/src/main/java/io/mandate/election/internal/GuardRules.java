@@ -11,6 +11,7 @@ public final class GuardRules {
     /**
      * Throws if a draft is changed after its work has returned.
      *
+     * @param taken whether the work has returned, and the guard has taken the draft's content
      * @param resource what the draft changes, such as "file"
      */
     public static void requireOpenDraft(boolean taken, String resource) {
@@ -20,7 +21,7 @@ public final class GuardRules {
         }
     }
 
-    /** Refuses to remember operations for less than a second or more than {@code max}. */
+    /** Throws if the retention age of operations is less than a second or more than {@code max}. */
     public static void requireRetentionAge(Duration age, Duration max) {
         if (age.compareTo(RETENTION_AGE_MIN) < 0 || age.compareTo(max) > 0) {
             throw new IllegalArgumentException("a retention of " + age + " is not between a second and " + max

@@ -5,8 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Remembers the last release of each distributed lock that this process has made or waited for. A resource's fence
- * shows only the holders that have passed that fence; this class also shows the other holders. Thread-safe.
+ * Remembers the last release of each distributed lock that this process has made or waited for. Guards use it to find
+ * out whether data that was read earlier may be stale. A resource's fence reveals only the holders that have passed
+ * that fence, while a release also reveals a holder that has written without the fence. Thread-safe.
  */
 public final class LockReleases {
     private static final int LOCKS_MAX = 4_096;
@@ -17,12 +18,14 @@ public final class LockReleases {
      */
     private static final Map<Integer, Long> TICKS = new LinkedHashMap<>();
 
-    /** The tick of the newest release that is forgotten. */
+    /**
+     * The tick of the newest release that was evicted from the map. It stands in for every lock that is not in the map.
+     */
     private static long forgotten = Ticks.NEVER;
 
     private LockReleases() {}
 
-    /** Called before the next holder gets the lock. */
+    /** Records a release of the lock. Must be called before the next holder gets the lock. */
     public static synchronized void note(String lock) {
         TICKS.remove(lock.hashCode());
         TICKS.put(lock.hashCode(), Ticks.next());

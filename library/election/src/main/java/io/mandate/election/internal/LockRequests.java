@@ -3,9 +3,9 @@ package io.mandate.election.internal;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the test kit's check of jobs which distributed locks a thread requests. */
+/** A hook by which the test kit's check of jobs learns which distributed locks a thread requests. */
 public final class LockRequests {
-    /** Learns of a request on the thread that makes it. */
+    /** Is notified of each request for a lock, on the thread that makes the request. */
     @FunctionalInterface
     public interface Watcher {
         void requested(String lock, BooleanSupplier isHeld);
@@ -15,7 +15,7 @@ public final class LockRequests {
 
     private LockRequests() {}
 
-    /** Watches this thread for the rest of its life. */
+    /** Registers the watcher for all later requests of the calling thread. */
     public static void watchThisThread(Watcher watcher) {
         WATCHER.set(watcher);
     }

@@ -2,9 +2,12 @@ package io.mandate.election.internal;
 
 import org.jspecify.annotations.Nullable;
 
-/** Lets the test kit's check of jobs stop a run just before the work of a piece that has no transaction. */
+/**
+ * A hook by which the test kit's check of jobs can stop a run just before a piece that runs outside of a transaction,
+ * and whose effects therefore cannot be rolled back.
+ */
 public final class OutsideEffects {
-    /** Is called on the thread of the run. */
+    /** Is called before each such piece, on the thread of the run. It can stop the run by throwing. */
     @FunctionalInterface
     public interface Watcher {
         void before(String piece) throws Exception;
@@ -14,7 +17,7 @@ public final class OutsideEffects {
 
     private OutsideEffects() {}
 
-    /** Watches this thread for the rest of its life. */
+    /** Registers the watcher for all later pieces that run on the calling thread. */
     public static void watchThisThread(Watcher watcher) {
         WATCHER.set(watcher);
     }

@@ -5,11 +5,14 @@ import java.util.regex.Pattern;
 
 /**
  * The name under which one partition of a job runs as a job of its own, such as {@code bill~3of16}. Stores and fences
- * keep these names, so their form never changes. A job without partitions is the only partition of a count of 1, and
- * keeps its name.
+ * keep these names, so their form never changes. A job without partitions is represented as partition 0 of 1, whose
+ * name is the plain name of the job.
  */
 public record PartitionName(String job, int index, int count) {
-    /** Each partition has an election and two records, and a slot costs it as many requests as a whole job. */
+    /**
+     * The most partitions of one job. It is limited because each partition has an election and two records in the
+     * store, and needs as many requests for each slot as a whole job.
+     */
     public static final int COUNT_MAX = 256;
 
     private static final Pattern FORM = Pattern.compile("(.+)~(0|[1-9]\\d{0,2})of([1-9]\\d{0,2})");

@@ -8,7 +8,7 @@ package io.mandate.election.internal;
  *     if an ordinary successor may have written
  * @param suspect whether the likely cause is a replaced or restored store, rather than a paused leader
  * @param thrown the class of the exception that the guard throws
- * @param remedy the advice if the refusal is suspect
+ * @param remedy the advice to show if {@code suspect} is true
  */
 public record Refusal(
         String resource,
@@ -22,7 +22,10 @@ public record Refusal(
     public static final String REMEDY = "move the election to the deployment that is to lead, by 'mandate move ELECTION"
             + " --name ANY --store NEW --from OLD' or mandate.move.*; if that was done, add --above-token";
 
-    /** The most causes to search, in case they form a cycle. Frameworks wrap an exception fewer times. */
+    /**
+     * How many causes of an exception are searched at most, in case they form a cycle. Frameworks do not wrap an
+     * exception that often.
+     */
     private static final int CAUSES_MAX = 16;
 
     public Refusal(String resource, long token, long largestToken, String writer, boolean suspect, Class<?> thrown) {
@@ -34,13 +37,16 @@ public record Refusal(
         return !writer.isEmpty();
     }
 
-    /** Names the resource, both tokens and any remedy. It is short, because the record of a job keeps it. */
+    /**
+     * Returns a message with the resource, both tokens and any remedy. It is short, because it is stored in the record
+     * of a job.
+     */
     public String text() {
         return "resource " + resource + " has token " + largestToken + (lasting() ? " of " + writer : "")
                 + " and refuses token " + token + ": " + (suspect ? remedy : "another leader has begun");
     }
 
-    /** Whether work has failed by a refusal of this kind. */
+    /** Whether the failure or one of its causes has the exception class that the guard throws for this refusal. */
     public boolean isKindOf(Throwable failure) {
         Throwable cause = failure;
         for (int depth = 0; cause != null && !thrown.isInstance(cause) && depth < CAUSES_MAX; depth++) {

@@ -6,8 +6,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What the work of a guarded job tells the schedule that runs it. The work finds this object by its {@link Run}, which
- * also passes through frameworks and the application's own wrappers. The methods are called on the work's thread.
+ * The callbacks by which the work of a guarded job reports its progress to the schedule that runs it. The work looks
+ * this object up by its {@link Run}, because frameworks and the application's own wrappers pass the run on. The methods
+ * are called on the work's thread.
  */
 public abstract class RunSignals {
     private static final Map<Run, RunSignals> IN_PROGRESS = new ConcurrentHashMap<>();
@@ -27,7 +28,7 @@ public abstract class RunSignals {
     }
 
     /**
-     * The run waits for its turn at the connection pool. That time counts towards no time limit.
+     * Reports that the run begins to wait for its turn at the connection pool. The wait counts towards no time limit.
      *
      * @param beforeWork whether none of the job's work has run. If the run ends while it waits, the run then does not
      *     count as an attempt
@@ -35,13 +36,13 @@ public abstract class RunSignals {
     public abstract void waits(boolean beforeWork);
 
     /**
-     * The run has its turn.
+     * Reports that the wait for the connection pool is over.
      *
      * @throws InterruptedException if the work may not begin any more
      */
     public abstract void goesOn() throws InterruptedException;
 
-    /** The run has committed a piece that no earlier attempt had committed. */
+    /** Reports that the run has committed a piece that no earlier attempt had committed. */
     public abstract void advanced();
 
     /**

@@ -2,8 +2,8 @@ package io.mandate.election.internal;
 
 /**
  * Signals that a run of a guarded job has lost its connection, or has lost a conflict with another transaction. The
- * cause may be chance or the job itself, so a job that catches up on missed runs gets a few further attempts, also
- * after the next slot is due.
+ * failure may be transient, or the job itself may cause it every time. So a job that catches up on missed runs retries
+ * the slot, even after the next slot is due, but only a few times.
  */
 public final class SetbackException extends RuntimeException {
     private static final long serialVersionUID = 1L;

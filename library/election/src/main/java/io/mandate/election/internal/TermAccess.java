@@ -12,7 +12,7 @@ public final class TermAccess {
 
     private TermAccess() {}
 
-    /** Called once, by the initialiser of {@link Term}. */
+    /** Registers the two conversions. Called once, by the initialiser of {@link Term}. */
     public static void install(Function<TermState, Term> create, Function<Term, TermState> state) {
         TERMS.install(create, state);
     }

@@ -12,7 +12,7 @@ import java.util.List;
  * @param creation the version at which the term's key was created; the token, unless the election was moved
  * @param writer identifies the term: the counter's id, followed by {@value #TERM_BITS} random bits; 0 for a term that
  *     is in no store
- * @param since a lower bound of the counter's tokens
+ * @param since a lower bound of all tokens that the term's counter issues
  * @param formerElections the names that the election has had, including its present name; empty if it was never moved
  */
 public record TermOrigin(long creation, long writer, long since, List<String> formerElections) {
@@ -38,8 +38,8 @@ public record TermOrigin(long creation, long writer, long since, List<String> fo
     }
 
     /**
-     * Returns a writer, the id of one term, for this counter. Its low bits are at least 2, so that it differs from both
-     * constants that a fence reserves.
+     * Returns a writer, the id of one term, for this counter. Its low bits are at least 2, so that it differs from
+     * {@code Fence.WRITER_NOT_KEPT} (0) and {@code Fence.WRITER_UNKNOWN} (1).
      */
     public static long writer(int counter, long random) {
         return (long) counter << TERM_BITS
@@ -60,16 +60,18 @@ public record TermOrigin(long creation, long writer, long since, List<String> fo
 
     /**
      * Whether this term may take over a resource that the given election last wrote with the given token. That is so if
-     * the given election is within a former name of this term's election, and the token is below this term's counter.
+     * the given election is a former name of this term's election or lies below such a name, and the token is smaller
+     * than {@link #since}.
      */
     public boolean inherits(String election, long token) {
         return since > token && formerElections.stream().anyMatch(former -> isWithin(election, former));
     }
 
     /**
-     * Whether the last write of a resource came from another counter that this term's counter has not replaced. The
-     * answer does not change as a store issues larger tokens, so two stores cannot take a resource from each other in
-     * turn.
+     * Whether the last write of a resource came from another counter that this term's counter has not replaced, which
+     * means that the write's token is at least {@link #since}. The comparison uses {@code since} and not this term's
+     * token, so the answer does not change as a store issues larger tokens. Two stores therefore cannot take a resource
+     * from each other in turn.
      */
     public boolean isForeignTo(long lastWriter, long token) {
         return hasOtherCounterThan(lastWriter) && since <= token;

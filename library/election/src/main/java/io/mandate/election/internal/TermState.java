@@ -33,20 +33,26 @@ public interface TermState {
         return false;
     }
 
-    /** A guard has let a write of this term pass. */
+    /** Called when a guard has accepted a write of this term. */
     default void admitted(String resource) {}
 
-    /** The resource that has let this term pass was last written through another store, and no move was made. */
+    /**
+     * Called when a resource has accepted this term, although its last writer came from another store and the election
+     * was not moved from there.
+     */
     default void tookFromOtherStore(String resource) {}
 
-    /** Whether a larger token at a resource would point to a changed store, rather than to a successor. */
+    /**
+     * Whether a refusal of this term would more likely be caused by a replaced or restored store than by an ordinary
+     * successor.
+     */
     default boolean isRefusalSuspect() {
         return false;
     }
 
-    /** A guard has refused a write of this term. That does not end the term. */
+    /** Called when a guard has refused a write of this term. This call does not end the term. */
     default void refused(Refusal refusal) {}
 
-    /** A resource has accepted a larger token: ends the term. */
+    /** Ends the term, because a resource has accepted a larger token. */
     void superseded();
 }

@@ -90,7 +90,7 @@ final class VersionDirectory {
         return directory.resolve(Kind.VERSION.prefix + version);
     }
 
-    /** A name that no other writer uses. */
+    /** Returns a path for a temporary file of this kind and version, with a random suffix that no other writer uses. */
     Path temporary(Kind kind, long version) {
         return directory.resolve(kind.prefix + version + "-" + UUID.randomUUID());
     }
@@ -117,7 +117,7 @@ final class VersionDirectory {
         }
     }
 
-    /** Whether this version is what {@link #newest} would find. */
+    /** Whether this version is the newest version on the disk. */
     boolean isNewest(long version) throws IOException {
         long began = System.nanoTime();
         while (true) {

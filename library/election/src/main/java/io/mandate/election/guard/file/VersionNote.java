@@ -31,7 +31,10 @@ final class VersionNote {
 
     private VersionNote() {}
 
-    /** Returns the operations of a version as they are stored: after the note, if a term has written the version. */
+    /**
+     * Returns the operations to store in a version's file: the note first, and then the real operations. Version 0 gets
+     * no note, because no term has written it.
+     */
     static List<CompletedOperation> stored(Revision revision) {
         if (revision.version() == 0) {
             return revision.operations();
@@ -51,7 +54,10 @@ final class VersionNote {
         return stored;
     }
 
-    /** Returns the version that has these fields and {@link #stored} operations. */
+    /**
+     * Builds a version from the fields of its file. This is the reverse of {@link #stored}: it takes the note, if any,
+     * out of the operations, and reads the writer and the retentions from it.
+     */
     static Revision read(
             long version, String election, long token, List<CompletedOperation> stored, FileContent content) {
         boolean noted = !stored.isEmpty() && stored.get(0).id().equals(ID);

@@ -17,13 +17,13 @@ enum WriteStep {
     FSYNCED,
     /** The unfinished file is linked to the version's final name, so the write has taken effect. */
     LINKED,
-    /** The name is on the disk: the write may be acknowledged. */
+    /** The version's final name is fsynced, so the write may be acknowledged. */
     DURABLE,
-    /** No older writer has an unfinished file. */
+    /** The unfinished files and copies of slower writers are deleted, so that those writers cannot complete them. */
     OVERTAKEN,
     /** Old versions are deleted. */
     PRUNED,
-    /** An unfinished copy exists whose name says of which version it is. */
+    /** An unfinished copy exists, whose name says which version is being copied. */
     COPY_ANNOUNCED,
     /** The writer has checked that the version being copied is still the newest. */
     COPY_CHECKED,

@@ -45,7 +45,10 @@ record Attributes(Map<String, String> headers, Map<String, String> obstacles, Li
         unread = List.copyOf(unread);
     }
 
-    /** Returns what the answer to a GET shows. The values of checksums are those of the old body. */
+    /**
+     * Returns the attributes that the response headers of a GET show. Checksum headers still have the values of the old
+     * body; {@link PutRequest} computes them again.
+     */
     static Attributes of(HttpHeaders answer, ObjectGuardOptions options, List<Part> unread) {
         Map<String, String> headers = new HashMap<>();
         Map<String, String> obstacles = new HashMap<>();
@@ -120,7 +123,7 @@ record Attributes(Map<String, String> headers, Map<String, String> obstacles, Li
                 : Instant.parse(date);
     }
 
-    /** Returns these attributes with what was found in the first unread part. */
+    /** Adds the attributes that were fetched for the first {@code unread} part, and takes that part off the list. */
     Attributes with(Attributes part) {
         Map<String, String> allHeaders = new HashMap<>(headers);
         allHeaders.putAll(part.headers);

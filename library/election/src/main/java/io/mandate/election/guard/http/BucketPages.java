@@ -31,7 +31,7 @@ final class BucketPages {
         return CODES.stream().anyMatch(code -> code.equals(header) || page.contains("<Code>" + code + "</Code>"));
     }
 
-    /** Whether the answer to a request for a part of an object says that the object itself is missing. */
+    /** Whether the response to a request for a {@link Part}, such as the tags, says that the object is missing. */
     static boolean saysNoObject(HttpResponse<BoundedBody.Body> response) {
         String page = page(response);
         return response.statusCode() == 404

@@ -41,7 +41,7 @@ record Codings(List<String> names) {
         return !names.isEmpty() && names.get(names.size() - 1).equals(GZIP);
     }
 
-    /** Returns the codings that are left when gzip is unpacked. */
+    /** Returns these codings without the last coding if that is gzip, and otherwise unchanged. */
     Codings unpacked() {
         return endsWithGzip() ? new Codings(names.subList(0, names.size() - 1)) : this;
     }

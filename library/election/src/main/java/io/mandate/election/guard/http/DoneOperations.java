@@ -19,17 +19,27 @@ record DoneOperations(List<Operation> all) {
 
     static final DoneOperations NONE = new DoneOperations(List.of());
 
-    /** Every write carries the whole list, which takes a few kilobytes at this length. */
+    /**
+     * The most operations that are kept. Every write carries the whole list, which takes a few kilobytes at this
+     * length.
+     */
     static final int COUNT_MAX = 256;
 
-    /** The extra field of gzip has 65,535 bytes, four of which name its content (RFC 1952, section 2.3.1.1). */
+    /**
+     * The size limit of the encoded list. The extra field of a gzip header holds 65,535 bytes, of which the id and the
+     * length of the subfield take four (RFC 1952, section 2.3.1.1).
+     */
     static final int BYTES_MAX = 65_531;
 
     DoneOperations {
         all = List.copyOf(all);
     }
 
-    /** @throws IOException if the bytes are not what {@link #encoded} made */
+    /**
+     * Parses the output of {@link #encoded}.
+     *
+     * @throws IOException if the bytes are malformed
+     */
     static DoneOperations decode(byte[] bytes) throws IOException {
         List<Operation> all = new ArrayList<>();
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));

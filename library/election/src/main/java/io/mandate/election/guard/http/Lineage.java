@@ -13,19 +13,20 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 
 /**
- * The ids of an object's latest writes, newest first, which are kept in its metadata. They tell a writer whose response
- * was lost whether its write took effect, even if others have written since. If the list has its id, it did. If the
- * list has the version that it meant to replace but not its id, it did not and never will.
+ * The ids of an object's latest writes, newest first, which are kept in its metadata. They let a writer whose response
+ * was lost find out whether its write took effect, even if others have written since. If the list has the write's id,
+ * the write took effect. If the list lacks that id, and shows that another write has replaced the version that the
+ * writer had read, the write has not taken effect and never will.
  *
  * <p>The id of a guarded write ends with the {@linkplain Fence#writer writer}, which saves a separate header. Older
  * releases write shorter ids, and the writer is then unknown.
  *
- * @param ids 1 to {@value #LENGTH_MAX}
+ * @param ids the write ids; their number is 1 to {@value #LENGTH_MAX}
  */
 record Lineage(List<String> ids) {
     /**
-     * 32 ids of 20 characters leave most of the 2 KB that S3 allows for metadata. Usually fewer writes than that happen
-     * while a writer checks an unknown outcome; otherwise the outcome stays unknown.
+     * The most ids that are kept. 32 ids of 20 characters leave most of the 2 KB that S3 allows for metadata. If more
+     * writes than that happen while a writer checks an unknown outcome, which is rare, the outcome stays unknown.
      */
     static final int LENGTH_MAX = 32;
 
@@ -82,7 +83,10 @@ record Lineage(List<String> ids) {
         return ids.get(0);
     }
 
-    /** Returns the writer of the latest write. */
+    /**
+     * Returns the {@linkplain Fence#writer writer} that is encoded in the latest id, or {@link Fence#WRITER_UNKNOWN} if
+     * that id contains no writer.
+     */
     long writer() {
         return NAMES_WRITER.matcher(latest()).matches()
                 ? Long.parseLong(latest().substring(RANDOM_CHARS), Character.MAX_RADIX)
@@ -100,7 +104,10 @@ record Lineage(List<String> ids) {
         return new Lineage(longer.subList(0, Math.min(longer.size(), LENGTH_MAX)));
     }
 
-    /** Returns the latest ids whose text has at most this length, but never fewer than a write and its base. */
+    /**
+     * Drops the oldest ids until the text has at most this many characters. Always keeps the ids of the latest write
+     * and of the version that it has replaced.
+     */
     Lineage within(int characters) {
         Lineage shorter = this;
         while (shorter.ids.size() > 2 && shorter.text().length() > characters) {

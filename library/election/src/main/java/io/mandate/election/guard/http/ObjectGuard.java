@@ -39,7 +39,10 @@ import org.slf4j.LoggerFactory;
 public final class ObjectGuard extends ObjectGuardForwards implements Guard<ObjectDraft> {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectGuard.class);
 
-    /** Null in a guard of the deprecated {@link ObjectGuardBuilder#build()}, whose calls name their objects. */
+    /**
+     * The URI of the guarded object. It is null if the guard comes from the deprecated
+     * {@link ObjectGuardBuilder#build()}; each call then passes a URI.
+     */
     private final @Nullable URI object;
 
     private final ObjectWire wire;
@@ -94,7 +97,10 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
                             + " MinIO that does so also ignores conditions without a read quorum, so update it",
                     probe);
         } else if (verdict == PreconditionProof.Verdict.MISSING_OBJECTS_NOT_TESTED) {
-            LOG.info("missing-objects-not-tested probe={}: allow PUT and DELETE of names that begin with it", probe);
+            LOG.info(
+                    "missing-objects-not-tested probe={}: to test conditional writes to missing objects too, allow PUT"
+                            + " and DELETE of names that begin with the probe's name",
+                    probe);
         }
     }
 
@@ -185,7 +191,7 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
     public String once(Term term, String operationId, GuardedWork<ObjectDraft, String> operation) {
         Guard.requireName("operation id", operationId);
         if (options.etags() == ETags.OF_WRITE) {
-            throw new UnsupportedOperationException(name() + " is stored as it is, which leaves no room for operations:"
+            throw new UnsupportedOperationException(name() + " is stored without gzip, so it cannot keep operations:"
                     + " build the guard with ETags.OF_CONTENT, or keep the ids of operations in the content");
         }
         List<String> results = new ArrayList<>();
@@ -257,7 +263,10 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
         }
     }
 
-    /** Runs the work on each version that the write reads. The last run's content is the one that was written. */
+    /**
+     * Decides what an update writes, by running the work on the version that was read. After a conflict the work runs
+     * again on the newer version, so the content and the result of the last run count.
+     */
     private final class Update<T extends @Nullable Object> implements WriteOperation.Choice {
         private final Term term;
         private final GuardedWork<ObjectDraft, T> work;

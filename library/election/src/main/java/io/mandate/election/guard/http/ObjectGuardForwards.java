@@ -11,9 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The deprecated methods of {@link ObjectGuard}. Each names its object, and calls a guard of that object. */
+/**
+ * The deprecated methods of {@link ObjectGuard}. Each method takes an object's URI, and delegates to a guard for that
+ * object.
+ */
 abstract class ObjectGuardForwards {
-    /** A guard of the object with the settings of this one. */
+    /** Returns a guard for the given object, with the same settings as this guard. */
     abstract ObjectGuard of(URI object);
 
     /** @deprecated use {@link ObjectGuardBuilder#build(URI)} and {@link ObjectGuard#read()} */
@@ -66,7 +69,7 @@ abstract class ObjectGuardForwards {
                 : new ObjectWrite.Changed(write.present());
     }
 
-    /** Cancelling the result cancels the write. */
+    /** Maps the result of an asynchronous write. Cancelling the returned future also cancels the write. */
     private static <T> CompletableFuture<T> mapped(
             CompletableFuture<GuardedWrite<StoredObject>> write, Function<GuardedWrite<StoredObject>, T> outcome) {
         CompletableFuture<T> result = write.thenApply(outcome);
@@ -75,8 +78,9 @@ abstract class ObjectGuardForwards {
     }
 
     /**
-     * Runs a call, and converts a failure by interruption into an {@link InterruptedException}. An unknown outcome is
-     * not converted, because that exception tells the caller that nothing was written.
+     * Runs a call, and converts a failure by interruption into an {@link InterruptedException}. An
+     * {@link OutcomeUnknownException} is not converted, because an {@code InterruptedException} tells the caller that
+     * nothing was written.
      */
     private static <T> T interruptibly(Supplier<T> call) throws InterruptedException {
         try {

@@ -9,10 +9,10 @@ import java.util.stream.Stream;
 /**
  * The validated settings of an {@link ObjectGuard}.
  *
- * @param metadataPrefix of the headers that the server keeps with an object
- * @param contentBytesMax of what is read or written; 1 to {@value #CONTENT_BYTES_LIMIT}
- * @param requestTimeout for one request and its answer
- * @param operationTimeout after which no request of an operation begins
+ * @param metadataPrefix the prefix of the headers in which the guard stores its metadata
+ * @param contentBytesMax the size of the largest content that is read or written; 1 to {@value #CONTENT_BYTES_LIMIT}
+ * @param requestTimeout the timeout of one request, including its response
+ * @param operationTimeout the time after which a read or write starts no further request
  * @param keptHeaders further headers that a write sends again, in lower case
  */
 record ObjectGuardOptions(
@@ -27,7 +27,7 @@ record ObjectGuardOptions(
     /** The maximum length of the metadata prefix. It is short because S3 allows only 2 KB for all metadata. */
     static final int METADATA_PREFIX_LENGTH_MAX = 64;
 
-    /** Enough for manifests and checkpoints. The guard is not meant for bulk data. */
+    /** The default size limit. It suffices for manifests and checkpoints; the guard is not meant for bulk data. */
     static final int CONTENT_BYTES_DEFAULT = 8 << 20;
 
     /** The largest size limit that a user may set. An object is held in memory two to three times during a write. */
@@ -38,18 +38,21 @@ record ObjectGuardOptions(
 
     static final Duration OPERATION_TIMEOUT_DEFAULT = Duration.ofSeconds(30);
 
-    /** The upper bound of both timeouts, which is longer than any term lasts without a renewal. */
+    /** The upper bound of both timeouts, which is far longer than the usual TTL of a lease. */
     static final Duration TIMEOUT_LIMIT = Duration.ofHours(1);
 
     /** The limit of conflicts in one write. With jittered backoff, even dozens of concurrent writers stay below it. */
     static final int CONFLICTS_MAX = 100;
 
-    /** After more lost answers in one operation the server counts as unreachable. */
+    /** The limit of lost responses in one read or write. Beyond it, the server counts as unreachable. */
     static final int LOSSES_MAX = 8;
 
     private static final Pattern HEADER_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9-]*");
 
-    /** Headers that describe one message or one body, which the client or the guard sets. */
+    /**
+     * Matches the headers that a user may not ask to keep. They describe a single message or body, and the HTTP client
+     * or the guard sets them.
+     */
     private static final Pattern NOT_KEPT = Pattern.compile(
             "connection|content-(encoding|length|type)|date|etag|expect|host|if-.*|transfer-encoding|upgrade");
 

@@ -13,6 +13,9 @@ interface ObjectOperation<R> {
 
     Step<R> next(Reply reply, long nowNanos);
 
-    /** What to throw if the operation is given up now; empty if it certainly wrote nothing. */
+    /**
+     * Returns the exception to throw if the caller abandons the operation at this point, or an empty optional if the
+     * operation has certainly written nothing.
+     */
     Optional<OutcomeUnknownException> givenUp();
 }

@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
  * as its tags, or a conditional write.
  *
  * @param upload what to write; null to read
- * @param part what to read in the place of the object; or null
+ * @param part the part to read; null to read or write the object itself
  */
 record ObjectRequest(
         URI uri, @Nullable Upload upload, @Nullable Part part) {
     /**
      * A conditional write.
      *
-     * @param lineage with the id of this write first
-     * @param etag of the version it replaces; null if there must be none
-     * @param codings of the content, before the guard packs it
+     * @param lineage the ids of the object's latest writes, with the id of this write first
+     * @param etag the ETag of the version that the write replaces; null if the object must not exist yet
+     * @param codings the content encodings of the content, without the gzip that the guard adds
      */
     record Upload(
             Content content,

@@ -25,12 +25,15 @@ import javax.net.ssl.SSLException;
  * as a {@link Reply}. Thread-safe.
  */
 final class ObjectWire {
-    /** Enough of an error page to see what it is about. */
+    /** How many characters of an error response are quoted in an exception's message. */
     private static final int ERROR_CHARACTERS_MAX = 200;
 
     private static final int CAUSES_MAX = 16;
 
-    /** An action such as {@code kms:Decrypt}, or a code such as {@code KMS.AccessDeniedException}. */
+    /**
+     * Matches a mention of AWS KMS in an error response: an action such as {@code kms:Decrypt}, or a code such as
+     * {@code KMS.AccessDeniedException}.
+     */
     private static final Pattern NAMES_KMS = Pattern.compile("\\bkms:[A-Z]|\\bKMS\\b");
 
     private final HttpClient client;
@@ -46,13 +49,17 @@ final class ObjectWire {
         this.versions = new Versions(options);
     }
 
-    /** Completes within the request timeout, and exceptionally only for a defect. Cancelling it closes the exchange. */
+    /**
+     * Sends a request. The future completes within the request timeout. A failed request is a {@link Reply} too, so the
+     * future completes exceptionally only because of a bug. Cancelling the future aborts the HTTP request.
+     */
     CompletableFuture<Reply> send(ObjectRequest request) {
         CompletableFuture<HttpResponse<BoundedBody.Body>> sent;
         try {
             sent = client.sendAsync(http(request), head -> new BoundedBody(options.storedBytesMax()));
         } catch (RuntimeException problem) {
-            // The signer threw, or the client refuses the URI. An earlier copy of a write may still arrive.
+            // The signer threw, or the client refuses the URI, so this request was not sent. If it is the retry of a
+            // write, an earlier attempt may still take effect.
             return CompletableFuture.completedFuture(new Reply.Refused(problem));
         }
         // Apply a timeout to the whole response. The request's own timeout ends when the headers arrive, and the body
@@ -64,7 +71,10 @@ final class ObjectWire {
         return reply;
     }
 
-    /** Deletes an object of a proof. False if the server does not say within the request timeout that it is gone. */
+    /**
+     * Deletes a temporary object of {@link PreconditionProof}. Returns true only if the server confirms within the
+     * request timeout that the object is gone.
+     */
     boolean delete(URI uri) throws InterruptedException {
         CompletableFuture<HttpResponse<Void>> sent = null;
         try {
@@ -92,11 +102,11 @@ final class ObjectWire {
                 .timeout(options.requestTimeout())
                 .setHeader("Cache-Control", "no-cache");
         if (part == null && options.etags() == ETags.OF_CONTENT) {
-            // Some stores unpack gzip for clients that do not ask for it, and change the ETag.
+            // Ask for gzip, because some stores otherwise decompress the object and change the ETag.
             http.setHeader("Accept-Encoding", "gzip");
         }
         if (part == null && options.isForS3()) {
-            // S3 names an object's checksum only on request.
+            // Ask for the object's checksum, which S3 returns only on request.
             http.setHeader("x-amz-checksum-mode", "ENABLED");
         }
         signer.sign(http, ByteBuffer.allocate(0).asReadOnlyBuffer());
@@ -105,8 +115,8 @@ final class ObjectWire {
 
     private Reply lost(ObjectRequest request, Throwable failure) {
         Throwable cause = Causes.unwrap(failure);
-        // Only a read fails at once on a server without TLS. A write's outcome stays unknown, because the failed
-        // connection may be the one that followed a redirect.
+        // If the server does not speak TLS, fail a read at once. A write counts as lost instead, because it may have
+        // taken effect and then been redirected to the server without TLS.
         if (request.upload() == null && isPlainServer(cause)) {
             return new Reply.Refused(new GuardException(
                     "the server of " + ObjectRequest.name(request.uri())
@@ -140,14 +150,15 @@ final class ObjectWire {
         int status = response.statusCode();
         if (request.upload() != null
                 && (status == 303 || !response.request().method().equals("PUT"))) {
-            // "See Other" is also how a server may say that it has written (RFC 9110, 15.4.4).
+            // Treat the outcome as unknown, because "See Other" may also report a successful write (RFC 9110, 15.4.4).
             return new Reply.Lost(
                     "the write of " + ObjectRequest.name(request.uri()) + " was redirected to a GET, which does not say"
                             + " whether it was written: use the address that the redirect leads to",
                     null,
                     true);
         }
-        // Treat transient errors as lost responses. 501 is not one: some stores return it for an unknown condition.
+        // Treat transient errors as lost responses. Status 501 is not transient: some stores return it for a
+        // precondition header that they do not support.
         if ((status >= 500 && status != 501) || status == 408 || status == 429) {
             boolean maybeApplied = request.upload() != null && status != 429;
             return new Reply.Lost(said(request, response), null, maybeApplied);

@@ -30,7 +30,10 @@ final class PartPages {
 
     private PartPages() {}
 
-    /** Returns the headers; empty if the page does not show the part. */
+    /**
+     * Returns the PUT headers that set the part again, or an empty optional if the response is not the XML document
+     * that is expected for this part.
+     */
     static Optional<Map<String, String>> headers(Part part, HttpResponse<BoundedBody.Body> answer) {
         if (part == Part.AZURE_TIER) {
             // Set no tier if the blob inherits it, so that the blob keeps following its account's default.

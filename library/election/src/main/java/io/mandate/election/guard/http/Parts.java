@@ -25,7 +25,7 @@ final class Parts {
     private final Set<Part> readable = ConcurrentHashMap.newKeySet();
     private final Set<Part> hidden = ConcurrentHashMap.newKeySet();
 
-    /** Returns the parts that an object may have, by the answer to its GET. */
+    /** Returns the parts to fetch before a write, judging by the response headers of the object's GET. */
     List<Part> toRead(HttpHeaders answer) {
         // Detect servers that may hide parts. MinIO does not: it has no ACLs, and tells every reader the tag count.
         boolean mayHide = answer.firstValue("x-amz-request-id").isPresent()
@@ -51,20 +51,23 @@ final class Parts {
         return !answer.firstValue(header).orElse("0").equals("0");
     }
 
-    /** Returns what the server's final answer to the request for a part means for the write. */
+    /**
+     * Converts the response to the request for a part into attributes for the write: the headers that preserve the
+     * part, an obstacle if the write must be refused, or nothing if the part is skipped.
+     */
     Attributes read(String object, Part part, HttpResponse<BoundedBody.Body> answer) {
         Optional<Map<String, String>> headers =
                 answer.statusCode() == 200 ? PartPages.headers(part, answer) : Optional.empty();
         if (headers.isPresent()) {
             if (part != Part.S3_UNCOUNTED_TAGS || headers.get().isEmpty()) {
-                // Remember that the part is readable, unless the server had tags that its tag count omitted. Such a
-                // server is asked for the tags before every write.
+                // Remember that the part is readable. The exception is a server that has returned tags although its GET
+                // had no tag count: that server must be asked for the tags before every write.
                 readable.add(part);
             }
             return new Attributes(headers.get(), Map.of(), List.of());
         }
         if (BucketPages.saysNoObject(answer)) {
-            // The object was deleted meanwhile, which the condition of the write will show.
+            // The object was deleted meanwhile. The write's precondition will fail, so there is nothing to preserve.
             return Attributes.NONE;
         }
         if (part == Part.S3_TAGS || part == Part.AZURE_TAGS || readable.contains(part)) {

@@ -12,14 +12,16 @@ final class Pauses {
     private static final Backoff CONFLICTS = Backoff.between(Duration.ofMillis(2), Duration.ofMillis(100));
 
     /**
-     * The backoff after a lost response. It starts short, because the writes of others can hide the outcome in the
-     * meantime. Eight pauses add up to more than two seconds on average.
+     * The backoff after a lost response. It starts short, because later writes can push the write's id out of the
+     * object's {@link Lineage}, and the outcome then stays unknown. Eight pauses add up to more than two seconds on
+     * average.
      */
     private static final Backoff LOSSES = Backoff.between(Duration.ofMillis(4), Duration.ofSeconds(1));
 
     /**
-     * The first bound of the pause, as a multiple of the failed round's duration. A failed round has at least two
-     * requests, and a complete round has nine.
+     * The upper bound of the first pause after a failed round of {@link PreconditionProof}, as a multiple of that
+     * round's duration. A failed round has at least two requests, and a complete round has nine, so about four failed
+     * rounds take as long as a complete round.
      */
     private static final long ROUNDS_PER_PAUSE = 4;
 
@@ -48,7 +50,7 @@ final class Pauses {
         return LOSSES.pauseUpToBound(2 * (losses - 1), random).toNanos();
     }
 
-    /** Why an operation is given up, for the message of its failure. */
+    /** Returns the message for an operation that is abandoned because too many responses were lost. */
     static String givenUp(String why, int losses) {
         return why + ", after " + losses + " tries: check that the server can be reached";
     }

@@ -17,10 +17,13 @@ import org.jspecify.annotations.Nullable;
  * once, so a write that is unexpectedly rejected only restarts the test.
  */
 final class PreconditionProof {
-    /** Enough for about 20 processes that test with the same probe at once. */
+    /** How often the test starts at most. This suffices for about 20 processes that use the same probe at once. */
     static final int ROUNDS_MAX = 20;
 
-    /** With this many concurrent writes, a server that does not compare and write atomically usually accepts two. */
+    /**
+     * The number of concurrent writes in a race. With this many, a server that does not compare and write atomically
+     * usually accepts two of them.
+     */
     private static final int RACERS = 8;
 
     /**
@@ -54,9 +57,12 @@ final class PreconditionProof {
     /** What was found out about a server that has passed. */
     enum Verdict {
         SOUND,
-        /** It accepts {@code If-Match} on an object that is missing, which matters only if objects are deleted. */
+        /**
+         * The server accepts a PUT with {@code If-Match} for a missing object. That matters only if objects are
+         * deleted.
+         */
         REPLACES_MISSING_OBJECTS,
-        /** No objects can be made and deleted beside the probe. */
+        /** Conditions on missing objects were not tested, because temporary objects could not be written or deleted. */
         MISSING_OBJECTS_NOT_TESTED
     }
 
@@ -230,7 +236,10 @@ final class PreconditionProof {
         return new ObjectRequest.Upload(CONTENT, DoneOperations.NONE, FENCE, lineage, etag);
     }
 
-    /** Retries after a lost response. If the first attempt took effect, the retry fails and the round restarts. */
+    /**
+     * Sends a request, and retries it after a lost response. If the first attempt of a write took effect, the retry
+     * fails its precondition and the round restarts.
+     */
     private Reply send(ObjectRequest request) throws InterruptedException {
         Reply reply = ObjectExchange.await(wire.send(request));
         for (int losses = 1; reply instanceof Reply.Lost && losses <= LOSSES_MAX; losses++) {

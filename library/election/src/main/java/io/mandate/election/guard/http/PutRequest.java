@@ -67,7 +67,10 @@ final class PutRequest {
         return kept.keySet().removeIf(name -> signers.contains(setting(name))) ? sign(kept, signer) : request;
     }
 
-    /** Returns one name for all headers that set the same thing. */
+    /**
+     * Maps a header to the name of the setting that it controls, so that headers which override each other get the same
+     * name. For example, all {@code x-amz-grant-*} headers map to the ACL header.
+     */
     private static String setting(String header) {
         if (header.startsWith("x-amz-grant-")) {
             return Part.S3_ACL.header;

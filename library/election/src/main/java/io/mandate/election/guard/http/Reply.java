@@ -34,9 +34,9 @@ sealed interface Reply {
     }
 
     /**
-     * It was written.
+     * The write succeeded.
      *
-     * @param etag null if the server did not say
+     * @param etag the ETag of the new version; null if the response had no strong ETag
      */
     record Stored(@Nullable String etag) implements Reply {
         @Override
@@ -53,7 +53,9 @@ sealed interface Reply {
         }
     }
 
-    /** The server refused for good, or answered something unusable. This request wrote nothing. */
+    /**
+     * The request failed in a way that a retry would not fix, or the response is unusable. This request wrote nothing.
+     */
     record Refused(RuntimeException problem) implements Reply {
         @Override
         public <R> R handle(Handler<R> handler) {

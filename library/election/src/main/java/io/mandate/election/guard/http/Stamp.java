@@ -76,7 +76,7 @@ final class Stamp {
         return ("mandate " + writeId + '\0').getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** Whether these bytes were packed by that write. */
+    /** Whether the bytes are gzip with the id of the given write in the header's comment. */
     static boolean isOn(byte[] stored, String writeId) {
         int commentAt = FIXED_BYTES + extraBytes(stored);
         byte[] comment = comment(writeId);
@@ -112,7 +112,7 @@ final class Stamp {
                 Arrays.copyOfRange(stored, FIXED_BYTES + EXTRA_HEAD_BYTES, FIXED_BYTES + extraBytes));
     }
 
-    /** The content; empty if it is longer than the bound. */
+    /** Decompresses the stored bytes. Returns an empty optional if the content is longer than {@code bytesMax}. */
     static Optional<byte[]> unpack(byte[] stored, int bytesMax) throws IOException {
         try (GZIPInputStream content = new GZIPInputStream(new ByteArrayInputStream(stored))) {
             byte[] bytes = content.readNBytes(bytesMax);

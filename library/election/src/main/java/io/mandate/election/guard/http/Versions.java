@@ -21,7 +21,12 @@ final class Versions {
         this.options = options;
     }
 
-    /** @throws GuardException if the answer is unusable */
+    /**
+     * Converts the response to a successful GET into a version.
+     *
+     * @param unread the parts, such as tags, that must still be fetched before a write
+     * @throws GuardException if the response is unusable
+     */
     Version of(ObjectRequest request, HttpResponse<BoundedBody.Body> response, List<Part> unread) {
         String name = ObjectRequest.name(request.uri());
         HttpHeaders headers = response.headers();
@@ -52,7 +57,8 @@ final class Versions {
         Lineage lineage = writes.orElseGet(() -> Lineage.foreign(etag));
         boolean stamped = Stamp.isOn(stored, lineage.latest());
         Codings codings = Codings.of(headers);
-        // The guard requests gzip and packs what it writes, so gzip is not part of the content, whatever its origin.
+        // Treat an outer gzip as a transport encoding, whoever has applied it, because the guard asks for gzip on each
+        // read and applies it again on each write.
         boolean packed = options.etags() == ETags.OF_CONTENT && codings.endsWithGzip();
         byte[] content = stamped ? unpack(name, stored) : packed ? unpackIfGzip(name, stored) : stored;
         if (content.length > options.contentBytesMax()) {
@@ -72,7 +78,10 @@ final class Versions {
                 Attributes.of(headers, options, unread));
     }
 
-    /** Reads the completed operations and checks their count. A server that unpacks gzip would lose them. */
+    /**
+     * Reads the completed operations from the gzip header, and compares their number with the count in the metadata.
+     * This detects a server that has decompressed the object, and so lost the operations.
+     */
     private DoneOperations operations(String name, HttpHeaders headers, byte[] stored, boolean stamped) {
         String count = metadata(name, headers, options.operationsHeader()).orElse("0");
         DoneOperations operations = DoneOperations.NONE;
@@ -104,7 +113,7 @@ final class Versions {
         }
     }
 
-    /** Bytes that are wrongly labelled as gzip stay as they are. */
+    /** Decompresses the bytes. If they are labelled as gzip but are not valid gzip, returns them unchanged. */
     private byte[] unpackIfGzip(String name, byte[] stored) {
         try {
             return Stamp.unpack(stored, options.contentBytesMax()).orElseThrow(() -> tooLarge(name));

@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>(1) Sending a write again is harmless, because whichever copy arrives first makes the condition of the others
- * fail. It is also the only way to an answer: while the condition holds, a read cannot tell a lost write from a late
- * one. (2) That version was replaced by another write, so our condition can never hold again.
+ * fail. It is also the only way to learn the outcome: while the condition holds, a read cannot show whether the write
+ * was lost or will still arrive. (2) That version was replaced by another write, so our condition can never hold again.
  */
 final class WriteOperation
         implements ObjectOperation<GuardedWrite<StoredObject>>, Reply.Handler<Step<GuardedWrite<StoredObject>>> {
@@ -55,15 +55,15 @@ final class WriteOperation
     /** Decides what to write. */
     interface Choice {
         /**
-         * What to write upon this version; null to write nothing.
+         * Returns what to write in place of the current version, or null to write nothing.
          *
-         * @param present null if there is no such object
+         * @param present the current version; null if the object does not exist
          */
         @Nullable
         Next next(@Nullable Version present);
     }
 
-    /** What to write. */
+    /** The content and the completed operations of the next version. */
     record Next(Content content, DoneOperations operations) {}
 
     /** A write in progress, with the lineage of the version that it is to replace. */
@@ -179,7 +179,7 @@ final class WriteOperation
         return complete(0);
     }
 
-    /** Reads the next part that the write must keep, or sends the write if it has all. */
+    /** Fetches the next {@link Part} that the write must preserve, or sends the PUT if all parts are fetched. */
     private Step<GuardedWrite<StoredObject>> complete(long pauseNanos) {
         term.requireValid(Duration.ZERO);
         List<Part> unread = made().upload().attributes().unread();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class Attempt {
-    /** What a write does under the fence. */
+    /** The body of a write, which runs after the transaction has passed the fence. */
     interface Step<T extends @Nullable Object> {
         T run(Attempt attempt) throws Exception;
     }
@@ -44,7 +44,7 @@ final class Attempt {
         this.loan = new Loan(transaction.connection());
     }
 
-    /** Runs the user's work; at most once. */
+    /** Runs the user's work on the restricted connection. May be called at most once for each attempt. */
     <T extends @Nullable Object> T lend(GuardedWork<Connection, T> work) throws Exception {
         T result;
         try {
@@ -81,7 +81,8 @@ final class Attempt {
     }
 
     private void requireWhole() throws SQLException {
-        // If the work has committed the mark, the mark survives a later rollback, and so cannot reveal that rollback.
+        // The fence's mark is no proof if the work may have committed and has then lost a conflict. A committed mark
+        // survives the rollback after the conflict, and so cannot reveal that rollback.
         boolean markMayDeceive = loan.continuity().isInDoubt() && loan.hasLostAConflict();
         boolean mayHaveLostLock = loan.continuity().isInDoubt() || loan.failure() != null;
         if (markMayDeceive || !guarded.tryConfirm(mayHaveLostLock)) {
@@ -98,7 +99,7 @@ final class Attempt {
                     resource,
                     "the work ended the transaction by a procedure or a text of several statements, or the database"
                             + " ended it after such SQL; a part may have been committed, the rest was rolled back; read"
-                            + " first, and leave the commit to the guard",
+                            + " first to see what was written, and leave the commit to the guard",
                     failure);
         }
         SQLException caught = loan.failure();
@@ -107,7 +108,10 @@ final class Attempt {
                 : failure;
     }
 
-    /** Keeps the caught error as the cause, so that the write is retried if the error was a deadlock. */
+    /**
+     * Returns the exception for a transaction that the database has rolled back after an error that the work caught.
+     * That error is kept as the cause, so that the write is retried if the error was a deadlock.
+     */
     private static SQLException rolledBack(@Nullable SQLException caught) {
         return new SQLException(
                 "the database aborted the transaction after an error that the work caught"

@@ -46,14 +46,14 @@ public final class Enforcement {
     private static final Logger LOG = GuardLog.of("Enforcement");
 
     /**
-     * The limit is low because the trigger tests each name for every statement. One prefix can cover any number of
-     * resources.
+     * The most resources and prefixes for one table. The limit is low because the trigger tests each name for every
+     * statement. One prefix can cover any number of resources.
      */
     private static final int RESOURCES_MAX = 100;
 
     /**
-     * The table's writers queue behind a change that waits for its lock, so the change must give up well before their
-     * own lock timeout.
+     * How long the DDL waits for a table's lock by default. The table's writers queue behind the waiting DDL, so it
+     * must give up well before their own lock timeout.
      */
     private static final Duration LOCK_TIMEOUT_DEFAULT = Duration.ofSeconds(3);
 
@@ -134,8 +134,9 @@ public final class Enforcement {
      * guard's tables if they are missing. If the same enforcement is already installed, this method locks no table and
      * needs no ownership, so every instance may call it at start-up.
      *
-     * <p>A new partition or cascading foreign key lacks a trigger, although its writes are refused already. If this
-     * user may not add that trigger, or the table is busy, this method logs {@code enforcement-incomplete} and returns.
+     * <p>If a partition or a cascading foreign key was added since the last call, this method adds the trigger that it
+     * needs; the existing triggers already refuse its unguarded writes. If this user may not add that trigger, or the
+     * table is busy, this method logs {@code enforcement-incomplete} and returns.
      *
      * @throws IllegalStateException if neither a resource nor a prefix was added
      * @throws GuardException if the database refuses the change, or is not PostgreSQL

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * name.
  */
 final class EnforcementSql {
-    /** The SQLState of the warning that a trigger was left to a later call. */
+    /** The SQLState of the warning that a trigger could not be created yet, so that a later call must create it. */
     static final String INCOMPLETE = "01M12";
 
     /**
@@ -272,7 +272,11 @@ final class EnforcementSql {
 
     private EnforcementSql() {}
 
-    /** @param schema of the guard's tables; null for the one that the search path finds */
+    /**
+     * Returns the DO block that installs the triggers.
+     *
+     * @param schema the schema of the guard's tables; null to find them by the search path
+     */
     static String apply(
             List<SqlName> table,
             @Nullable SqlName schema,

@@ -92,7 +92,8 @@ public final class FencedTransaction {
     }
 
     /**
-     * Call this method after the commit, so that {@link #enterAfter} knows that later reads include this write.
+     * Notes that the transaction has committed. Call this method after the commit, so that {@link #enterAfter} knows
+     * that later reads include this write.
      *
      * @since 0.1
      */
@@ -128,8 +129,9 @@ public final class FencedTransaction {
     }
 
     /**
-     * Call this method if the rollback has failed. It throws as {@link JdbcGuard#throwIfEvicted} does, unless the fence
-     * was confirmed, because the commit may have been sent then.
+     * Checks whether a successor has ended the transaction's session; call this method if the rollback has failed. It
+     * throws as {@link JdbcGuard#throwIfEvicted} does. If the fence was already confirmed, it always returns normally,
+     * because the commit may have been sent.
      *
      * @since 0.1
      */

@@ -47,12 +47,15 @@ public enum GuardFunctions {
     /** The procedures for MySQL and MariaDB. */
     MYSQL(Dialect.MYSQL, "mysql.sql");
 
-    /** Ends each statement of the sources, whose bodies contain semicolons. */
+    /**
+     * The delimiter between the statements in the SQL files. A semicolon would not do, because the bodies of the
+     * routines contain semicolons.
+     */
     private static final String DELIMITER = "\n//\n";
 
     private static final String OF_EACH_PROCEDURE = "SQL SECURITY INVOKER";
 
-    /** The key of an advisory lock: "mandate" in ASCII. */
+    /** The key of the PostgreSQL advisory lock that serializes installations: "mandate" in ASCII. */
     private static final long INSTALLATION_LOCK = 0x6D_616E_6461_7465L;
 
     private static final Pattern BEFORE_ROUTINE =
@@ -83,10 +86,12 @@ public enum GuardFunctions {
      * connections find, as a {@link JdbcGuard} without a schema does, and missing tables are created. Several processes
      * may call this method at the same time.
      *
-     * <p>Routines with tables of their own would not fence a guard that names another schema. So this method refuses to
-     * create the tables if such a guard has {@linkplain JdbcGuard#createTables set itself up} from the same default
-     * schema, or if they would be in PostgreSQL's {@code public} while another schema has the tables but not the
-     * routines. Name the schema then. In other doubtful cases, it logs the warning {@code second-fence}.
+     * <p>If the routines and a {@code JdbcGuard} used tables in different schemas, they would not fence each other. So
+     * this method refuses to create the tables if a guard that names another schema has
+     * {@linkplain JdbcGuard#createTables set itself up} from the same default schema, or if they would be in
+     * PostgreSQL's {@code public} while another schema has the tables but not the routines. In these cases, call
+     * {@link #install(DataSource, String)} with the schema of the existing tables. In other doubtful cases, it logs the
+     * warning {@code second-fence}.
      *
      * @throws GuardException if the database refuses, or is not PostgreSQL, MySQL or MariaDB, or in the cases above
      */
@@ -254,7 +259,8 @@ public enum GuardFunctions {
             SecondFence.report(transaction.connection(), PlPgSql.run(transaction.connection(), block));
             transaction.commit();
         }
-        // Only a guard can detect Pgpool-II. It records the finding in the fence table, where the functions read it.
+        // Let a JdbcGuard check for Pgpool-II, which the functions cannot detect. The guard records its finding in the
+        // fence table, where the functions read it.
         JdbcGuardBuilder guard = JdbcGuard.on(dataSource).resource("any");
         (schema == null ? guard : guard.schema(schema.toString())).build().createTables();
     }

@@ -79,8 +79,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connection> {
     /**
-     * The limit of attempts of a write. With their pauses they take about a second, and allow for one conflict with
-     * each of about as many other writers.
+     * The limit of attempts of a write. With their pauses, the attempts take about a second. They let a write lose one
+     * conflict against each of about ten other writers.
      */
     static final int TRIES_MAX = 10;
 
@@ -199,8 +199,9 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
     }
 
     /**
-     * Returns an object that has yet to {@linkplain FencedTransaction#enter enter} a transaction. This method is for
-     * integrations, which follow a framework's transaction from before its fence to its end.
+     * Returns a {@link FencedTransaction} that is not fenced yet; call its {@link FencedTransaction#enter enter} method
+     * to fence it. This method is for integrations, which track a framework's transaction from before the fence until
+     * the commit or rollback.
      *
      * @since 0.1
      */
@@ -213,7 +214,7 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
      * Without this call, a write of another process is assumed to be later than a read, until this process has seen the
      * write while passing the fence. This method is for integrations.
      *
-     * @return false if the database cannot tell, so that further calls are useless. Only PostgreSQL can
+     * @return true if the database supports this query, which only PostgreSQL does; false if further calls are useless
      * @since 0.1
      */
     public boolean observeCommits() throws SQLException {
@@ -293,8 +294,8 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
                 if (tries == TRIES_MAX) {
                     throw nothingWritten(
                             "given up after " + TRIES_MAX
-                                    + " tries, each of which conflicted with another transaction; write less at once,"
-                                    + " and do not share rows with writers outside of the guard",
+                                    + " tries, each of which conflicted with another transaction; keep transactions"
+                                    + " small, and do not share rows with writers outside of the guard",
                             failure);
                 }
                 pause(term, tries);

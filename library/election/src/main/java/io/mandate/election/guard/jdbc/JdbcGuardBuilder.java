@@ -72,8 +72,8 @@ public final class JdbcGuardBuilder {
     /**
      * Sets whether a new leader ends the guarded transactions of earlier leaders on PostgreSQL, MySQL and MariaDB; the
      * default is true. With false, this guard neither ends other transactions nor marks its own transactions for other
-     * guards to end, so a frozen leader blocks its successor. The guard does the same by itself behind Pgpool-II and
-     * Vitess.
+     * guards to end, so a frozen leader blocks its successor. Behind Pgpool-II and Vitess, the guard always behaves as
+     * with false.
      */
     public JdbcGuardBuilder endStaleTransactions(boolean end) {
         this.endsStaleTransactions = end;
@@ -85,9 +85,9 @@ public final class JdbcGuardBuilder {
      * day. By default the database's own setting applies. The timeout also works where a successor is not allowed to
      * end the transaction.
      *
-     * <p>Choose more than the work ever computes between two statements; about the TTL of the lease is a good value. On
-     * other databases this setting makes every write fail; {@code docs/library/guards/jdbc.md} names their equivalent
-     * settings.
+     * <p>Choose a timeout that is longer than any pause between two statements of the work; about the TTL of the lease
+     * is a good value. On other databases this setting makes every write fail; {@code docs/library/guards/jdbc.md}
+     * names their equivalent settings.
      */
     public JdbcGuardBuilder idleTransactionTimeout(Duration timeout) {
         this.idleTransactionTimeout = timeout;

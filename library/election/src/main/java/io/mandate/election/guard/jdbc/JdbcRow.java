@@ -188,7 +188,11 @@ public final class JdbcRow {
         return update(term, connection, values);
     }
 
-    /** @param commits whether the statement is its own transaction, so that no rollback can follow a failure */
+    /**
+     * Runs the UPDATE, and returns its row count.
+     *
+     * @param commits whether auto-commit is on, so that the caller cannot roll back after a failure
+     */
     private int execute(Connection connection, String sql, List<@Nullable Object> parameters, boolean commits)
             throws SQLException {
         boolean sent = false;

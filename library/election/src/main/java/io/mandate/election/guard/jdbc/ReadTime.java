@@ -3,9 +3,9 @@ package io.mandate.election.guard.jdbc;
 import io.mandate.election.internal.jdbc.fence.ReadPoint;
 
 /**
- * A moment before an application has read data that it keeps, as JPA keeps entities. With it,
- * {@code FencedTransaction.enterAfter} can tell whether that data can lack a guarded write. This class is for
- * integrations, and is immutable.
+ * A point in time before an application read data that it keeps in memory, such as JPA entities.
+ * {@code FencedTransaction.enterAfter} uses it to find out whether a guarded write may have made that data stale. This
+ * class is for integrations, and is immutable.
  *
  * @since 0.1
  */
@@ -26,7 +26,10 @@ public final class ReadTime {
         return new ReadTime(ReadPoint.UNKNOWN);
     }
 
-    /** Returns this time for data that was all read in the transaction that will pass the fence. */
+    /**
+     * Returns a copy of this read time which also states that all of the data was read in the transaction that will
+     * pass the fence.
+     */
     public ReadTime withinTransaction() {
         return new ReadTime(point.withinTransaction());
     }

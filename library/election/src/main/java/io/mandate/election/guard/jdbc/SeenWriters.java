@@ -16,10 +16,13 @@ final class SeenWriters {
 
     private record Token(String scope, long token) {}
 
-    /** The terms of this process that have updated rows, by election. */
+    /** The writer ids of this process's terms that have tried to update a row, by election and token. */
     private static final Recent<Token, Long> TERMS = new Recent<>(ENTRIES_MAX);
 
-    /** The writers whose tokens were found in a row, by row. */
+    /**
+     * For each row and each token that was found in it, the writer id of the term that has stored the token. The id is
+     * {@code WRITER_UNKNOWN} if that term is not in {@link #TERMS}.
+     */
     private static final Recent<Token, Long> ROWS = new Recent<>(ENTRIES_MAX);
 
     private SeenWriters() {}
@@ -33,7 +36,7 @@ final class SeenWriters {
         return Objects.requireNonNullElse(ROWS.get(new Token(row, term.token())), Fence.WRITER_NOT_KEPT);
     }
 
-    /** Notes that a row has a larger token than a term. */
+    /** Notes that the row has refused the term because it holds the given larger token. */
     static synchronized void refused(String row, Term term, long token) {
         Long writer = TERMS.get(new Token(term.election(), token));
         ROWS.computeIfAbsent(new Token(row, token), first -> writer == null ? Fence.WRITER_UNKNOWN : writer);

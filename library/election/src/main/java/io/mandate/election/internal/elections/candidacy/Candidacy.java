@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each candidate has a key in the store, on its process' lease. The candidate whose key was created first leads, and
  * the version at which the key was created is the fencing token. Every other candidate watches its predecessor, so that
- * the end of a leader wakes one candidate and not all. (The queue of ZooKeeper's recipes, and of etcd's
- * {@code concurrency} package, whose candidates may take part: they use the same keys.)
+ * the end of a leader wakes one candidate and not all. ZooKeeper's recipes and etcd's {@code concurrency} package use
+ * the same algorithm. Candidates of that package can take part in the same election, because they use the same keys.
  *
  * <table>
  *   <caption>Transitions. "Again" means Entering if there is a lease, else Absent; or Out, with the effect left, if the
@@ -64,9 +64,9 @@ import org.jspecify.annotations.Nullable;
  * Other events change nothing. Failed requests are sent again: each can be repeated without harm.
  *
  * <p>One poll of the queue that finds the candidate first is enough to lead: keys that were created earlier and are
- * deleted never come back, and the candidate's own key stays while the lease lives. So an old answer still holds if the
- * lease does, and the session knows that without a request. A key that a failover brings back has no candidate, and the
- * store removes it again.
+ * deleted never come back, and the candidate's own key stays while the lease lives. So the result of an old poll stays
+ * valid as long as the lease is valid, which the session knows without a request. If a failover of the store brings a
+ * deleted key back, no candidate uses that key, and the store removes it again.
  *
  * <p>A new term of this candidate never begins before the work of the last one has returned, even if it ignores its
  * interruption. A term of another candidate may begin earlier, when the drain is overdue.
@@ -82,7 +82,7 @@ public final class Candidacy {
         /** The candidate wants to lead, but its process has no lease. */
         record Absent() implements State {}
 
-        /** The key is requested. */
+        /** The candidate is asking the store to create its key. */
         record Entering(String key, HeldLease lease) implements State {}
 
         record Waiting(QueueEntry entry) implements State {}
@@ -149,11 +149,13 @@ public final class Candidacy {
     /** The lease of the process; null for none. */
     private @Nullable HeldLease lease;
 
-    /** No key is requested before this moment; null if there is no such pause. */
+    /** A candidate that waits does not enter the queue before this moment; null if it was never told to hold off. */
     private @Nullable Moment heldOffUntil;
 
     private long entries;
-    /** How often the last key was requested: more than one request may leave a stray key. */
+    /**
+     * How many requests were sent to create the latest key. With more than one, a late request may leave a stray key.
+     */
     private int enterRequests;
 
     public Candidacy(CandidacyOptions options, RandomGenerator random) {
@@ -163,7 +165,8 @@ public final class Candidacy {
     }
 
     /**
-     * The effects of an event at this moment; the last one, if a request is due, is a {@link CandidacyEffect.WakeAt}.
+     * Handles an event, and returns its effects. If a request is scheduled for later, the last effect is a
+     * {@link CandidacyEffect.WakeAt}.
      */
     public List<CandidacyEffect> on(CandidacyEvent event, Moment now) {
         Step step = new Step(now);
@@ -178,7 +181,7 @@ public final class Candidacy {
         requests.stop();
     }
 
-    /** Enters a state that sends a request, and schedules the first one for this moment. */
+    /** Enters a state that sends requests, and schedules its first request for the moment {@code first}. */
     private void ask(State next, Moment first) {
         transition(next);
         requests.restart(first);
@@ -222,7 +225,7 @@ public final class Candidacy {
         return state instanceof State.Finishing finishing ? Optional.of(finishing.entry) : Optional.empty();
     }
 
-    /** One event at one moment. */
+    /** Handles one event at one moment, and collects its effects. */
     private final class Step implements CandidacyEvent.Handler {
         private final Moment now;
         private final List<CandidacyEffect> effects = new ArrayList<>();
@@ -321,12 +324,12 @@ public final class Candidacy {
             int index = entry.indexIn(candidates);
             precedence.waitsAmong(candidates);
             if (entry.isWithoutLeaseIn(listed)) {
-                // Leave only after a poll interval: if the store itself detaches keys from their leases, it will detach
-                // the next key too.
+                // The key has lost its lease, so replace it. Wait for a poll interval first, to avoid a busy loop: if
+                // the store itself detaches keys from their leases, it will detach the next key too.
                 ask(new State.Leaving(entry), requests.nextPoll(now));
             } else if (index < 0 && listed.size() < LeaseStore.LIST_MAX) {
-                // Another client has deleted the key, since the lease is still alive. A full list proves nothing,
-                // because it omits the last keys of a longer queue.
+                // The key is missing although the lease is alive, so another client has deleted it. This holds only if
+                // the list is below its size limit, because a longer queue is cut off at the end.
                 again();
             } else if (index == 0 && !precedence.givesWay(entry, candidates)) {
                 lead(entry, candidates);
@@ -400,7 +403,12 @@ public final class Candidacy {
             }
         }
 
-        /** @param left the entry that may still be in the store */
+        /**
+         * Ends the term, and waits in the state {@code Draining} for the work to return.
+         *
+         * @param led the entry by which the candidate has led
+         * @param left the same entry if its key may still be in the store, and otherwise empty
+         */
         private void endTerm(QueueEntry led, TermEnd why, Optional<QueueEntry> left) {
             rest(new State.Draining(left));
             effects.add(new CandidacyEffect.Unwatch());
@@ -496,7 +504,7 @@ public final class Candidacy {
 
         @Override
         public void tick(CandidacyEvent.Tick event) {
-            // The due request is sent after every event.
+            // Nothing to do here, because sendDueRequest runs after every event.
         }
 
         private void again() {

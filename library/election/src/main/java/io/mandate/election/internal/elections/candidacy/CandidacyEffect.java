@@ -59,8 +59,8 @@ public sealed interface CandidacyEffect {
             /** The answer decides whether a waiting candidate leads now. */
             WAIT,
             /**
-             * The answer decides whether a candidate that does not wait leads. There is no second poll, so a dead
-             * leader's key must not count.
+             * The answer decides whether a candidate that does not wait leads. There is no second poll, so the driver
+             * must first make sure that the first key does not belong to a dead leader.
              */
             TRY,
             /** The answer only confirms that nothing has changed, so other requests may be sent first. */
@@ -121,7 +121,10 @@ public sealed interface CandidacyEffect {
         }
     }
 
-    /** Another candidate has begun, or ceased, to wait for a hand-over once the leader's jobs are idle. */
+    /**
+     * Tell the leader whether another candidate waits to take over once the leader's jobs are idle: true when such a
+     * wait begins, and false when it ends.
+     */
     record Outranked(boolean outranked) implements CandidacyEffect {
         @Override
         public void accept(Handler handler) {

@@ -53,7 +53,7 @@ public sealed interface CandidacyEvent {
      *
      * @param waits false to leave instead of waiting behind other candidates
      * @param endless whether the candidate campaigns again after each term; see {@link Precedence}
-     * @param weight 0 unless the campaign is endless
+     * @param weight how much work the candidate has (see {@link Ranking}); 0 unless the campaign is endless
      */
     record Campaign(boolean waits, boolean endless, int weight) implements CandidacyEvent {
         @Override
@@ -62,7 +62,10 @@ public sealed interface CandidacyEvent {
         }
     }
 
-    /** The candidate makes or withdraws a hand-over request, for overdue work that the leader does not run. */
+    /**
+     * The candidate makes ({@code asks} is true) or withdraws a hand-over request, for overdue work that the leader
+     * does not run.
+     */
     record RequestHandOver(boolean asks) implements CandidacyEvent {
         @Override
         public void accept(Handler handler) {
@@ -97,7 +100,7 @@ public sealed interface CandidacyEvent {
     /**
      * The key is in the store.
      *
-     * @param attempt of the {@link CandidacyEffect.Enter} that this answers
+     * @param attempt the attempt number of the {@link CandidacyEffect.Enter} that this answers
      * @param creation the version at which the key was created
      */
     record Entered(long attempt, long creation) implements CandidacyEvent {
@@ -108,9 +111,9 @@ public sealed interface CandidacyEvent {
     }
 
     /**
-     * The keys that begin with the election's name and a slash.
+     * A poll has listed the keys that begin with the election's name and a slash.
      *
-     * @param attempt of the {@link CandidacyEffect.Poll} that this answers
+     * @param attempt the attempt number of the {@link CandidacyEffect.Poll} that this answers
      * @param candidates in the order of creation; the candidacy ignores keys that belong to no candidate
      */
     record Polled(long attempt, List<Entry> candidates) implements CandidacyEvent {
@@ -127,7 +130,7 @@ public sealed interface CandidacyEvent {
     /**
      * The key is not in the store any more.
      *
-     * @param attempt of the {@link CandidacyEffect.Remove} that this answers
+     * @param attempt the attempt number of the {@link CandidacyEffect.Remove} that this answers
      */
     record Removed(long attempt) implements CandidacyEvent {
         @Override
@@ -139,7 +142,7 @@ public sealed interface CandidacyEvent {
     /**
      * A request failed; whether it took effect is unknown.
      *
-     * @param attempt of the {@link CandidacyEffect.Enter}, {@link CandidacyEffect.Poll} or
+     * @param attempt the attempt number of the {@link CandidacyEffect.Enter}, {@link CandidacyEffect.Poll} or
      *     {@link CandidacyEffect.Remove}
      */
     record Failed(long attempt) implements CandidacyEvent {
@@ -149,7 +152,7 @@ public sealed interface CandidacyEvent {
         }
     }
 
-    /** The request that {@link CandidacyEffect.Withdraw} was for has never left this process. */
+    /** A {@link CandidacyEffect.Withdraw} has succeeded: the request was dropped before it was sent to the store. */
     record Withdrawn() implements CandidacyEvent {
         @Override
         public void accept(Handler handler) {
@@ -198,7 +201,7 @@ public sealed interface CandidacyEvent {
     /**
      * The work of the last term returned.
      *
-     * @param done false if it must run again in another term
+     * @param done true if the campaign is over; false if the work must run again in another term
      */
     record WorkReturned(boolean done) implements CandidacyEvent {
         @Override
@@ -207,7 +210,10 @@ public sealed interface CandidacyEvent {
         }
     }
 
-    /** Time has passed. Due at the moment of the last {@link CandidacyEffect.WakeAt}, and harmless at any other. */
+    /**
+     * A timer has fired. The driver sends this event at the moment of the last {@link CandidacyEffect.WakeAt}; at any
+     * other moment it does no harm.
+     */
     record Tick() implements CandidacyEvent {
         @Override
         public void accept(Handler handler) {

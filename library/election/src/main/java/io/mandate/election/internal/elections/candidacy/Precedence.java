@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * a move, is <em>endless</em>. It gives way first to a hand-over request, which a follower makes for an overdue job
  * that the leader does not run, and then according to the {@link Ranking}.
  *
- * <p>Candidates never all give way. The first one that requests a hand-over leads; otherwise the endless candidate with
- * the best rank does, or if there is none, the candidate with the highest priority.
+ * <p>Some candidate always leads, because they never all give way. The first candidate that requests a hand-over leads;
+ * otherwise the endless candidate with the best rank does, or if there is none, the candidate with the highest
+ * priority.
  */
 final class Precedence {
     /** How strongly another candidate claims the election. */
@@ -29,11 +30,17 @@ final class Precedence {
         URGENT
     }
 
-    /** A candidate that needs another hand-over within this time keeps the lead, to avoid constant leader changes. */
+    /**
+     * Limits how often the lead goes back and forth. If a candidate gets a second requested hand-over within this time,
+     * it does not return the lead to a candidate of higher priority afterwards.
+     */
     private static final Duration BETWEEN_HAND_OVERS_MIN = Duration.ofMinutes(3);
 
     private final CandidacyOptions options;
-    /** The leases of the candidates that did not run the job for which this candidate has requested the hand-over. */
+    /**
+     * The lease ids of the candidates that were in the queue while this candidate requested a hand-over. They did not
+     * run the overdue job, so a better rank alone does not win them the lead back.
+     */
     private final Set<Long> passed = new HashSet<>();
 
     private boolean endless;
@@ -45,7 +52,10 @@ final class Precedence {
     private boolean handOverWanted;
 
     private @Nullable Moment lastHandOver;
-    /** Whether a candidate with a higher priority gets the lead back after the requested term. */
+    /**
+     * Whether this candidate, after it has got the lead by a hand-over request, returns it to a candidate that has a
+     * higher priority.
+     */
     private boolean handsBack;
 
     Precedence(CandidacyOptions options) {

@@ -11,7 +11,9 @@ import java.util.List;
  * @param lease the lease that the key is attached to; a term ends with it at the latest
  */
 record QueueEntry(String key, long creation, HeldLease lease) {
-    /** The index among entries in the order of creation; -1 if it is not among them. */
+    /**
+     * Returns the position of this entry among the candidates, which are in the order of creation; -1 if it is missing.
+     */
     int indexIn(List<Entry> candidates) {
         for (int index = 0; index < candidates.size(); index++) {
             if (is(candidates.get(index))) {

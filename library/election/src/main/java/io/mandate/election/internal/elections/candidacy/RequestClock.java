@@ -14,19 +14,19 @@ import java.util.random.RandomGenerator;
 final class RequestClock {
     private static final Backoff RETRIES = Backoff.between(Duration.ofMillis(20), Duration.ofMillis(1_280));
     /**
-     * Polls of all candidates of a process are rounded to this many moments per interval, so that they are sent in
-     * batches.
+     * The number of steps into which a poll interval is divided. The poll times of all candidates of a process are
+     * rounded to these steps, so that their polls are sent in batches.
      */
     private static final int POLL_STEPS = 8;
 
     private final CandidacyOptions options;
     private final RandomGenerator random;
     private long attempts;
-    /** Answers to attempts up to this one belong to an earlier state. */
+    /** The number of the last attempt that was sent in an earlier state. Answers up to this number are ignored. */
     private long staleAttempts;
     /** The attempt under way; 0 for none. */
     private long pending;
-    /** A change was reported while a request was under way. */
+    /** Whether a change was reported while a request was in flight, so that the next request must follow at once. */
     private boolean repeat;
 
     private int failuresInARow;
@@ -71,7 +71,10 @@ final class RequestClock {
         return attempt > staleAttempts;
     }
 
-    /** An answer came: the next request is a poll. */
+    /**
+     * Notes an answer, and schedules the next poll: at once if a change was reported meanwhile, and otherwise after the
+     * poll interval.
+     */
     void answered(long attempt, Moment now) {
         failuresInARow = 0;
         if (attempt >= pending) {
@@ -81,7 +84,7 @@ final class RequestClock {
         repeat = false;
     }
 
-    /** The attempt failed: it is repeated after a pause that doubles. */
+    /** Notes a failed attempt, and schedules a retry with exponential backoff. */
     void failed(long attempt, Moment now) {
         if (attempt == pending) {
             pending = 0;

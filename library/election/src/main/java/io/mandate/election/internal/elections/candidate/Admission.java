@@ -51,7 +51,10 @@ final class Admission {
         waits = waitsInQueue;
     }
 
-    /** Passes the poll's result on to the candidacy if a term may begin, and otherwise an event that prevents it. */
+    /**
+     * Handles a poll that has found the candidate first in the queue. If a term may begin, passes the poll's result on
+     * to the candidacy. Otherwise sends it an event that makes it poll again, hold off or resign.
+     */
     void decide(Entry own, CandidacyEvent.Polled polled, Consumer<CandidacyEvent> candidacy) {
         Campaign asking = Objects.requireNonNull(campaign, "only a campaign polls the queue");
         CompletableFuture<Optional<Clearance.Verdict>> decided =
@@ -89,7 +92,8 @@ final class Admission {
         }
         if (verdict instanceof Clearance.Wait wait) {
             long pauseNanos = refusals.heldInFormerStore(wait.why(), loop.random());
-            // A lock keeps its place and polls again. An election leaves the queue, where a move may need to lead.
+            // A waiting lock keeps its place and polls again. An election's candidate leaves the queue, because the
+            // process that makes the move may need to lead this election.
             return ofLock && waits
                     ? new CandidacyEvent.Failed(polled.attempt())
                     : new CandidacyEvent.HoldOff(pauseNanos);
@@ -105,8 +109,8 @@ final class Admission {
 
     /**
      * Ends a term that a guard has refused, if the term's election was moved after the term began. Nothing else would
-     * end such a term: a move does not lead all elections below its name, and a refusal by a resource that belongs to
-     * another election ends no term.
+     * end such a term: a move does not take the lead in every election below the moved name, and a guard does not end a
+     * term if the refusing resource belongs to another election.
      */
     void endIfMoved(HeldTerm refused) {
         Origin ofTerm = origin;

@@ -17,7 +17,10 @@ public abstract class Campaign {
         left = threads.afterWork();
     }
 
-    /** A term has begun. Must call {@link Candidate#workReturned} when nothing is done under it any more. */
+    /**
+     * Called when a term has begun. The implementation must call {@link Candidate#workReturned} when no work runs in
+     * that term any more.
+     */
     protected abstract void began(HeldTerm term);
 
     /**
@@ -39,7 +42,10 @@ public abstract class Campaign {
     /** Called when the candidate is about to leave, because a move has put its lock in another store. */
     protected void lockIs(Clearance.Elsewhere elsewhere) {}
 
-    /** Whether the campaign goes on with another candidate, now that its candidate has left. On a worker's thread. */
+    /**
+     * Called on a worker thread after the candidate has left. Returns true if the campaign continues with a new
+     * candidate in another store, and false if the campaign is over.
+     */
     protected boolean continuesElsewhere() {
         return false;
     }
@@ -49,31 +55,40 @@ public abstract class Campaign {
         return 0;
     }
 
-    /** Another candidate has begun, or ceased, to wait for a hand-over that interrupts nothing. */
+    /**
+     * Called with true when another candidate begins to wait for a hand-over that interrupts no running job, and with
+     * false when no candidate waits for that any more.
+     */
     protected void outranked(boolean outranked) {}
 
-    /** The work is asked to finish. */
+    /** Called when the work is asked to finish. The term is still valid. */
     protected void askedToFinish() {}
 
-    /** The term is over: work that still runs must stop. */
+    /** Called when the term is over. The implementation must stop work that still runs. */
     protected abstract void ended();
 
-    /** The drain timeout has passed since the work was asked to finish. */
+    /** Called when the drain timeout has passed since the work was asked to finish. */
     protected abstract void drainOverdue();
 
     /**
-     * The drain timeout has passed since the candidate was closed. By default closing waits for the interrupted work,
-     * which may still write.
+     * Called when the drain timeout has passed since the candidate was closed. The default does nothing, so closing
+     * keeps waiting for the interrupted work, which may still write.
      */
     protected void closeOverdue() {}
 
-    /** The candidate resigns or is closed: releases a term that the caller has not taken. From any thread. */
+    /**
+     * Releases a term whose handle the caller has not retrieved. Called on any thread when the candidate resigns or is
+     * closed.
+     */
     protected void withdraw() {}
 
     /** Completes the caller's future, on a worker's thread. */
     protected abstract void complete();
 
-    /** The candidate has left the election: its work has returned and its key is deleted. */
+    /**
+     * Ends the campaign on a worker thread, unless it continues in another store. Called when the candidate has left
+     * the election: its work has returned and its key is deleted.
+     */
     final void left(Executor workers) {
         workers.execute(() -> {
             if (!continuesElsewhere()) {

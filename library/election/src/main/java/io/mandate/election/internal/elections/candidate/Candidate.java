@@ -49,7 +49,7 @@ public final class Candidate implements LeaseListener {
     private final boolean ofWorkload;
     private final AtomicReference<@Nullable Campaign> campaign = new AtomicReference<>();
     private @Nullable HeldTerm term;
-    /** The last term, until its work returns. */
+    /** The latest term, even if it has ended, for as long as its work runs; null once the work has returned. */
     private @Nullable HeldTerm working;
 
     private Scheduler.@Nullable Timer drain;
@@ -89,7 +89,10 @@ public final class Candidate implements LeaseListener {
         return state;
     }
 
-    /** What keeps this candidate from writing; empty if nothing does. From any thread. */
+    /**
+     * Returns why the candidate cannot write, such as a guard's refusal or a move; empty if nothing prevents it. Any
+     * thread may call this.
+     */
     public String refusal() {
         return refusals.text();
     }
@@ -120,7 +123,10 @@ public final class Candidate implements LeaseListener {
         return campaign.get();
     }
 
-    /** Asks the work to finish, or leaves the queue, unless this campaign is over. From any thread. */
+    /**
+     * Resigns from the given campaign, unless it is already over: a leader's work is asked to finish, and a waiting
+     * candidate leaves the queue. Any thread may call this.
+     */
     public void abandon(Campaign unwanted) {
         loop.scheduler().execute(() -> {
             if (campaign.get() == unwanted) {
@@ -157,12 +163,18 @@ public final class Candidate implements LeaseListener {
         on(new CandidacyEvent.WorkReturned(true));
     }
 
-    /** Stops using the lease. From any thread, when the candidate does not campaign. */
+    /**
+     * Unsubscribes the candidate from the loop's lease. Any thread may call this, but only when no campaign is running.
+     */
     void discharge() {
         loop.scheduler().execute(() -> loop.discharge(this));
     }
 
-    /** The work of a term has returned. Only the first report for a term counts. From any thread. */
+    /**
+     * Reports that the work of a term has returned. Only the first report for a term counts. Any thread may call this.
+     *
+     * @param done true if the campaign is over; false if the work must run again in another term
+     */
     public void workReturned(HeldTerm of, boolean done) {
         loop.scheduler().execute(() -> {
             if (working == of) {
@@ -237,7 +249,8 @@ public final class Candidate implements LeaseListener {
         @Override
         public void watch(CandidacyEffect.Watch effect) {
             requests.watch(effect.key());
-            // A leader watches its own key, or the prefix of the election.
+            // A leader watches its own key, or the prefix of the election. Any other key belongs to a candidate that is
+            // ahead in the queue, so this candidate waits.
             if (!ownKey.startsWith(effect.key())) {
                 Optional.ofNullable(campaign.get()).ifPresent(Campaign::waits);
             }
@@ -282,8 +295,8 @@ public final class Candidate implements LeaseListener {
                 reports.began(begun.term());
                 begins.began(begun);
             } catch (RuntimeException | Error defect) {
-                // No work has received the term, so no work would report its return, and the candidate would never
-                // campaign again.
+                // Report the work as returned. No work has received the term, so nothing else would report that, and
+                // the candidate would never campaign again.
                 workReturned(begun, false);
                 throw defect;
             }

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 final class CandidateRequests {
     private static final Logger LOG = LoggerFactory.getLogger(CandidateRequests.class);
     /**
-     * Delays the watch of the candidate's own key. With emulated leases a watch costs two reads, and most locks are
-     * released sooner.
+     * How long a leader waits before it watches its own key, if the store's leases are emulated. A watch then costs two
+     * reads, and most locks are released within this time.
      */
     private static final long OWN_WATCH_DELAY_NANOS = 250_000_000;
 
@@ -35,7 +35,7 @@ final class CandidateRequests {
     private final TermReports reports;
     private final Admission admission;
     private final Consumer<CandidacyEvent> candidacy;
-    /** The last request; it may still wait in this process. */
+    /** The latest request, which can be cancelled while it is still queued in this process; null if there is none. */
     private @Nullable CompletableFuture<?> last;
 
     /** The key that was requested last. */
@@ -43,7 +43,7 @@ final class CandidateRequests {
 
     private Watch watch = Watch.NONE;
     private String watched = "";
-    /** Whether the last list was full: candidates beyond it cannot lead. */
+    /** Whether the last poll reached the size limit of a list. Candidates beyond that limit cannot lead. */
     private boolean crowded;
 
     CandidateRequests(
@@ -73,7 +73,7 @@ final class CandidateRequests {
             } else if (result instanceof CasResult.Refused refused && refused.present() != null) {
                 return new CandidacyEvent.Entered(attempt, refused.present().creation());
             }
-            // There is no such lease: the next renewal will notice it.
+            // The store has no such lease. Report a failure; the next renewal will find out that the lease has ended.
             return new CandidacyEvent.Failed(attempt);
         });
     }
@@ -91,7 +91,8 @@ final class CandidateRequests {
     private void polled(CandidacyEffect.Poll effect, List<Entry> found) {
         warnIfCrowded(found);
         if (loop.predecessors().revokeAmong(options.name(), found)) {
-            // After a failure the candidacy polls again soon.
+            // The list contains a dead process's key, which is being removed. Report a failure, so that the candidacy
+            // polls again soon.
             candidacy.accept(new CandidacyEvent.Failed(effect.attempt()));
             return;
         }
@@ -136,7 +137,7 @@ final class CandidateRequests {
 
     private <A> void send(long attempt, CompletionStage<A> request, Consumer<A> answered) {
         if (attempt != CandidacyEffect.STRAY_ATTEMPT) {
-            // A candidacy awaits one answer at a time.
+            // Cancel the previous request, because a candidacy awaits only one answer at a time.
             withdraw();
             last = request.toCompletableFuture();
         }

@@ -43,7 +43,10 @@ import org.slf4j.LoggerFactory;
 public final class ElectionDriver {
     private static final AtomicLong CANDIDACIES = new AtomicLong();
 
-    /** How long closing waits for the history, which only people read. */
+    /**
+     * How long closing waits for the term history to be written. The wait is short, because no decision depends on the
+     * history.
+     */
     private static final long HISTORY_NANOS_MAX = 1_000_000_000;
 
     private static final long CAMPAIGN_EXPECTED_NANOS = 10_000_000_000L;
@@ -60,7 +63,9 @@ public final class ElectionDriver {
     private final long pollNanos;
     private final TermHistory history;
     private final Candidate candidate;
-    /** Held while a campaign begins, so that none begins on a candidate that is being closed. */
+    /**
+     * The lock that is held while a campaign begins, so that no campaign begins on a candidate that is being closed.
+     */
     private final Object begins = new Object();
 
     /** Completes when there is no reason any more to warn that the candidate does not campaign. */
@@ -114,15 +119,18 @@ public final class ElectionDriver {
     }
 
     /**
-     * With a watch, polls are a fallback. Without one, a candidate polls twice in a TTL, so that a hand-over takes no
-     * longer than a failover.
+     * Returns the poll interval. If the store has watches, polls are only a fallback. Otherwise a candidate polls at
+     * least twice in a TTL, so that a hand-over takes no longer than a failover.
      */
     private static long pollNanos(long ttlMillis, boolean watches) {
         long millis = watches ? Math.max(2_000, Math.min(30_000, 5 * ttlMillis)) : Math.min(5_000, ttlMillis / 2);
         return millis * 1_000_000;
     }
 
-    /** Logs a warning if no campaign begins soon. A listener alone makes no candidate campaign, and that surprises. */
+    /**
+     * Logs a warning if no campaign begins soon. Users may expect that a listener is enough to make a candidate
+     * campaign, but it is not.
+     */
     public void expectCampaign() {
         loop.scheduler().execute(() -> {
             if (!campaignExpected.isDone()) {
@@ -141,7 +149,7 @@ public final class ElectionDriver {
                 "after join(), call runInEveryTerm, runWhileLeading, lead or schedule");
     }
 
-    /** A campaign has begun, or will begin by itself. */
+    /** Cancels the warning of {@link #expectCampaign}, because a campaign has begun or will begin automatically. */
     public void willCampaign() {
         campaignExpected.complete(true);
     }
@@ -172,12 +180,15 @@ public final class ElectionDriver {
         return "election " + election;
     }
 
-    /** Opens the same candidate in the election of a job that is spread. */
+    /** Opens a candidate with this candidate's name and settings in the separate election of a spread job. */
     public ElectionDriver openForJob(String election, int weight) {
         return open(settings.ofJob(election, weight));
     }
 
-    /** Makes closing this candidate also close work that outlasts its campaigns, and wait for that. */
+    /**
+     * Registers work that outlasts the campaigns. Closing this candidate calls the supplier to close that work, and
+     * waits for the returned future.
+     */
     public void alsoClose(Supplier<CompletableFuture<Void>> work) {
         closeWork = work;
     }
@@ -226,7 +237,10 @@ public final class ElectionDriver {
         return campaign;
     }
 
-    /** Continues the campaign of a candidate that has left the queue of another store. */
+    /**
+     * Continues a lock's campaign with this candidate, after its previous candidate has left the queue of another
+     * store.
+     */
     public void takeOver(HeldCampaign<?> campaign, boolean waits) {
         campaign.continueWith(candidate);
         begin(campaign, waits);
@@ -246,7 +260,11 @@ public final class ElectionDriver {
         }
     }
 
-    /** @throws IllegalStateException if the candidate campaigns already, or it or its store is closed */
+    /**
+     * Begins a campaign.
+     *
+     * @throws IllegalStateException if the candidate campaigns already, or it or its store is closed
+     */
     private void begin(Campaign campaign, boolean waits) {
         synchronized (begins) {
             requireOpen();
@@ -320,16 +338,19 @@ public final class ElectionDriver {
     }
 
     /**
-     * Returns unless the work of this candidate calls it.
+     * Throws if called from this candidate's own work, where a call that waits for the work would deadlock.
      *
-     * @param call the call that would wait, for the message
-     * @throws IllegalStateException if this candidate's own work calls it
+     * @param call the name of the blocking call, for the message
+     * @throws IllegalStateException if this candidate's own work calls this method
      */
     public void requireOtherThread(String call) {
         candidate.threads().requireOtherThread(call);
     }
 
-    /** Leaves the election for good, and completes when the lease is given back if no other candidate uses it. */
+    /**
+     * Leaves the election permanently. The future completes when the candidate has left and, if no other candidate uses
+     * the lease, when the lease has been revoked.
+     */
     public CompletableFuture<Void> closeAsync() {
         CompletableFuture<Void> closing = candidate.threads().afterWork();
         Campaign last;

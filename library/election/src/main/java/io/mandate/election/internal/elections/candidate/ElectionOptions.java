@@ -47,7 +47,7 @@ public record ElectionOptions(
         }
         if (historyLength < 0 || historyLength > HISTORY_LENGTH_MAX) {
             throw new IllegalArgumentException("a history of " + historyLength + " terms is not between 0 and "
-                    + HISTORY_LENGTH_MAX + ": the store keeps it in one value");
+                    + HISTORY_LENGTH_MAX + ": the store keeps it in one value, so choose a length in that range");
         }
     }
 

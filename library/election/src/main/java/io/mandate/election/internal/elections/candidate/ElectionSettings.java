@@ -34,7 +34,7 @@ public record ElectionSettings(
                 in, sessionIn(in), options.ofMove(election), workers, new TermListener() {}, runtime, kind);
     }
 
-    /** Returns the settings of the same lock in the other store of a move. */
+    /** Returns these settings for another store, so that a lock can campaign in the other store of a move. */
     public ElectionSettings in(LeaseStore other) {
         return new ElectionSettings(other, sessionIn(other), options, workers, listener, runtime, kind);
     }

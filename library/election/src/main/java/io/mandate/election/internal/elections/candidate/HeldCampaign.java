@@ -29,14 +29,14 @@ public final class HeldCampaign<H> extends Campaign {
     private static final Logger LOG = LoggerFactory.getLogger(HeldCampaign.class);
 
     private enum Custody {
-        /** The term has not begun, or its handle is still in the future. */
+        /** The term has not begun, or the caller has not retrieved its handle from the future yet. */
         FUTURE,
         /** The caller has the handle and releases it. */
         CALLER,
         WITHDRAWN
     }
 
-    /** Changes if a lock follows its move to another store. */
+    /** The candidate that runs this campaign. It is replaced if a lock follows its move to another store. */
     private volatile Candidate candidate;
 
     private volatile Clearance.@Nullable Elsewhere elsewhere;
@@ -51,8 +51,11 @@ public final class HeldCampaign<H> extends Campaign {
     private volatile boolean completed;
 
     /**
+     * Creates a campaign that has not begun yet.
+     *
      * @param handles makes the handle of a term
-     * @param redirect calls {@link ElectionDriver#takeOver} in the lock's other store, or throws what the caller gets
+     * @param redirect is called if the lock has moved. It calls {@link ElectionDriver#takeOver} in the lock's other
+     *     store, or throws the exception with which the caller's future fails
      */
     HeldCampaign(
             Candidate candidate,
@@ -115,7 +118,7 @@ public final class HeldCampaign<H> extends Campaign {
         }
     }
 
-    /** Whether the caller has the term, or had it. */
+    /** Whether the caller has retrieved the term's handle, even if it has released the term since. */
     public boolean isTaken() {
         return custody.get() == Custody.CALLER;
     }
@@ -143,7 +146,7 @@ public final class HeldCampaign<H> extends Campaign {
 
     @Override
     protected void ended() {
-        // The holder checks the term, and closes the handle.
+        // Nothing to stop: the application checks the term itself, and closes the handle.
     }
 
     @Override
@@ -156,7 +159,8 @@ public final class HeldCampaign<H> extends Campaign {
         HeldTerm kept = term;
         if (kept != null) {
             LOG.warn(
-                    "leadership-not-closed election={} token={} remedy=\"close it before the candidate, also if lost\"",
+                    "leadership-not-closed election={} token={} remedy=\"close the leadership before the election,"
+                            + " even if its term has ended\"",
                     LogText.word(kept.election()),
                     kept.token());
             candidate.giveUpWork();
@@ -186,7 +190,7 @@ public final class HeldCampaign<H> extends Campaign {
             result.completeExceptionally(refused);
             return false;
         }
-        // A caller that has given up meanwhile has told only the earlier candidate.
+        // If the caller has given up meanwhile, only the previous candidate was told, so abandon the new one too.
         if (custody.get() == Custody.WITHDRAWN) {
             candidate.abandon(this);
         }
@@ -260,7 +264,10 @@ public final class HeldCampaign<H> extends Campaign {
             return isDone() ? join() : ifAbsent;
         }
 
-        /** Overrides a method of Java 19 that does not call {@link #get}. */
+        /**
+         * Returns the handle, and counts it as retrieved. On Java 19 and later this overrides a method of
+         * {@link CompletableFuture} that would bypass {@link #get}.
+         */
         @SuppressWarnings({"UnusedMethod", "EffectivelyPrivate"})
         public H resultNow() {
             if (!isDone() || isCompletedExceptionally()) {
@@ -269,7 +276,7 @@ public final class HeldCampaign<H> extends Campaign {
             return join();
         }
 
-        /** Also releases a term that has begun already, if its handle was not taken. */
+        /** Cancels the future. If the term has already begun but its handle was not retrieved, releases the term. */
         @Override
         public boolean cancel(boolean mayInterruptIfRunning) {
             if (!super.cancel(mayInterruptIfRunning)) {

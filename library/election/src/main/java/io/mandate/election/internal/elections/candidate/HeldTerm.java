@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * of its lease. Every validity check reads the clocks itself, because the event loop that ends the term may be delayed.
  */
 public final class HeldTerm implements TermState {
-    /** How long the user's executor gets to signal the work before a thread of the library does it. */
+    /**
+     * How long the user's executor gets to complete a future that the work may wait for, before a thread of the library
+     * completes it; see {@link #signal}.
+     */
     private static final long EXECUTOR_NANOS_MAX = 100_000_000;
 
     private final String election;
@@ -42,7 +45,7 @@ public final class HeldTerm implements TermState {
     private final AtomicReference<@Nullable TermEnd> end = new AtomicReference<>();
     private final CompletableFuture<TermEnd> ended = new CompletableFuture<>();
     private final CompletableFuture<Void> resignRequested = new CompletableFuture<>();
-    /** Copies for users, who could complete the originals. */
+    /** Users get only copies of the two futures, so that they cannot complete the originals. */
     private final CompletableFuture<TermEnd> endedShown = ended.copy();
 
     private final CompletableFuture<Void> resignRequestedShown = resignRequested.copy();
@@ -51,6 +54,8 @@ public final class HeldTerm implements TermState {
     private volatile boolean ofLock;
 
     /**
+     * Creates a term that has just begun.
+     *
      * @param refusedHere called when a guard has refused a write
      * @param overHere called when a check of the clocks, or a guard, ended the term before the loop did
      */
@@ -133,7 +138,8 @@ public final class HeldTerm implements TermState {
         Moment now = clocks.now();
         long nanos = lease.remainingNanos(now);
         if (nanos <= 0) {
-            // The loop is late: it is about to end the term, or the process was paused.
+            // End the term on this thread. The loop may not have done so yet, because it is about to, or because the
+            // process was paused.
             endHere(lease.whyOver(now));
         }
         // Read the end last, because this thread may have been paused since it read the clocks.
@@ -213,7 +219,7 @@ public final class HeldTerm implements TermState {
         }
     }
 
-    /** Ends the term, and notifies the loop, unless it is over. */
+    /** Ends the term on the calling thread, and notifies the loop. Does nothing if the term has already ended. */
     public void endHere(TermEnd why) {
         if (endOnce(why)) {
             overHere.accept(why);
@@ -260,7 +266,7 @@ public final class HeldTerm implements TermState {
         return resignRequested.isDone();
     }
 
-    /** Whether the term is over, by the clocks. */
+    /** Whether the term has ended, or its deadline has passed according to the clocks. */
     public boolean isOver() {
         return remainingNanos() <= 0;
     }

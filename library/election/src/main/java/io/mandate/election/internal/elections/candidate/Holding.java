@@ -50,7 +50,7 @@ public final class Holding {
         });
     }
 
-    /** The term, which belongs to the caller from now on. */
+    /** Returns the term, and notes that the caller has taken it. From then on, only the caller releases the term. */
     public Term term() {
         taken.run();
         return term.term();

@@ -29,14 +29,21 @@ public final class Observer implements AutoCloseable {
     private final Set<Observer> open;
     private final Watch watch;
     private Optional<Optional<Leader>> reported = Optional.empty();
-    /** The first entry of the queue when the leader was last reported. */
+    /**
+     * The first entry of the queue when the leader was last reported. The outer optional is empty before the first
+     * report, and the inner optional is empty if the queue had no candidate.
+     */
     private Optional<Optional<Entry>> seen = Optional.empty();
 
     private boolean asking;
     private boolean askAgain;
     private volatile boolean closed;
 
-    /** @param open the open observers of the candidate; this one is removed when it is closed */
+    /**
+     * Starts observing the election.
+     *
+     * @param open the open observers of the candidate; this observer removes itself from the set when it is closed
+     */
     Observer(
             StoreLoop loop,
             String election,
@@ -65,7 +72,10 @@ public final class Observer implements AutoCloseable {
         }
     }
 
-    /** Returns the candidate whose entry is first in the queue, with the token that a move has given it. */
+    /**
+     * Converts the first entry of the queue into the leader, whose token includes the offset of any move. The result is
+     * empty if there is no entry, or if the election has moved away.
+     */
     static CompletionStage<Optional<Leader>> leader(OriginReader origins, String election, Optional<Entry> first) {
         if (first.isEmpty()) {
             return CompletableFuture.completedStage(Optional.empty());
@@ -93,7 +103,8 @@ public final class Observer implements AutoCloseable {
             return;
         }
         asking = true;
-        // Later polls need not wait for a dead leader's lease: the watch observes it.
+        // Only the first read waits for a dead leader's lease to expire. Afterwards the watch observes the lease, and
+        // so lets it expire.
         CompletionStage<Optional<Entry>> leader = reported.isEmpty()
                 ? ElectionQueue.livingLeader(loop.store(), election)
                 : ElectionQueue.first(loop.store(), election);

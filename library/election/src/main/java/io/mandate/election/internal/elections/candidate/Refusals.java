@@ -23,7 +23,10 @@ import org.slf4j.LoggerFactory;
 final class Refusals {
     private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
 
-    /** The longest pause is also the longest time until a candidate notices the move that ends the refusals. */
+    /**
+     * The backoff before a refused or moved candidate campaigns again. Its maximum is also the longest time that the
+     * candidate needs to notice a move that ends the refusals.
+     */
     private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(200), Duration.ofSeconds(10));
 
     private static final Backoff PAUSES_AFTER_ARRIVAL = Backoff.between(Duration.ofMillis(100), Duration.ofSeconds(2));
@@ -37,7 +40,10 @@ final class Refusals {
      */
     private static final int EXPECTED_ENTRIES = 8;
 
-    /** How long health shows a refusal. It must expire, because a follower never learns that the cause is fixed. */
+    /**
+     * How long the health report shows a refusal. The entry must expire, because a candidate that does not lead never
+     * writes, and so never learns that the cause is fixed.
+     */
     private static final long SHOWN_NANOS = Duration.ofMinutes(10).toNanos();
 
     private final ElectionOptions options;
@@ -45,7 +51,7 @@ final class Refusals {
     private final Seldom warningsOfMove = new Seldom();
     private final Seldom warningsOfOtherStore = new Seldom();
 
-    /** The last refusal; null once its resource has accepted a term. */
+    /** The last refusal; null if there was none, or if the refusing resource has accepted a term since. */
     private volatile @Nullable Refusal last;
 
     private Moment lastAt;
@@ -91,7 +97,10 @@ final class Refusals {
         return before != null && (before.token() != token || terms > 1);
     }
 
-    /** A resource has accepted a term although it was last written through another store, and no move was made. */
+    /**
+     * Warns that a resource has accepted a term although it was last written through another store, and the election
+     * was not moved from there.
+     */
     synchronized void tookFromOtherStore(String resource) {
         if (warningsOfOtherStore.allows(clocks.now())) {
             LOG.warn(
@@ -127,9 +136,11 @@ final class Refusals {
     }
 
     /**
-     * The election is elsewhere now. Returns the pause until the candidate checks whether it has come back.
+     * Notes that the election has moved away, and returns the pause until the candidate checks whether it has come
+     * back.
      *
-     * @param expected whether this process follows a move, so that only a candidate that stays here is worth a warning
+     * @param expected whether this process follows a move. If so, the warning is logged only when the candidate has
+     *     stayed in this store for about half a minute
      */
     synchronized long movedAway(String where, boolean expected, RandomGenerator random) {
         movedAway = where;
@@ -143,7 +154,10 @@ final class Refusals {
         return PAUSES.pause(entriesSinceMove++, random).toNanos();
     }
 
-    /** The election has arrived, and its last term in the former store may not be over. Returns the next pause. */
+    /**
+     * Notes that the election has moved to this store, but that its last term in the former store may not be over.
+     * Returns the pause until the next try.
+     */
     synchronized long heldInFormerStore(String why, RandomGenerator random) {
         if (++entriesSinceArrival > ORDINARY_ENTRIES) {
             movedAway = why;
@@ -164,7 +178,7 @@ final class Refusals {
         entriesSinceMove = 0;
     }
 
-    /** Returns what keeps the candidate from writing; empty if nothing does. */
+    /** Returns why the candidate cannot write, for the health report; empty if nothing prevents it. */
     synchronized String text() {
         Refusal refusal = last;
         boolean shown = refusal != null

@@ -24,8 +24,8 @@ final class TermReports {
         String workload = settings.kind() == ElectionMonitor.Kind.PARTITION
                 ? PartitionName.of(election).job()
                 : settings.runtime().workload();
-        // A workload's member holds its name through an election. That election is not a partition, so it is not
-        // reported.
+        // Report nothing for the election by which a workload's member reserves its name, because that election is not
+        // a partition.
         this.monitors = election.endsWith(CandidateKeys.MEMBER_END)
                 ? new Monitors(Runnable::run)
                 : settings.runtime().monitors();
@@ -75,7 +75,7 @@ final class TermReports {
         }
     }
 
-    /** From any thread. */
+    /** Reports that a guard has refused a write. Any thread may call this. */
     void writeRefused() {
         monitors.report(monitor -> monitor.writeRefused(subject));
     }

@@ -31,7 +31,7 @@ public final class WorkCampaign<T extends @Nullable Object> extends Campaign {
         this.work = work;
         this.result = candidate.threads().afterWork();
         result.whenComplete((returned, failed) -> {
-            // The caller has completed the future, by cancelling it or by a timeout.
+            // Stop the work if the caller has completed the future itself, by cancelling it or by a timeout.
             if (!completed) {
                 abandon();
             }
@@ -96,7 +96,11 @@ public final class WorkCampaign<T extends @Nullable Object> extends Campaign {
         candidate.workReturned(term, isOver(term, thrown));
     }
 
-    /** Whether the campaign is over: work whose term ended, or was too short for it, runs again in the next term. */
+    /**
+     * Records the outcome of the work, and returns whether the campaign is over. Returns false, so that the work runs
+     * again in the next term, if the term has ended, if too little of it was left for the work, or if the work returned
+     * because it was asked to resign.
+     */
     private boolean isOver(HeldTerm term, @Nullable Throwable thrown) {
         if (term.isOver() || thrown instanceof TermEndedException) {
             return false;

@@ -20,7 +20,12 @@ public final class HistoryWarnings {
     private final Seldom dropped = new Seldom();
     private long droppedSoFar;
 
-    /** @param storeAnswers whether the store answers the elections; if it does not, that was logged already */
+    /**
+     * Creates the warnings of one event loop.
+     *
+     * @param storeAnswers whether the store currently answers. If it does not, the outage was logged already, and a
+     *     failed write of a history is not logged again
+     */
     public HistoryWarnings(Scheduler clocks, BooleanSupplier storeAnswers) {
         this.clocks = clocks;
         this.storeAnswers = storeAnswers;

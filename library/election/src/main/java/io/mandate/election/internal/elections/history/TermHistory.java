@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * are repeated after a pause until {@link #close}. Confined to its loop.
  */
 public final class TermHistory {
-    /** Most terms in a history: one value of the store holds them all. */
+    /** The most terms in a history. It is limited because one value of the store holds them all. */
     public static final int LENGTH_MAX = 200;
 
     /** What the keys of all histories begin with. */
@@ -38,7 +38,10 @@ public final class TermHistory {
     private static final String SUFFIX = "/terms";
     private static final Pattern KEY = Pattern.compile(PREFIX + "(.+)" + SUFFIX);
 
-    /** Other leaders write only when leaders change, so one or two tries are enough. */
+    /**
+     * How often a write is tried without a pause if it loses its compare-and-set. Other candidates write only when the
+     * leader changes, so one or two tries are usually enough. While closing, this also limits the tries after failures.
+     */
     private static final int TRIES_MAX = 5;
     /**
      * The limit of tries while closing. It is larger, because when many candidates leave together, only one candidate
@@ -92,7 +95,10 @@ public final class TermHistory {
         this.warnings = warnings;
     }
 
-    /** Each key is in a directory of its own, so that the histories of many elections fit into one batch. */
+    /**
+     * Returns the key of an election's history. Each key is in a directory of its own, so that the histories of many
+     * elections fit into one batch.
+     */
     public static String key(String election) {
         return PREFIX + election + SUFFIX;
     }
@@ -117,7 +123,7 @@ public final class TermHistory {
                         .toList());
     }
 
-    /** A term has begun. */
+    /** Records the beginning of a term. */
     public void began(long token, String candidate, Instant at) {
         TermRecord begun = new TermRecord(token, candidate, at, Optional.empty(), Optional.empty());
         edit(terms -> {
@@ -129,7 +135,7 @@ public final class TermHistory {
         writeAfter(0);
     }
 
-    /** A term has ended. */
+    /** Records the end of a term. */
     public void ended(long token, Instant at, TermEnd why) {
         edit(terms -> terms.stream()
                 .map(term -> term.token() == token
@@ -140,8 +146,8 @@ public final class TermHistory {
     }
 
     /**
-     * Accepts no more terms. Completes when all are written; terms that cannot be written after a few tries are dropped
-     * with a warning.
+     * Writes the pending changes without further delay. The future completes when all are written; changes that cannot
+     * be written after a few tries are dropped with a warning.
      */
     public CompletableFuture<Void> close() {
         closing = true;

@@ -47,7 +47,11 @@ public final class LockDriver<H> {
 
     private volatile CompletableFuture<Void> observation = CompletableFuture.completedFuture(null);
 
-    /** @param handles makes the handle of an acquisition */
+    /**
+     * Creates a lock that is not held yet.
+     *
+     * @param handles makes the handle of an acquisition
+     */
     public LockDriver(ElectionSettings settings, Optional<Duration> holdLimit, Function<Holding, H> handles) {
         holdLimit.ifPresent(limit -> ElectionOptions.requireDuration("a hold limit", limit, HOLD_LIMIT_MIN));
         this.holdLimit = holdLimit;
@@ -60,7 +64,10 @@ public final class LockDriver<H> {
                         settings.options().leavesAtShutdown());
     }
 
-    /** One candidate, from its first request until it has left. */
+    /**
+     * One attempt to acquire the lock. It lasts from its candidate's first request until the candidate has left the
+     * election.
+     */
     public final class Acquisition {
         private final HeldCampaign<H> campaign;
         private final CompletableFuture<Void> ended;
@@ -96,7 +103,10 @@ public final class LockDriver<H> {
         }
     }
 
-    /** Ends the term at the hold limit, which unlocks. */
+    /**
+     * Starts the timer of the hold limit, if there is one. When the timer fires, it ends the term and releases the
+     * lock.
+     */
     private Holding limited(Holding holding, ElectionDriver candidate) {
         Scheduler loop = candidate.loop().scheduler();
         holdLimit.ifPresent(limit -> loop.execute(() -> {
@@ -150,7 +160,7 @@ public final class LockDriver<H> {
     /**
      * Begins to acquire the lock.
      *
-     * @param waits false to give up if another holds the lock or waits for it
+     * @param waits false to give up if another candidate holds the lock or waits for it
      * @throws IllegalStateException if the lock object is closed
      */
     public Acquisition begin(boolean waits) {
@@ -161,9 +171,9 @@ public final class LockDriver<H> {
     }
 
     /**
-     * Returns unless the lock object is closed.
+     * Checks that the lock object is open.
      *
-     * @throws IllegalStateException if it is
+     * @throws IllegalStateException if it is closed
      */
     public void requireOpen() {
         if (isReleased()) {
@@ -171,7 +181,10 @@ public final class LockDriver<H> {
         }
     }
 
-    /** Ends all waiting, and completes when only held acquisitions are left. */
+    /**
+     * Closes the lock object, and cancels all acquisitions that still wait. The future completes when their candidates
+     * have left. Acquisitions that hold the lock are neither released nor awaited.
+     */
     public CompletableFuture<Void> closeAsync() {
         List<CompletableFuture<Void>> leaving = new ArrayList<>(List.of(release(), observation));
         for (Acquisition acquisition : acquisitions) {

@@ -57,7 +57,7 @@ final class LockRoute {
     /**
      * Replaces the candidate by a new candidate in the store where the lock lives.
      *
-     * @throws LockMovedException if this process does not know that store
+     * @throws LockMovedException if this process does not know that store, or the acquisition was redirected too often
      */
     synchronized ElectionDriver redirect(Clearance.Elsewhere elsewhere) {
         if (elsewhere.pair().isEmpty() || ++redirects > Clearance.REDIRECTS_MAX) {

@@ -9,14 +9,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Which threads hold a reentrant lock. Several handles of a thread share one term, which is released with the last of
- * them. Thread-safe.
+ * Tracks which threads hold a reentrant lock. All handles of one thread share one term, which is released when the last
+ * handle is closed. Thread-safe.
  */
 public final class ThreadHoldings {
     /** The holding of each thread. It is a map, because a thread local would outlive the lock. */
     private final Map<Thread, Shared> holdings = new ConcurrentHashMap<>();
 
-    /** The calling thread has acquired the lock from the store. */
+    /** Registers the calling thread, which has just acquired the lock from the store, and returns its first handle. */
     public Holding first(Holding acquired) {
         Shared shared = new Shared(Thread.currentThread(), acquired);
         holdings.put(shared.owner, shared);
@@ -24,7 +24,7 @@ public final class ThreadHoldings {
     }
 
     /**
-     * Another handle of the lock that the calling thread holds; empty if it holds none.
+     * Returns another handle if the calling thread already holds the lock, and otherwise an empty optional.
      *
      * @throws TermEndedException if the thread has lost the lock, and has not closed all of its handles
      */
@@ -48,7 +48,7 @@ public final class ThreadHoldings {
             this.acquired = acquired;
         }
 
-        /** Empty if another thread has closed the last handle meanwhile. */
+        /** Returns a new handle of the shared term; empty if another thread has closed the last handle meanwhile. */
         synchronized Optional<Holding> anotherHandle() {
             if (released) {
                 return Optional.empty();
@@ -57,7 +57,7 @@ public final class ThreadHoldings {
             return Optional.of(acquired.withRelease(new Handle(this)::release));
         }
 
-        /** Whether this was the last handle. */
+        /** Counts one handle as closed, and returns whether it was the last open handle. */
         private synchronized boolean closeHandle() {
             handles--;
             released = handles == 0;

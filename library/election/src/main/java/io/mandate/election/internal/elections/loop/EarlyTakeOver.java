@@ -24,7 +24,11 @@ final class EarlyTakeOver implements LeaseBinding.Listener {
     private LeaseBinding binding = LeaseBinding.NONE;
     private boolean closed;
 
-    /** @param renew is called on any thread */
+    /**
+     * Creates the object without binding a lease yet.
+     *
+     * @param renew renews the lease at once; it may be called on any thread
+     */
     EarlyTakeOver(LeaseStore store, SessionOptions options, Runnable renew) {
         this.store = store;
         this.options = options;

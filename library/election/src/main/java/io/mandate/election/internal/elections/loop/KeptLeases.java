@@ -24,7 +24,10 @@ public final class KeptLeases {
         this.participants = participants;
     }
 
-    /** Counts one more lock object, until it calls {@link Lease#release}. Takes over the caller's use of the loop. */
+    /**
+     * Counts one more lock object, until that object calls {@link Lease#release}. The caller must have obtained the
+     * loop from the reference-counted {@link StoreLoops}, and this class becomes responsible for releasing it.
+     */
     Lease keep(StoreLoop loop, LeaseStore store, SessionOptions session, boolean leavesAtShutdown) {
         Key key = new Key(loop, leavesAtShutdown);
         Lease lease;
@@ -42,7 +45,9 @@ public final class KeptLeases {
         return lease;
     }
 
-    /** One use of a loop, on behalf of all lock objects with its store and TTL. */
+    /**
+     * One counted reference to a loop, which keeps its lease alive for all lock objects with the same store and TTL.
+     */
     public final class Lease {
         private final Key key;
         private final LeaseStore store;
@@ -59,15 +64,18 @@ public final class KeptLeases {
             this.participant = new Participant("the lease of locks", key.leavesAtShutdown, this::close, call -> {});
         }
 
-        /** Whether the runtime has closed all locks. */
+        /**
+         * Whether this reference is closed, because the runtime has closed it or the last lock object has released it.
+         */
         public boolean isClosed() {
             return closing;
         }
 
         /**
-         * Completes when the lease has been given back, if nothing else uses it.
+         * Counts one lock object less. After the last one, releases the loop; the future then completes when the lease
+         * has been revoked, unless other candidates still use it.
          *
-         * @param workers complete the future, which users' code may depend on
+         * @param workers the executor that completes the future, because users' code may be attached to it
          */
         public CompletableFuture<Void> release(Executor workers) {
             synchronized (leases) {

@@ -31,7 +31,7 @@ public final class MachineDriver<E, F> {
      * A driver that has not sent an event yet.
      *
      * @param mailbox shared by all machines of the loop
-     * @param tick the event that time has passed
+     * @param tick the event to send when a wake-up is due
      * @param execute executes one effect
      */
     public MachineDriver(
@@ -65,7 +65,7 @@ public final class MachineDriver<E, F> {
         wake = loop.schedule(when.nanosSince(loop.now()), this::wake);
     }
 
-    /** Whether the planned wake-up is due, and waits behind other tasks of the loop. */
+    /** Whether the time of the scheduled wake-up has come, although the loop has not run its timer yet. */
     boolean isDue(Moment now) {
         return wakeAt != null && wakeAt.nanosSince(now) <= 0;
     }

@@ -12,7 +12,10 @@ import java.util.function.Consumer;
  * through its own bounded queue, so a slow monitor delays no election. Thread-safe.
  */
 public final class Monitors {
-    /** The limit of queued events for each monitor. All partitions of a member can end and begin at once. */
+    /**
+     * The limit of queued events for each monitor. It is large, because the terms of all partitions of a member can end
+     * and begin at once.
+     */
     private static final int WAITING_MAX = 100_000;
 
     private final Executor workers;

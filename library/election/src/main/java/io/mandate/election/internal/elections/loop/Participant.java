@@ -7,9 +7,10 @@ import java.util.function.Supplier;
 /**
  * The registration of something that its runtime must close, such as a candidate, a member of a workload or a router.
  *
- * @param name for messages: {@code election billing}
+ * @param name the name for messages, such as {@code election billing}
  * @param leavesAtShutdown whether the runtime closes it also when the JVM shuts down
- * @param close leaves for good, and completes when it has left; repeated calls change nothing
+ * @param close closes the participant permanently, and returns a future that completes when it has left its elections;
+ *     repeated calls change nothing
  * @param requireOtherThread throws if it is called from this participant's own work, where waiting for the close would
  *     deadlock; its argument names the blocking method for the message
  */

@@ -22,7 +22,9 @@ import org.slf4j.LoggerFactory;
 final class Participants {
     private static final Logger LOG = LoggerFactory.getLogger(Participants.class);
 
-    /** Kubernetes kills a process 30 s after it has asked it to end. */
+    /**
+     * How long the shutdown hook waits for the participants. By default, Kubernetes kills a process 30 s after SIGTERM.
+     */
     private static final Duration SHUTDOWN_MAX = Duration.ofSeconds(25);
 
     private final boolean hasHook;
@@ -30,7 +32,11 @@ final class Participants {
     private @Nullable Thread hook;
     private @Nullable CompletableFuture<Void> closing;
 
-    /** @param hasHook whether the first participant that leaves at shutdown adds a shutdown hook */
+    /**
+     * Creates an empty registry.
+     *
+     * @param hasHook whether to install a JVM shutdown hook when the first participant that leaves at shutdown is added
+     */
     Participants(boolean hasHook) {
         this.hasHook = hasHook;
     }
@@ -46,7 +52,11 @@ final class Participants {
         }
     }
 
-    /** @throws IllegalStateException if the runtime is closed; the participant is closed then */
+    /**
+     * Registers a participant.
+     *
+     * @throws IllegalStateException if the runtime is closed; the participant is closed then
+     */
     void add(Participant participant) {
         synchronized (this) {
             if (closing == null) {
@@ -97,7 +107,8 @@ final class Participants {
     }
 
     /**
-     * Closes all participants. Their work cannot wait for the future.
+     * Closes all participants. If a participant's own work waits for the returned future, the wait throws an
+     * {@link IllegalStateException}, because it would deadlock.
      *
      * @param afterwards runs once, when all have left and before the future completes
      */
@@ -125,7 +136,11 @@ final class Participants {
                 leaving.stream().map(Participant::closeAsync).toArray(CompletableFuture<?>[]::new));
     }
 
-    /** @throws IllegalStateException if the work of a participant calls this method */
+    /**
+     * Prevents a deadlock in a call that waits for the participants' work.
+     *
+     * @throws IllegalStateException if the work of a participant calls this method
+     */
     void requireOtherThread(String call) {
         List<Participant> all;
         synchronized (this) {
@@ -144,7 +159,7 @@ final class Participants {
             try {
                 Runtime.getRuntime().removeShutdownHook(hook);
             } catch (IllegalStateException shuttingDown) {
-                // The hook runs, and finds nothing to close.
+                // The JVM is already shutting down, so the hook cannot be removed. It will find nothing to close.
             }
             hook = null;
         }

@@ -34,7 +34,10 @@ public final class Predecessors {
         return marks.own();
     }
 
-    /** Returns whether the keys of an election are outdated, because the lease of one of them is being revoked. */
+    /**
+     * Revokes the leases of dead processes that have keys among these entries. Returns true if such a revocation has
+     * just begun or is still in flight, so that the entries are outdated.
+     */
     public boolean revokeAmong(String election, List<Entry> entries) {
         if (marks.ended().isEmpty()) {
             return false;

@@ -65,7 +65,7 @@ public final class RuntimeDriver {
      * A runtime in virtual time. It has no shutdown hook: virtual time stands still at shutdown, so no election would
      * close.
      *
-     * @param seed of all random choices
+     * @param seed the seed of all random choices
      */
     public RuntimeDriver(LoopFactory virtualLoops, long seed) {
         this.threads = new OwnedThreads();
@@ -128,7 +128,8 @@ public final class RuntimeDriver {
 
     /**
      * Checks that elections can begin on this store. A closed store is refused, because a candidate would wait for ever
-     * on it. Elections of a participant are not refused, because the participant began before.
+     * on it. A driver from {@link #forElectionsOfParticipant} checks nothing, because its participant was checked when
+     * it began.
      *
      * @throws IllegalStateException if the store or this runtime is closed
      */
@@ -149,7 +150,7 @@ public final class RuntimeDriver {
     }
 
     /**
-     * Opens a loop for one participant, which ends it by {@link #endLoop}.
+     * Opens a loop for one participant, which must end it by calling {@link #endLoop}.
      *
      * @throws IllegalStateException if this runtime is closed
      */
@@ -183,7 +184,10 @@ public final class RuntimeDriver {
         return keptLeases.keep(useLoop(store, session), store, session, leavesAtShutdown);
     }
 
-    /** Has no effect in virtual time, which passes only while the test runs. */
+    /**
+     * Keeps the JVM from exiting until the future completes. Has no effect in a driver from
+     * {@link #forElectionsOfParticipant}, or in virtual time, which passes only while the test runs.
+     */
     public void keepJvmAliveUntil(CompletableFuture<?> end) {
         if (hasHook) {
             keepAlive.until(end);
@@ -218,8 +222,8 @@ public final class RuntimeDriver {
     }
 
     /**
-     * Closes all participants, and completes when they have left and the threads are ending. Work of a participant
-     * cannot wait for the future.
+     * Closes all participants, and completes when they have left and the threads are ending. If a participant's own
+     * work waits for the returned future, the wait throws an {@link IllegalStateException}, because it would deadlock.
      */
     public CompletableFuture<Void> closeAsync() {
         return participants.closeAsync(() -> {

@@ -59,7 +59,7 @@ public final class StoreLoop {
     private final Monitors monitors;
     private final MachineDriver<SessionEvent, SessionEffect> driver;
     private final Set<LeaseListener> candidates = new LinkedHashSet<>();
-    /** The terms of candidates on this loop that are not over. */
+    /** The number of terms that candidates on this loop currently have. */
     private int terms;
     /** When the last term on this loop ended. */
     private Moment lastTerm;
@@ -101,7 +101,7 @@ public final class StoreLoop {
         return new MachineDriver<>(scheduler, mailbox, machine, tick, execute);
     }
 
-    /** The store, for requests that somebody waits for. */
+    /** Returns the store for requests that a caller waits for, such as those of campaigns; see {@link Lanes}. */
     public LeaseStore store() {
         return lanes.campaigns();
     }
@@ -141,7 +141,10 @@ public final class StoreLoop {
         return outages.lastFailure();
     }
 
-    /** Notifies a candidate of the lease, now and whenever it changes. */
+    /**
+     * Subscribes a candidate to changes of the lease. If there is a lease, notifies the candidate at once; otherwise
+     * requests a lease.
+     */
     public void enrol(LeaseListener candidate) {
         if (candidates.add(candidate)) {
             if (lease == null) {
@@ -156,7 +159,10 @@ public final class StoreLoop {
         candidates.remove(candidate);
     }
 
-    /** Notes that a candidate leads. The lease leaves standby, because a leader's death must be noticed soon. */
+    /**
+     * Notes that a candidate leads. If the last renewal was a standby renewal, sends an ordinary renewal at once,
+     * because a leader's death must be noticed soon.
+     */
     public void termBegan() {
         terms++;
         if (standby) {
@@ -170,7 +176,10 @@ public final class StoreLoop {
         lastTerm = scheduler.now();
     }
 
-    /** Whether no candidate has led for a TTL. Until then another term is likely, as with a frequently used lock. */
+    /**
+     * Whether no candidate has led for a whole TTL, so that standby renewals suffice. Within that TTL another term is
+     * likely, as with a frequently used lock.
+     */
     private boolean isWaiting() {
         return terms == 0 && scheduler.now().nanosSince(lastTerm) > options.ttlMillis() * NANOS_PER_MILLI;
     }

@@ -55,7 +55,12 @@ final class StoreLoops {
     private long opened;
     private boolean closed;
 
-    /** @param marks is called only when an election begins, because the first call reads files */
+    /**
+     * Creates an empty registry.
+     *
+     * @param marks supplies the marks of this process. It is called only when an election begins, because the first
+     *     call reads files
+     */
     StoreLoops(LoopFactory factory, Monitors monitors, Supplier<ProcessMarks> marks) {
         this.marks = marks;
         this.monitors = monitors;
@@ -80,7 +85,10 @@ final class StoreLoops {
         unshared.remove(opened);
     }
 
-    /** A participant that began while the runtime was being closed must not start threads that nobody ends. */
+    /**
+     * Throws if the runtime is closed. A participant that began while the runtime was being closed would otherwise
+     * start threads that nobody ends.
+     */
     private void requireOpen() {
         if (closed) {
             throw Participants.runtimeClosed();
@@ -88,9 +96,10 @@ final class StoreLoops {
     }
 
     /**
-     * The loop of a store. Call {@link #release} once for each call.
+     * Returns the shared loop for this store and these options, and creates it on first use. Call {@link #release} once
+     * for each call.
      *
-     * @param seed of random choices, if this is the first use
+     * @param seed the seed of the loop's random choices; ignored if the loop exists
      */
     synchronized StoreLoop use(LeaseStore store, SessionOptions options, long seed) {
         requireOpen();
@@ -104,7 +113,10 @@ final class StoreLoops {
         return shared.loop;
     }
 
-    /** Completes when the lease has been given back, if no election uses the loop any more. */
+    /**
+     * Ends one use of a loop. After the last use, closes the loop, and the future completes when its lease has been
+     * revoked. Otherwise the future is already complete.
+     */
     synchronized CompletableFuture<Void> release(LeaseStore store, SessionOptions options) {
         Key key = key(store, options);
         Shared shared = loops.get(key);

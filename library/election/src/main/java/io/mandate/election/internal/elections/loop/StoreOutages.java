@@ -35,7 +35,11 @@ final class StoreOutages {
 
     private volatile String lastFailure = "";
 
-    /** @param calmNanos an outage is over when no request has failed for so long */
+    /**
+     * Creates the log for one store.
+     *
+     * @param calmNanos how long no request must fail before an outage counts as over
+     */
     StoreOutages(LeaseStore store, Scheduler clocks, long calmNanos) {
         this.store = store;
         this.clocks = clocks;

@@ -11,12 +11,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * Thread-safe.
  */
 final class SupervisedLoop implements Scheduler {
-    /** Is called on the loop. */
+    /** The callbacks around each task. They are called on the loop. */
     interface Supervisor {
         /** Called before every task. */
         void beforeTask();
 
-        /** A task has thrown; the defect goes on to the thread's handler afterwards. */
+        /** Called when a task has thrown. Afterwards the exception is rethrown to the thread's handler. */
         void failed(Throwable defect);
     }
 
@@ -39,7 +39,7 @@ final class SupervisedLoop implements Scheduler {
         inner.execute(() -> run(task));
     }
 
-    /** Runs a task before those that wait. */
+    /** Runs a task before all ordinary tasks that are queued. */
     void executeFirst(Runnable task) {
         urgent.add(task);
         execute(() -> {});

@@ -64,8 +64,8 @@ public final class Clearance {
     private final Kind kind;
 
     /**
-     * The key that was first in the source's queue at the first check after the arrival. No other key can have a term
-     * in the source.
+     * The key that was first in the source's queue at the first check after the arrival; null before that check. No
+     * other key can have a term in the source.
      */
     private final AtomicReference<@Nullable FirstInSource> lastHolder = new AtomicReference<>();
 
@@ -103,8 +103,9 @@ public final class Clearance {
     }
 
     /**
-     * Whether an election may begin at once, because its leader in the source has handed over to the mover. A job must
-     * not wait for the search for held locks, which may outlast the mover.
+     * Whether an election may begin at once, because its leader in the source has handed over to the mover. Its jobs
+     * must not wait until the mover has searched the source for held locks, because the mover may stop before that
+     * search is complete.
      */
     private boolean isFreeAtOnce(Origins here, TransitRecord transit) {
         return kind == Kind.ELECTION

@@ -21,7 +21,8 @@ public enum MovePhase {
     /**
      * Returns the phase of a move for one name. Pure.
      *
-     * @param source {@link Origins#UNKNOWN} if it was not read; {@link #SOURCE_CLOSED} then appears as {@link #COPIED}
+     * @param source the origins of the source store, or {@link Origins#UNKNOWN} if they were not read;
+     *     {@link #SOURCE_CLOSED} then appears as {@link #COPIED}
      * @param election the name in the target
      */
     public static MovePhase of(Origins source, Origins target, String election, String move) {

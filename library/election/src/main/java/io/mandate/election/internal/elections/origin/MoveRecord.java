@@ -37,15 +37,17 @@ public record MoveRecord(
     /**
      * The sequence of fencing tokens (the counter) that a move has started in its target store.
      *
-     * @param lead the head start in tokens of the elections that run the jobs. While a deployment turns spreading on or
-     *     off, the shared election and the jobs' own elections both have leaders, and the new kind must get the guarded
-     *     resources whichever writes first
+     * @param lead a head start that is added to the tokens of the elections that run the jobs after the move. While a
+     *     deployment turns spreading on or off, the shared election and the jobs' own elections both have leaders. The
+     *     leaders of the new configuration must have the larger tokens, so that they get the guarded resources
+     *     whichever leader writes first
      * @param spread true if the elections below the name have the head start, false if the election itself has it
      */
     public record Arrival(int counter, long offset, long lead, boolean spread, List<String> formerElections) {}
 
     /**
-     * What a process that knows both stores needs until the election has arrived in the other store.
+     * The details of a departure. Until the arrival is recorded in the target, a process that knows both stores uses
+     * them to keep acquiring locks in the source.
      *
      * @param transit the id of the {@link TransitRecord} in the other store
      * @param before the text of the record that this one has replaced; empty if there was none
@@ -121,7 +123,10 @@ public record MoveRecord(
         }
     }
 
-    /** Returns the fields of all lines that begin with the same word, in their order. */
+    /**
+     * Splits the text into lines of tab-separated fields, and maps each line's keyword to its other fields. The fields
+     * of lines with the same keyword are concatenated in order.
+     */
     static Map<String, List<String>> fieldsByWord(String text) {
         Map<String, List<String>> byWord = new HashMap<>();
         for (String line : text.split("\n", -1)) {

@@ -34,7 +34,8 @@ public final class OriginReader {
     private static final int TRIES_MAX = 5;
 
     /**
-     * A store may word its denial in any way, so other failures count too, but only after minutes of tries in a row.
+     * How many other failures in a row are tolerated before they too count as denials. A store may word its denial in a
+     * way that {@link #DENIAL} does not match. This many tries take minutes.
      */
     private static final int OTHER_FAILURES_MAX = 100;
 
@@ -54,7 +55,10 @@ public final class OriginReader {
     private final Supplier<Moment> clocks;
 
     private Origins known = Origins.UNKNOWN;
-    /** When the request was sent that last confirmed {@code known} or was accepted as denied; null before that. */
+    /**
+     * The send time of the last read that either returned {@code known}, or failed when this class had already decided
+     * to go on without the origins. It is null before the first such read.
+     */
     private @Nullable Moment asked;
 
     private int failures;
@@ -66,12 +70,16 @@ public final class OriginReader {
     /** The result of the next read, for callers that came while a read was in flight and need a fresher answer. */
     private @Nullable CompletableFuture<Optional<Origins>> next;
 
-    /** A reader that goes by the machine's clocks. */
+    /** Creates a reader that uses the machine's clocks. */
     public OriginReader(LeaseStore store) {
         this(store, () -> new Moment(System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis())));
     }
 
-    /** @param store a store whose methods report failures through their stages, and never throw */
+    /**
+     * Creates a reader with the given clocks.
+     *
+     * @param store a store whose methods report failures through their stages, and never throw
+     */
     public OriginReader(LeaseStore store, Supplier<Moment> clocks) {
         this.store = store;
         this.clocks = clocks;
@@ -104,7 +112,10 @@ public final class OriginReader {
         return notOlderThan(0, false).thenApply(read -> read.orElseGet(this::known));
     }
 
-    /** As {@link #forReader}, for a caller that may ask thousands of times in a second. */
+    /**
+     * As {@link #forReader}, but may return cached origins that are up to a second old. This is for a caller that may
+     * ask thousands of times in a second.
+     */
     public CompletionStage<Origins> recent() {
         return notOlderThan(RECENT_NANOS, false).thenApply(read -> read.orElseGet(this::known));
     }
@@ -177,7 +188,11 @@ public final class OriginReader {
         return Optional.of(known);
     }
 
-    /** A timeout must not let a term begin, because the lock may have moved and have a holder in another store. */
+    /**
+     * Whether a failed read counts as a denied permission, after which terms may begin without the origins. A timeout
+     * does not count until {@link #OTHER_FAILURES_MAX} is exceeded, because the lock may have moved and have a holder
+     * in another store.
+     */
     private boolean countsAsDenial(Throwable failure) {
         return DENIAL.matcher(Causes.describe(Causes.unwrap(failure))).find() || ++otherFailures > OTHER_FAILURES_MAX;
     }
@@ -197,8 +212,8 @@ public final class OriginReader {
     }
 
     /**
-     * Writes the counter by compare-and-set. Each refused write shows a smaller first token than the write before, so
-     * the retries come to an end.
+     * Writes the counter by compare-and-set, and retries if another process has written a first token above
+     * {@code creation}. The stored first token only ever decreases, so the retries come to an end.
      */
     private CompletionStage<Origins> writeCounter(Origins read, int counter, long creation, long version) {
         return store.compareAndSet(Origins.COUNTER_KEY, version, Origins.counterText(counter, creation), 0)

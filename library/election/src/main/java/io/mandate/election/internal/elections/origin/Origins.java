@@ -42,7 +42,7 @@ public record Origins(int counter, long since, List<MoveRecord> moves, List<Tran
         });
     }
 
-    /** Returns the moves among these values, without the store's counter. */
+    /** Parses the move and transit records among these stored values. The result has no counter. */
     public static Origins ofMoves(List<String> values) {
         return new Origins(
                 0,
@@ -55,7 +55,10 @@ public record Origins(int counter, long since, List<MoveRecord> moves, List<Tran
                         .toList());
     }
 
-    /** As {@link #read}, for a caller that only reports tokens, and may lack the permission. */
+    /**
+     * As {@link #read}, but returns {@link #UNKNOWN} if the read fails. This is for a caller that only reports tokens,
+     * and may lack the permission to read the origins.
+     */
     public static CompletionStage<Origins> readOrNone(LeaseStore store) {
         return read(store).exceptionally(failure -> UNKNOWN);
     }
@@ -75,8 +78,8 @@ public record Origins(int counter, long since, List<MoveRecord> moves, List<Tran
     }
 
     /**
-     * Returns the value to store under a key: with the counter's id replaced if the key is the store's counter key, and
-     * otherwise unchanged.
+     * Replaces the counter's id in a value that is about to be stored, if the key is the store's counter key. Returns
+     * the value of any other key unchanged. The test kit's stores use this to choose their own ids.
      */
     public static String withCounterId(String key, String value, IntSupplier id) {
         return key.equals(COUNTER_KEY)
@@ -91,8 +94,8 @@ public record Origins(int counter, long since, List<MoveRecord> moves, List<Tran
 
     /**
      * Returns these origins with the counter that the entry holds. The counter's first token is capped at the entry's
-     * creation version. In a store that counts versions for each directory, the stored value comes from one election,
-     * and could exceed another election's tokens.
+     * creation version. The cap matters in a store that counts versions separately for each directory: there the stored
+     * first token comes from one election, and could exceed the tokens of another election.
      */
     Origins withCounter(Entry entry) {
         String[] fields = entry.value().split("\t", -1);
@@ -196,7 +199,7 @@ public record Origins(int counter, long since, List<MoveRecord> moves, List<Tran
         return moveOf(election).filter(last -> last.arrivals().contains(move)).isPresent();
     }
 
-    /** Returns the record of exactly this election. */
+    /** Returns the {@link MoveRecord} of exactly this election, ignoring moves of names above it. */
     public Optional<MoveRecord> moveOf(String election) {
         return moves.stream().filter(move -> move.election().equals(election)).findFirst();
     }

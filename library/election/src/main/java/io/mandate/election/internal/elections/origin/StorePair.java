@@ -60,7 +60,7 @@ public final class StorePair {
         return pair;
     }
 
-    /** Returns the latest open pair that has this store, and prefers one whose move covers the name. */
+    /** Returns the most recently opened pair that includes this store, preferring pairs whose move covers the name. */
     public static Optional<StorePair> of(LeaseStore store, String name) {
         StorePair best = null;
         for (StorePair pair : OPEN) {
@@ -125,7 +125,10 @@ public final class StorePair {
                 .handle((found, failure) -> home(builtOn, name));
     }
 
-    /** Keeps the pair open until the future completes, because a lock is in the store that it was not built on. */
+    /**
+     * Makes {@link #close} wait until the future completes. A lock calls this while it campaigns in the other store
+     * than the one that it was built on.
+     */
     @SuppressWarnings("CollectionUndefinedEquality") // The set compares identities.
     public void useUntil(CompletableFuture<?> end) {
         uses.add(end);

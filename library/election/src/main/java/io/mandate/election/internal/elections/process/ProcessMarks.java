@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * process has certainly ended, the keys are dead. If the file is lost, the lease simply expires.
  *
  * <p>The key itself cannot name the process: machines that were cloned from one snapshot have the same boot id, and
- * each would miss the processes of the others. Nor can the file name the lease: a restored store gives the same id to
- * another lease.
+ * each machine would take the processes of the others for dead. Nor can the file name the lease: a restored store gives
+ * the same id to another lease.
  *
  * <p>Each process reads the files once, before its first election, so no loop waits for a disk. A file lock would also
  * work across containers, but POSIX drops a lock when any code of the living process closes that file.
@@ -41,7 +41,9 @@ public record ProcessMarks(String own, Set<String> ended) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProcessMarks.class);
 
-    /** The system property that turns marks off, with any value but "true". */
+    /**
+     * The system property that enables marks. They are on by default, and any value other than "true" turns them off.
+     */
     private static final String ENABLED = "io.mandate.markProcess";
 
     /** How many files of dead or unverifiable processes are kept. The oldest are deleted first. */
@@ -68,7 +70,7 @@ public record ProcessMarks(String own, Set<String> ended) {
         ended = Set.copyOf(ended);
     }
 
-    /** The first call reads and writes files. */
+    /** Returns the marks of this process. The first call reads and writes files, and so may block. */
     public static ProcessMarks ofThisProcess() {
         return OfThisProcess.MARKS;
     }
@@ -96,7 +98,10 @@ public record ProcessMarks(String own, Set<String> ended) {
         }
     }
 
-    /** Requires a directory that only this user can write, or others could get a living leader's lease revoked. */
+    /**
+     * Creates the directory of this user's mark files, and checks that only this user can access it. Otherwise another
+     * user could plant a file that gets a living leader's lease revoked.
+     */
     private static Path privateDirectory(String parent, int user) throws IOException {
         Path directory = Path.of(parent, "mandate-processes-" + user);
         Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(PRIVATE));

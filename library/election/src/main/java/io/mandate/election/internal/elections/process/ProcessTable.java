@@ -22,10 +22,10 @@ record ProcessTable(Path proc) {
     private static final int START_TICKS = 19;
 
     /**
-     * Identifies this boot and this process's namespaces. Process ids and start times are comparable only within the
-     * same scope.
+     * Returns a string that identifies this boot and this process's namespaces. Process ids and start times are
+     * comparable only between processes that have the same string.
      *
-     * @throws IOException also if a living process could be missing from the table
+     * @throws IOException if {@code /proc} cannot be read, or might not show every living process
      */
     String scope(long ownPid) throws IOException {
         if (!read("self/stat").startsWith(ownPid + " ")) {
@@ -50,7 +50,10 @@ record ProcessTable(Path proc) {
         return (int) Files.getAttribute(proc.resolve("self"), "unix:uid");
     }
 
-    /** When a process began. Unlike {@link ProcessHandle.Info#startInstant}, it does not move with the wall clock. */
+    /**
+     * Returns a process's start time, in clock ticks since the boot. Unlike {@link ProcessHandle.Info#startInstant}, it
+     * does not change when the wall clock is set.
+     */
     String startTicks(long pid) throws IOException {
         return status(pid).get(START_TICKS);
     }
@@ -65,7 +68,8 @@ record ProcessTable(Path proc) {
             return !status.get(START_TICKS).equals(startTicks)
                     || (status.get(STATE).equals("Z") && status.get(THREADS).equals("1"));
         } catch (IOException unreadable) {
-            // A mount over the directory of a living process hides its status.
+            // The process has ended only if its whole directory is gone, because a mount over the directory of a living
+            // process also hides its status.
             return Files.notExists(proc.resolve(Long.toString(pid)));
         }
     }

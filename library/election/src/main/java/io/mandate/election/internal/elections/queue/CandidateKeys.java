@@ -12,21 +12,26 @@ import java.util.regex.Pattern;
  * library appends a hyphen and more. The key has no further slash, so it does not belong to an election with a longer
  * name. It is on a lease: a key without one, such as another program's record, would lead for ever.
  *
- * <p>The names of members of a workload are elections too, whose names end with {@value #MEMBER_END}. Their keys follow
- * without a slash, so that one list has the keys of all members.
+ * <p>Each member of a workload reserves its name through an election too. The name of that election ends with
+ * {@value #MEMBER_END}, and the lease follows without a slash, so that one list has the keys of all members.
  */
 public final class CandidateKeys {
     /** The last character of the name of a member's election. No other election's name ends with it. */
     public static final String MEMBER_END = ":";
 
-    /** The part after the prefix. Go prints a negative lease with a sign. */
+    /**
+     * Matches the part of a candidate's key after the prefix. It allows a minus sign, because etcd's Go client prints a
+     * negative lease id with one.
+     */
     private static final Pattern CANDIDATE = Pattern.compile("-?[0-9a-f]{1,16}(-[^/:]*)?");
 
     private static final Pattern MARK = Pattern.compile("-x([0-9a-f]{16})(?:-[^/:]*)?$");
 
     private CandidateKeys() {}
 
-    /** The part of a key that names its process by a mark of 16 hexadecimal digits; empty for the empty mark. */
+    /**
+     * Returns the segment of a key that carries a process mark of 16 hexadecimal digits; empty if the mark is empty.
+     */
     public static String marked(String processMark) {
         return processMark.isEmpty() ? "" : "-x" + processMark;
     }

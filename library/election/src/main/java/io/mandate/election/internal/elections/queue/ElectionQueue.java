@@ -18,8 +18,8 @@ import java.util.function.Supplier;
  */
 public final class ElectionQueue {
     /**
-     * The factor by which each further list is longer. The first list has one key, which is nearly always a candidate's
-     * key.
+     * The factor by which the limit of a list request grows if the list contained no candidate. The first request asks
+     * for one key, which is nearly always a candidate's key.
      */
     private static final int LIMIT_GROWTH = 100;
 
@@ -51,10 +51,11 @@ public final class ElectionQueue {
     }
 
     /**
-     * As {@link #first}, for several elections: in one request, unless keys of others come first.
+     * As {@link #first}, for several elections. One request suffices, unless the first key of an election does not
+     * belong to a candidate.
      *
-     * @param elections at most {@value LeaseStore#BATCH_MAX}
-     * @return in their order
+     * @param elections the names of at most {@value LeaseStore#BATCH_MAX} elections
+     * @return the first entry of each election, in the order of {@code elections}
      */
     public static CompletionStage<List<Optional<Entry>>> firstOfEach(LeaseStore store, List<String> elections) {
         return store.listAll(elections.stream().map(CandidateKeys::prefix).toList(), 1)
@@ -115,8 +116,10 @@ public final class ElectionQueue {
     }
 
     /**
-     * Reads until the keys that matter are on leases that are renewed; see {@link LeaseStore#endIfAbandoned}. Each
-     * repetition follows the end of another lease.
+     * Repeats a read until none of its relevant keys is on an abandoned lease; see {@link LeaseStore#endIfAbandoned}.
+     * The read is repeated only after one of those leases has ended.
+     *
+     * @param matter selects the relevant keys from the result of a read
      */
     public static <A> CompletionStage<A> living(
             LeaseStore store, Supplier<CompletionStage<A>> read, Function<A, List<Entry>> matter) {
@@ -135,7 +138,7 @@ public final class ElectionQueue {
 
     private static StoreException crowded(String election) {
         return new StoreException("the first " + LeaseStore.LIST_MAX + " keys below '" + CandidateKeys.prefix(election)
-                + "' are no candidates of election " + election
+                + "' include no candidate of election " + election
                 + ", and more cannot be listed: give the election a name that no other keys begin with");
     }
 }

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
  * <p>All refusals are {@link IllegalArgumentException}s that name the input, the bound and the remedy.
  */
 public final class Names {
-    /** Longest name of an election, in bytes of UTF-8: leaves room for the rest of its keys. */
+    /** The length limit of an election's name, in bytes of UTF-8. It leaves room for the rest of a candidate's key. */
     public static final int ELECTION_BYTES_MAX = 256;
 
     private Names() {}
@@ -28,7 +28,7 @@ public final class Names {
      * Checks a name that may have several parts, separated by slashes: printable text, without an empty part, and
      * without a part that begins or ends with a space.
      *
-     * @param what names it in the refusal
+     * @param what the kind of name, for the exception's message
      */
     public static void requireKey(String what, String name, int bytesMax) {
         requireText(what, name, bytesMax);
@@ -51,7 +51,7 @@ public final class Names {
     /**
      * Checks that a name is printable text of at least one byte and at most {@code bytesMax} bytes of UTF-8.
      *
-     * @param what names it in the refusal
+     * @param what the kind of name, for the exception's message
      */
     public static void requireText(String what, String text, int bytesMax) {
         int bytes = text.getBytes(StandardCharsets.UTF_8).length;

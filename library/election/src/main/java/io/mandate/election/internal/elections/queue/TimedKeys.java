@@ -22,7 +22,10 @@ public final class TimedKeys {
      */
     public static final Pattern KIND = Pattern.compile("[a-z][a-z0-9-]{0,27}lock");
 
-    /** Ends the value of a lock whose holder has finished, and whose end therefore no longer changes. */
+    /**
+     * The suffix that is appended to a lock's value when its holder has finished. The expiry time is final from then
+     * on.
+     */
     public static final String RELEASED = "\treleased";
 
     private static final Pattern KEY = Pattern.compile("(" + KIND + ")/((?:[^/%]|%\\p{XDigit}{2})++)/lock");

@@ -16,7 +16,7 @@ public final class RuntimeAccess {
 
     private RuntimeAccess() {}
 
-    /** Called once, by the initialiser of {@link ElectionRuntime}. */
+    /** Registers the two conversions. Called once, by the initialiser of {@link ElectionRuntime}. */
     public static void install(
             Function<RuntimeDriver, ElectionRuntime> create, Function<ElectionRuntime, RuntimeDriver> driver) {
         RUNTIMES.install(create, driver);

@@ -17,7 +17,7 @@ public final class ScheduleAccess {
 
     private ScheduleAccess() {}
 
-    /** Called once, by the initialiser of {@link ScheduleBuilder}. */
+    /** Registers the two conversions. Called once, by the initialiser of {@link ScheduleBuilder}. */
     public static void install(
             Function<UnaryOperator<Instant>, Schedule> create, Function<Schedule, UnaryOperator<Instant>> behind) {
         SCHEDULES.install(create, behind);

@@ -14,8 +14,8 @@ import io.mandate.election.internal.time.Moment;
  * the monotonic clock still counts. Neither clock helps if a machine is suspended and its wall clock is set back by the
  * same time, both within one TTL: guards must refuse its writes.
  *
- * @param onMonotonicNanos by the monotonic clock
- * @param onWallNanos by the wall clock
+ * @param onMonotonicNanos the deadline by the monotonic clock
+ * @param onWallNanos the deadline by the wall clock
  */
 public record Deadline(long onMonotonicNanos, long onWallNanos) {
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -42,7 +42,10 @@ public record Deadline(long onMonotonicNanos, long onWallNanos) {
         return remainingNanos(now) <= 0;
     }
 
-    /** Whether it passed while the machine was suspended: by the wall clock only. */
+    /**
+     * Whether the deadline has passed by the wall clock but not by the monotonic clock, which suggests that the machine
+     * was suspended.
+     */
     public boolean passedInSuspension(Moment now) {
         return hasPassed(now) && onMonotonicNanos - now.monotonicNanos() > 0;
     }

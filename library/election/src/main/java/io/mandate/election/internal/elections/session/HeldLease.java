@@ -17,7 +17,11 @@ public final class HeldLease {
     private volatile Moment lastIteration;
     private volatile @Nullable TermEnd end;
 
-    /** @param standstillNanos if the loop has not run for so long, the process was paused */
+    /**
+     * Creates the state of a lease that was just granted.
+     *
+     * @param standstillNanos how long the event loop may be idle before the process counts as paused
+     */
     public HeldLease(long id, Deadline deadline, Moment granted, long standstillNanos) {
         this.id = id;
         this.deadline = deadline;
@@ -44,7 +48,7 @@ public final class HeldLease {
         endangered = false;
     }
 
-    /** Ends all terms on this lease in one step, and for good: also if a clock is set back. */
+    /** Ends all terms on this lease at once. They stay ended even if a clock is set back. */
     public void end(TermEnd why) {
         end = why;
     }
@@ -54,7 +58,10 @@ public final class HeldLease {
         lastIteration = now;
     }
 
-    /** The reason why no time remains, also for a thread that notices it before the loop. */
+    /**
+     * Returns why no time remains on the lease. If the loop has not recorded a reason yet, derives the reason from the
+     * clocks.
+     */
     public TermEnd whyOver(Moment now) {
         TermEnd known = end;
         if (known != null) {
@@ -68,7 +75,7 @@ public final class HeldLease {
         endangered = true;
     }
 
-    /** Whether it has not been renewed for two thirds of its TTL. */
+    /** Whether the lease has not been renewed for two thirds of its TTL. */
     public boolean isEndangered() {
         return endangered;
     }

@@ -9,12 +9,12 @@ import java.util.TreeMap;
  * The send times of a {@link Session}'s unanswered lease requests, by attempt number. They are needed because a lease's
  * deadline counts from when the answered request was sent. Immutable.
  *
- * @param sentByAttempt at most {@value #REMEMBERED_MAX}
+ * @param sentByAttempt the send times of at most {@value #REMEMBERED_MAX} attempts
  */
 record SentRequests(Map<Long, Moment> sentByAttempt) {
     static final SentRequests NONE = new SentRequests(Map.of());
 
-    /** Enough for the requests that are sent within one TTL. */
+    /** How many attempts are remembered. This covers the requests that are sent within one TTL. */
     private static final int REMEMBERED_MAX = 8;
 
     SentRequests {
@@ -38,7 +38,7 @@ record SentRequests(Map<Long, Moment> sentByAttempt) {
         return new SentRequests(next);
     }
 
-    /** Without this attempt and the earlier ones. */
+    /** Returns a copy without this attempt and all earlier attempts. */
     SentRequests after(long attempt) {
         return new SentRequests(new TreeMap<>(sentByAttempt).tailMap(attempt, false));
     }

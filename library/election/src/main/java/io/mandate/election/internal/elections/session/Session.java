@@ -38,11 +38,11 @@ import java.util.random.RandomGenerator;
  * Other events change nothing: they answer requests of a state that is over.
  *
  * <p>A renewal without an answer is sent again rather than waited for, and each answer counts from when its own request
- * was sent. So a store that is slow, but not as slow as the lease is long, keeps it.
+ * was sent. So the lease survives a slow store, as long as the answers arrive before the deadline.
  */
 public final class Session {
     private static final long GRANT_PAUSE_NANOS_MIN = 100_000_000;
-    /** The lower bound of the longest pause between grants, however short the TTL is. */
+    /** The smallest value at which the backoff between grants is capped, however short the TTL is. */
     private static final long GRANT_PAUSE_NANOS_LOW = 1_000_000_000;
 
     private static final long GRANT_PAUSE_NANOS_MAX = 5_000_000_000L;
@@ -53,7 +53,7 @@ public final class Session {
         /**
          * A lease is requested.
          *
-         * @param grants the number of failed grants, which lengthen the pause before the next grant
+         * @param grants the number of grant requests so far; each lengthens the pause before the next request
          * @param next when a grant is due
          * @param endedLeaseId the previous lease, whose deadline has passed; 0 for none
          */
@@ -102,7 +102,7 @@ public final class Session {
     /**
      * A session without a lease.
      *
-     * @param random spreads the requests of many processes to a store that is available again
+     * @param random the source of jitter, which keeps processes from all retrying at once after an outage of the store
      */
     public Session(SessionOptions options, RandomGenerator random) {
         this.options = options;
@@ -110,7 +110,7 @@ public final class Session {
     }
 
     /**
-     * The effects of an event at this moment; the last one, unless the session is idle or closed, is a
+     * Handles an event, and returns its effects. Unless the session is idle or closed, the last effect is a
      * {@link SessionEffect.WakeAt}.
      */
     public List<SessionEffect> on(SessionEvent event, Moment now) {
@@ -122,7 +122,7 @@ public final class Session {
         return step.effects;
     }
 
-    /** Whether the session has no effects any more. */
+    /** Whether the session is closed, and so never requests or renews a lease again. */
     public boolean isClosed() {
         return state instanceof State.Closed;
     }
@@ -136,7 +136,7 @@ public final class Session {
         state = next;
     }
 
-    /** One event at one moment. */
+    /** Handles one event at one moment, and collects its effects. */
     private final class Step implements SessionEvent.Handler {
         private final Moment now;
         private final List<SessionEffect> effects = new ArrayList<>();
@@ -150,7 +150,8 @@ public final class Session {
                 boolean paused =
                         held.deadline.passedInSuspension(now) || now.nanosSince(lastEvent) > options.standstillNanos();
                 effects.add(new SessionEffect.Ended(held.leaseId, paused ? TermEnd.PAUSED : TermEnd.STORE_UNREACHABLE));
-                // The store may keep the lease a little longer, and the next candidates would wait for its end.
+                // Revoke the lease, because the store may keep it a little longer, and the next candidates would wait
+                // for its end.
                 effects.add(new SessionEffect.Revoke(held.leaseId));
                 ask(held.leaseId);
             }
@@ -187,8 +188,8 @@ public final class Session {
 
         /**
          * Whether a grant came too late to use. A store that takes two thirds of the TTL for a grant would not renew
-         * the lease in time. The lease's keys, its renewals and the grant that replaces it would only lengthen the
-         * store's backlog, in which a fresher grant may already wait.
+         * the lease in time. Using the lease would only add requests to the store's backlog: for its keys, its renewals
+         * and its replacement. A later grant request may already be waiting in that backlog.
          */
         private boolean isTooLate(Deadline granted) {
             return granted.remainingNanos(now) <= options.renewalIntervalNanos();
@@ -243,10 +244,13 @@ public final class Session {
 
         @Override
         public void tick(SessionEvent.Tick event) {
-            // Due requests are sent after every event.
+            // Nothing to do here, because sendDueRequests runs after every event.
         }
 
-        /** The pause keeps a defect that recurs with each lease from flooding the store. */
+        /**
+         * Ends and revokes the lease, and requests a new lease after a pause. The pause keeps a bug that recurs with
+         * each lease from flooding the store.
+         */
         @Override
         public void giveUp(SessionEvent.GiveUp event) {
             if (state instanceof State.Held held) {
@@ -283,7 +287,10 @@ public final class Session {
             }
         }
 
-        /** Each grant without an answer may have created a lease, so grants are sent less and less often. */
+        /**
+         * Sends a grant request, and schedules the next request with backoff, because each unanswered request may have
+         * created a lease.
+         */
         private State.Asking sendGrant(State.Asking asking) {
             attempts++;
             effects.add(new SessionEffect.Grant(attempts, options.ttlMillis()));
@@ -306,8 +313,9 @@ public final class Session {
 
         /**
          * Returns the pause before the next grant. The pause doubles with each failed grant, and has a jitter of 25% in
-         * either direction. With a pause of half a TTL, grants are already rarer than renewals were; longer pauses
-         * would only make the members of a workload return one by one.
+         * either direction. It is capped at half a TTL, but at no less than 1 s and no more than 5 s. With half a TTL,
+         * grants are already rarer than renewals were. Longer pauses would only make the members of a workload return
+         * one by one after an outage.
          */
         private long pauseNanos(int grantsBefore) {
             long firstNanos = Math.max(GRANT_PAUSE_NANOS_MIN, options.answerNanosMax());

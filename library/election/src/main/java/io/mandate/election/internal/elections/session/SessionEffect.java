@@ -71,8 +71,8 @@ public sealed interface SessionEffect {
     }
 
     /**
-     * Warn that renewals are overdue: the lease ends after the remaining time unless one succeeds. Once until the next
-     * renewal.
+     * Warn that renewals are overdue: the lease ends after the remaining time unless one succeeds. This effect is
+     * emitted at most once between two successful renewals.
      */
     record Endangered(long leaseId, long remainingNanos) implements SessionEffect {
         @Override

@@ -51,7 +51,7 @@ public sealed interface SessionEvent {
     /**
      * The store granted a lease.
      *
-     * @param attempt of the {@link SessionEffect.Grant} that this answers
+     * @param attempt the attempt number of the {@link SessionEffect.Grant} that this answers
      * @param ttlMillis as granted, which may differ from the request
      */
     record Granted(long attempt, long leaseId, long ttlMillis) implements SessionEvent {
@@ -64,7 +64,7 @@ public sealed interface SessionEvent {
     /**
      * The store renewed the lease.
      *
-     * @param attempt of the {@link SessionEffect.Renew} that this answers
+     * @param attempt the attempt number of the {@link SessionEffect.Renew} that this answers
      */
     record Renewed(long attempt, long ttlMillis) implements SessionEvent {
         @Override
@@ -76,7 +76,7 @@ public sealed interface SessionEvent {
     /**
      * The store has no such lease.
      *
-     * @param attempt of the {@link SessionEffect.Renew} that this answers
+     * @param attempt the attempt number of the {@link SessionEffect.Renew} that this answers
      */
     record NotFound(long attempt) implements SessionEvent {
         @Override
@@ -88,7 +88,7 @@ public sealed interface SessionEvent {
     /**
      * A request failed; whether it took effect is unknown.
      *
-     * @param attempt of the {@link SessionEffect.Grant} or {@link SessionEffect.Renew}
+     * @param attempt the attempt number of the {@link SessionEffect.Grant} or {@link SessionEffect.Renew}
      */
     record Failed(long attempt) implements SessionEvent {
         @Override
@@ -97,7 +97,10 @@ public sealed interface SessionEvent {
         }
     }
 
-    /** Time has passed. Due at the moment of the last {@link SessionEffect.WakeAt}, and harmless at any other. */
+    /**
+     * A timer has fired. The driver sends this event at the moment of the last {@link SessionEffect.WakeAt}; at any
+     * other moment it does no harm.
+     */
     record Tick() implements SessionEvent {
         @Override
         public void accept(Handler handler) {

@@ -8,23 +8,25 @@ import java.time.Duration;
  * @param ttlMillis the requested TTL; {@value #TTL_MILLIS_MIN} to {@value #TTL_MILLIS_MAX}
  * @param driftBound how much slower this machine's clocks may run than the store's, as a fraction from 0 to
  *     {@value #DRIFT_BOUND_MAX}; see {@link Deadline}
- * @param graceMillis how long the lease outlives a closed connection; 0 for its whole TTL
+ * @param graceMillis how long the lease outlives a closed connection; 0 if early take-over is off, so that the lease
+ *     lasts for its whole TTL
  */
 public record SessionOptions(long ttlMillis, double driftBound, long graceMillis) {
-    /** With a shorter grace period, a living holder has no time to reconnect. */
+    /** The shortest grace period of an early take-over. With less, a living holder has no time to reconnect. */
     public static final long GRACE_MILLIS_MIN = 50;
 
-    /** With a shorter TTL, one garbage collection or slow disk write ends leases. */
+    /** The shortest TTL. With less, one garbage collection or slow disk write ends leases. */
     public static final long TTL_MILLIS_MIN = 100;
 
-    /** One day: a service that can wait longer for a dead leader does not need an election. */
+    /** The longest TTL is one day. A service that can wait longer for a dead leader does not need an election. */
     public static final long TTL_MILLIS_MAX = 86_400_000;
 
-    /** A clock that is off by more is broken. */
+    /** The largest drift bound. A clock that drifts by more is broken. */
     public static final double DRIFT_BOUND_MAX = 0.5;
 
     /**
-     * One percent, which is ten times the drift that a computer's clock may have without being reported as defective.
+     * The default drift bound is one percent, which is ten times the drift that a computer's clock may have without
+     * being reported as defective.
      */
     public static final double DRIFT_BOUND_DEFAULT = 0.01;
 
@@ -41,12 +43,15 @@ public record SessionOptions(long ttlMillis, double driftBound, long graceMillis
         }
     }
 
-    /** Without early take-over. */
+    /** Creates options without early take-over. */
     public SessionOptions(long ttlMillis, double driftBound) {
         this(ttlMillis, driftBound, 0);
     }
 
-    /** With the grace of an early take-over, in whole milliseconds, rounded down; zero for none. */
+    /**
+     * Returns a copy with this grace period of an early take-over, rounded down to whole milliseconds. A zero duration
+     * turns early take-over off.
+     */
     public SessionOptions withGrace(Duration grace) {
         boolean inBounds = grace.compareTo(Duration.ofMillis(GRACE_MILLIS_MIN)) >= 0
                 && grace.compareTo(Duration.ofMillis(ttlMillis)) < 0;
@@ -58,7 +63,7 @@ public record SessionOptions(long ttlMillis, double driftBound, long graceMillis
         return new SessionOptions(ttlMillis, driftBound, grace.toMillis());
     }
 
-    /** Options with the TTL in whole milliseconds, rounded down. Refuses as the constructor does. */
+    /** Returns options with the TTL rounded down to whole milliseconds. Checks the same bounds as the constructor. */
     public static SessionOptions of(Duration ttl, double driftBound) {
         if (ttl.isNegative() || ttl.compareTo(Duration.ofMillis(TTL_MILLIS_MAX)) > 0) {
             throw ttlOutOfBounds(ttl.toString());
@@ -71,7 +76,7 @@ public record SessionOptions(long ttlMillis, double driftBound, long graceMillis
                 + TTL_MILLIS_MAX + " ms: choose how long a dead leader may go unnoticed");
     }
 
-    /** With the default drift bound of one percent. */
+    /** Returns options with the default drift bound of one percent. */
     public static SessionOptions ofTtl(long ttlMillis) {
         return new SessionOptions(ttlMillis, DRIFT_BOUND_DEFAULT);
     }
@@ -100,7 +105,10 @@ public record SessionOptions(long ttlMillis, double driftBound, long graceMillis
                 : usualNanos;
     }
 
-    /** The time after which a request without an answer is sent again: several fit into one TTL. */
+    /**
+     * Returns the time after which an unanswered request is sent again. It is a quarter of the TTL, so that several
+     * attempts fit into one TTL.
+     */
     long answerNanosMax() {
         return ttlMillis * 1_000_000 / 4;
     }

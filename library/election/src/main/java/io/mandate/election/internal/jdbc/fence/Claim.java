@@ -43,7 +43,10 @@ public record Claim(
         return new Claim(term, marking, mayHaveSnapshot, readsRow, mark, version, null, false);
     }
 
-    /** Returns this claim for a transaction that has done nothing yet, so that a mark in the row is a leftover. */
+    /**
+     * Returns this claim with {@link Marking#FIRST}. This is for a transaction that has done nothing yet, so any mark
+     * in the row must have been left by an earlier transaction.
+     */
     public Claim asFirst() {
         return new Claim(term, Marking.FIRST, mayHaveSnapshot, readsRow, mark, version, found, takes);
     }
@@ -60,7 +63,8 @@ public record Claim(
     }
 
     /**
-     * Returns the claim to a row that was read.
+     * Checks the term against the row that was read, and returns the claim that fits this row. A null row is missing,
+     * and will be created.
      *
      * @throws io.mandate.election.guard.GuardException as {@link Fence#admit} does
      */

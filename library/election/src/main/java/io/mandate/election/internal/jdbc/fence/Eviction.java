@@ -28,7 +28,7 @@ public final class Eviction {
     /** How long a former leader's transaction gets to commit before its session is terminated. */
     public static final Duration GRACE = Duration.ofMillis(50);
 
-    /** The interval of the checks whether that transaction has ended. */
+    /** The polling interval of the checks whether a former leader's transaction has ended. */
     public static final Duration POLL = Duration.ofMillis(5);
 
     private static final Logger LOG = GuardLog.of("Eviction");
@@ -48,7 +48,10 @@ public final class Eviction {
 
     private Eviction() {}
 
-    /** Whether {@link Fence#admit} would let a term replace this fence. It has no effect on the term. */
+    /**
+     * Whether {@link Fence#admit} would let a term replace this fence. Unlike that method, this check never ends the
+     * term.
+     */
     public static boolean precedes(Fence fence, Term term) {
         TermOrigin origin = TermAccess.stateOf(term).origin();
         return fence.token() < term.token()
@@ -79,7 +82,10 @@ public final class Eviction {
                 session);
     }
 
-    /** Logs only at DEBUG, because the write goes on without the check and reports database failures itself. */
+    /**
+     * Logs a failed check for a former leader's session. The level is only DEBUG, because the write goes on without the
+     * check and reports database failures itself.
+     */
     public static void logFailedCheck(FenceTable table, Exception failure) {
         LOG.debug(
                 "stale-transaction-look-failed resource=\"{}\" cause=\"{}\"",

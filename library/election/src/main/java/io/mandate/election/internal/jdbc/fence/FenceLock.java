@@ -25,8 +25,9 @@ public interface FenceLock {
     boolean evicts();
 
     /**
-     * Whether the transaction may already have a snapshot that the database would keep using after the row is locked.
-     * The default is false, because most databases fail a write to a row that has changed since the snapshot.
+     * Whether the transaction may already read from an older snapshot, which the database would keep using after the
+     * row is locked. The default is false, because most databases fail a write to a row that has changed since the
+     * snapshot.
      */
     default boolean mayHaveSnapshot(Connection connection) throws SQLException {
         return false;

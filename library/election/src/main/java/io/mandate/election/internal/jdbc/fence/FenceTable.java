@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * largest fencing token that has written to the resource. A {@link FenceLock} decides which statements to run.
  *
  * <p>The comparison of tokens is part of an UPDATE, which sees the row as last committed, or fails with a serialization
- * failure if its snapshot is older. A SELECT alone would be answered from the snapshot, and admit a stale writer (Yuzu
- * #4015). The row stays locked until the transaction ends, so that no other term can come between the comparison and
- * the work's writes.
+ * failure if its snapshot is older. A SELECT alone would be answered from the snapshot, and admit a stale writer. The
+ * row stays locked until the transaction ends, so that no other term can come between the comparison and the work's
+ * writes.
  *
  * @param name of the table, as written in SQL
  * @param timeout how long a statement waits for a lock
@@ -41,19 +41,25 @@ public record FenceTable(Connection connection, Dialect dialect, String name, St
         return " WHERE " + Dialect.of(connection).resource() + " = ?";
     }
 
-    /** Returns the statements on another row of the table. */
+    /** Returns an object for the statements on another row of the same table. */
     public FenceTable of(String row) {
         return new FenceTable(connection, dialect, name, row, timeout);
     }
 
-    /** Returns the UPDATE for a row that {@link Claim#isRenewable}, without that condition. */
+    /**
+     * Returns the UPDATE that sets the next version of a row which already belongs to the term. The caller appends the
+     * condition {@link Claim#isRenewable}.
+     */
     public Sql renewing(Claim claim) {
         return Sql.of("UPDATE " + name + " SET version = ")
                 .plus(claim.renewed(dialect))
                 .plus(where());
     }
 
-    /** Returns the UPDATE for a claim that was judged, without the condition {@link #admitsAs}. */
+    /**
+     * Returns the UPDATE that writes the election, token and version of a claim from {@link Claim#judge}. The caller
+     * appends the condition {@link #admitsAs}.
+     */
     public Sql taking(Claim claim) {
         Term term = claim.term();
         return Sql.of("UPDATE " + name + " SET election = ?, token = ?,", term.election(), term.token())
@@ -63,8 +69,8 @@ public record FenceTable(Connection connection, Dialect dialect, String name, St
 
     /**
      * An SQL condition: the row still admits the term, as it did when it was read. Unless the claim needs the exact
-     * row, further writes with the same smaller token are ignored, because they do not change the decision and must not
-     * starve the successor.
+     * row, the condition still holds if the former leader has written again with its smaller token. Such writes are
+     * ignored, because they do not change the decision and must not starve the successor.
      */
     public static Sql admitsAs(FenceRow found, Claim claim) {
         Sql sameTerm = Sql.of("election = ? AND token = ?", found.election(), found.token());
@@ -87,7 +93,10 @@ public record FenceTable(Connection connection, Dialect dialect, String name, St
         return rows.isEmpty() ? null : rows.get(0);
     }
 
-    /** Writes a claim that was judged. Returns false if the row is no longer the one that has admitted the term. */
+    /**
+     * Inserts or updates the row for a claim from {@link Claim#judge}. Returns false if the row has changed since it
+     * was read, so that the term must be checked again.
+     */
     public boolean take(Claim claim) throws SQLException {
         FenceRow found = claim.found();
         return found == null ? insert(claim) : write(taking(claim).plus(" AND ").plus(admitsAs(found, claim)));
@@ -129,9 +138,9 @@ public record FenceTable(Connection connection, Dialect dialect, String name, St
     }
 
     /**
-     * Inserts the row. Returns false if another transaction, such as another job of the same term, has inserted it
-     * first. A transaction that the caller manages would not be retried, so it continues where the database allows
-     * that.
+     * Inserts the row. Another transaction, such as another job of the same term, may have inserted it first. On
+     * PostgreSQL this method then returns false, so that the transaction can continue; that matters because the guard
+     * cannot retry a transaction that the caller manages. On other databases it throws a serialization failure.
      */
     private boolean insert(Claim claim) throws SQLException {
         try {

@@ -24,8 +24,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Releases up to 0.0.3 add 1, or multiples of 2^20, and may clear the bits below. A value that they have written
  * decodes to no writer, or to a writer that belongs to no term.
  *
- * <p>Every write changes the version. With {@code useAffectedRows}, MySQL does not count a row that stays as it is. H2
- * detects an old snapshot by comparing values, and would hide the operations that were recorded since.
+ * <p>Every write must change the version, for two reasons. With {@code useAffectedRows}, MySQL does not count a row
+ * that stays as it is. And H2 detects an old snapshot by comparing the row's values, so with an unchanged row a
+ * transaction would miss the operations that were recorded since its snapshot.
  *
  * @param isMarked whether a transaction has {@linkplain Mark marked} the row
  * @param stamp not 0, and differs from one write to the next
@@ -36,7 +37,7 @@ public record FenceVersion(long writer, boolean isMarked, long stamp, long depth
     private static final int COUNTER_SHIFT = 48;
     private static final long TERMS = 1L << TermOrigin.TERM_BITS;
 
-    /** The bits below the writer are the remainder of a division by this. */
+    /** The version modulo this number gives the bits below the writer: the mark flag, the stamp and the depth. */
     private static final long LOW = 1 << 20;
 
     private static final long MARKED = 1 << 19;
@@ -78,12 +79,12 @@ public record FenceVersion(long writer, boolean isMarked, long stamp, long depth
         return base() + (isMarked ? MARKED : 0) + stamp * DEPTHS + depth;
     }
 
-    /** Returns this mark after one more fence within its transaction. */
+    /** Returns this marked version with its depth incremented, for a transaction that passes the fence once more. */
     FenceVersion deeper() {
         return new FenceVersion(writer, isMarked, stamp, (depth + 1) % DEPTHS);
     }
 
-    /** Returns the stamp after this one, without a mark. */
+    /** Returns an unmarked version with the same writer and the stamp that follows this version's stamp. */
     public FenceVersion following() {
         return new FenceVersion(writer, false, 1 + stamp % (MARKED / DEPTHS - 1), 0);
     }

@@ -25,7 +25,7 @@ public final class GuardSchema {
         this.prefix = name == null ? "" : null;
     }
 
-    /** Returns null if no schema was named. */
+    /** Returns the name of the configured schema, or null if the connection's schema is used. */
     @Nullable
     public SqlName name() {
         return name;

@@ -10,9 +10,9 @@ import java.util.HexFormat;
  * An extra row of the fence table on MySQL and MariaDB, which records the term and connection that have locked a
  * resource's fence row. A new leader reads it to find the session of a frozen former leader.
  *
- * <p>Its name begins with a space, which no resource name does, so it is locked before the fence row. One statement
- * locks both rows and fills in the holder row, even if the term is then refused, because InnoDB keeps the lock in that
- * case too.
+ * <p>Its name begins with a space, which no resource name does, so it sorts, and is locked, before the fence row. One
+ * statement locks both rows and fills in the holder row, even if the term is then refused, because InnoDB keeps the
+ * lock in that case too.
  *
  * <pre>
  * version:   48..61 the term's counter   16..47 the connection   0..15 counts writes

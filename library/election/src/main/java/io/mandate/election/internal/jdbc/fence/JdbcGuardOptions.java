@@ -31,13 +31,16 @@ public record JdbcGuardOptions(
     private static final Duration IDLE_TIMEOUT_MIN = Duration.ofMillis(100);
     private static final Duration IDLE_TIMEOUT_MAX = Duration.ofDays(1);
 
-    /** Covers an outage over a weekend and the retry on Monday. */
+    /** By default, operations are kept for a week, which covers an outage over a weekend and the retry on Monday. */
     public static final Duration RETENTION_AGE_DEFAULT = Duration.ofDays(7);
 
-    /** A decade. */
+    /** Operations can be kept for at most ten years. */
     public static final Duration RETENTION_AGE_MAX = Duration.ofDays(3_653);
 
-    /** Amounts to a few megabytes for each resource with typical results, and to 400 MB at most. */
+    /**
+     * The default number of operations that are kept for each resource. They take a few megabytes with typical results,
+     * and 400 MB at most.
+     */
     public static final int RETENTION_COUNT_DEFAULT = 100_000;
 
     public static final int RETENTION_COUNT_MAX = 100_000_000;

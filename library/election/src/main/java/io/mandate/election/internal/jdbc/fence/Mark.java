@@ -13,7 +13,10 @@ public final class Mark {
     /** The version while the transaction holds the row. */
     public final FenceVersion own;
 
-    /** The version afterwards: the mark of an enclosing write in the same transaction, or one without a mark. */
+    /**
+     * The version that is written when the mark is removed. It is the mark of an enclosing write in the same
+     * transaction if there is one, and otherwise an unmarked version.
+     */
     public final FenceVersion outer;
 
     Mark(FenceVersion outer) {

@@ -24,8 +24,9 @@ public record PostgresSnapshot(String server, long next, List<Long> running) {
 
     /**
      * Returns true only if the writer of a row had committed at this moment. The writer may be a subtransaction of any
-     * transaction with a smaller id. A transaction that still runs in the later snapshot cannot be the writer, because
-     * the row is visible there.
+     * transaction with a smaller id, so every such transaction that was still running counts as a possible writer. The
+     * exception is a transaction that is still running in the later snapshot: it cannot be the writer, because the row
+     * is visible there.
      *
      * @param xmin the low 32 bits of the writer's id
      * @param later the snapshot in which the row was read

@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A moment before an application's reads, with what this process knew of its databases then. {@code LaterWrites} asks
- * whether a guarded write has committed since. Immutable.
+ * A point in time before an application's reads, with the PostgreSQL snapshots that this process had seen by then.
+ * {@code LaterWrites} uses it to find out whether a guarded write has committed since. Immutable.
  */
 public final class ReadPoint {
     /**

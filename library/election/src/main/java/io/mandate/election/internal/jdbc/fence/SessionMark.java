@@ -5,7 +5,7 @@ package io.mandate.election.internal.jdbc.fence;
  *
  * @param key identifies the mark in its database: an advisory lock's number, a named lock's name, or a row's id
  * @param table the schema-qualified name of the fence table, as written in SQL
- * @param version the bits of the fence's {@link FenceVersion} that has admitted the session
+ * @param version the fence row's {@link FenceVersion}, as bits, when the session was admitted
  * @param schema the session's current schema when it was marked; empty if it had none
  */
 public record SessionMark(String key, String table, long version, String schema) {}

@@ -31,7 +31,10 @@ public interface SessionMarks {
         return null;
     }
 
-    /** Gives a session a mark like another session's. It reads no table, and may run in a transaction. */
+    /**
+     * Marks this connection's session for the same fence and stamp as another session's mark. This method reads no
+     * table, and may run in a transaction.
+     */
     SessionMark copy(Connection connection, SessionMark other) throws SQLException;
 
     /** Removes a mark. A transaction may be open. */
@@ -53,7 +56,10 @@ public interface SessionMarks {
     /** Returns the ids of the other sessions whose marks have this stamp. */
     List<Long> holders(FenceTable table, long stamp) throws SQLException;
 
-    /** Ends the sessions whose marks have this stamp. If they cannot be ended, returns the reason and a remedy. */
+    /**
+     * Ends the sessions whose marks have this stamp. Returns an empty optional on success, and otherwise the reason and
+     * a remedy.
+     */
     Optional<String> end(FenceTable table, long stamp) throws SQLException;
 
     /** Returns the schema in which the session finds the fence or would create it. A transaction may be open. */
@@ -63,9 +69,12 @@ public interface SessionMarks {
     /** Whether the server takes no writes, or has made this login read-only. */
     boolean isReplica(Connection connection) throws SQLException;
 
-    /** Returns why a successor could not find or end all marked sessions of this server, if that is so. */
+    /** Returns why a successor could not find or end all marked sessions of this server; empty if it could. */
     Optional<String> flaw(Connection connection) throws SQLException;
 
-    /** Returns the id of the session that answers; empty if no proxy can be in between. A transaction may be open. */
+    /**
+     * Returns the id of the server session that runs this query, which reveals whether a proxy switches sessions. The
+     * result is empty if the database cannot be behind a proxy. A transaction may be open.
+     */
     Optional<Long> sessionId(Connection connection) throws SQLException;
 }

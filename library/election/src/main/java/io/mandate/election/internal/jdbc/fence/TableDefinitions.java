@@ -13,7 +13,7 @@ public record TableDefinitions(Dialect dialect) {
 
     private static final int ELECTION_CHARS_MAX = 256;
 
-    /** The bytes of UTF-8 for a {@code char}, at most. */
+    /** The most bytes that one Java {@code char} takes in UTF-8. */
     private static final int BYTES_PER_CHAR = 3;
 
     public String fence(String table) {
@@ -35,12 +35,18 @@ public record TableDefinitions(Dialect dialect) {
         };
     }
 
-    /** Spanner has no UNIQUE in the definition of a table. */
+    /**
+     * Whether the operations' table needs a separate {@link #index}. Spanner does, because it allows no UNIQUE
+     * constraint in the definition of a table.
+     */
     public boolean needsIndex() {
         return dialect == Dialect.SPANNER || dialect == Dialect.SPANNER_POSTGRESQL;
     }
 
-    /** Returns the index on a table. Only GoogleSQL wants the schema before the name of the index too. */
+    /**
+     * Returns the statement that creates the unique index on the operations' table. Only Spanner's GoogleSQL dialect
+     * needs the schema before the name of the index too.
+     */
     public String index(String table) {
         return "CREATE UNIQUE INDEX IF NOT EXISTS " + (dialect == Dialect.SPANNER ? table : OPERATIONS) + "_number ON "
                 + table + " (resource, operation_number)";

@@ -99,8 +99,8 @@ final class ExpiryTable {
     }
 
     /**
-     * Returns the horizon as last committed; 0 if no fence was deleted. All resources share its row, so a writer must
-     * not keep it locked against the others.
+     * Returns the horizon as last committed; 0 if no fence was deleted. All resources share the horizon's row, so this
+     * method avoids keeping an exclusive lock on it where the database allows that.
      */
     long horizonMillis(boolean mayHaveSnapshot) throws SQLException {
         if (dialect == Dialect.MYSQL) {
@@ -180,7 +180,10 @@ final class ExpiryTable {
         }
     }
 
-    /** Returns false if another process has taken the entry. */
+    /**
+     * Deletes the entry's row, and so claims the entry for this transaction. Returns false if another process has
+     * already deleted it.
+     */
     boolean take(Entry entry) throws SQLException {
         return delete(entry.name()).write(connection, timeout) > 0;
     }
@@ -197,7 +200,10 @@ final class ExpiryTable {
         return unchanged.write(connection, timeout) > 0;
     }
 
-    /** Adds an entry for the fence as it is now, if there is any. */
+    /**
+     * Adds a new entry with the fence's current token and version, and a new due time. Does nothing if the fence no
+     * longer exists.
+     */
     void renew(Entry entry) throws SQLException {
         List<Entry> fences = Sql.of(
                         "SELECT token, version FROM " + table + FenceTable.whereResource(connection), entry.resource())

@@ -31,20 +31,22 @@ import javax.sql.DataSource;
  * between the check and the write.
  *
  * <ol>
- *   <li>If A is of B's election and store, its deadline had passed at t, or with early take-over a TTL later. The life
- *       is longer than a TTL, so A's own clocks refuse it. Earlier releases make this check before they commit, in the
- *       transactions of a guard and of the starter.
- *   <li>A's clocks may have stood still with its machine. Its deadline is then still a wall time before about t.
- *   <li>A may be of another store, and valid. If the resource had accepted it before B (invariant E12), then A's first
- *       write is a wall time before t.
+ *   <li>If A belongs to B's election and store, A's deadline had passed at t, or with early take-over one TTL later.
+ *       The life is longer than a TTL, so A's own clocks refuse it. Earlier releases check the deadline too, before
+ *       they commit a transaction of a guard or of the Spring Boot starter.
+ *   <li>A's clocks may have stood still while its machine was suspended, so that A seems valid to itself. But A's
+ *       deadline, as a wall-clock time, still lies before about t.
+ *   <li>A may belong to another store, and still be valid. It must be refused if the resource had accepted it before B
+ *       (invariant E12 in ARCHITECTURE.md). In that case, the wall-clock time of A's first write lies before t.
  * </ol>
  *
  * <p>Before it deletes, a purge raises the <em>horizon</em> to t + life / 2. A term whose deadline or first write lies
- * before the horizon is refused. That covers 2 and 3 unless A's wall clock was ahead of the database's by half a life:
- * 3.5 days by default. No horizon is later than half of {@link #LIFE_MIN} ago, so a term with recent times passes
- * without reading it.
+ * before the horizon is refused. That covers cases 2 and 3, unless A's wall clock was ahead of the database's by half a
+ * life: 3.5 days by default. The horizon always lies at least half of {@link #LIFE_MIN} in the past, so a term whose
+ * first write and deadline are more recent passes without reading the horizon.
  *
- * <p>The fences of other terms are never deleted: a leader may well write again after months. Thread-safe.
+ * <p>Only the fences of per-key locks expire. Other fences are never deleted, because a leader may well write again
+ * after months. Thread-safe.
  */
 public final class FenceExpiry {
     static final Duration LIFE_MIN = Duration.ofMinutes(1);
@@ -62,13 +64,14 @@ public final class FenceExpiry {
         this.schema = schema;
     }
 
-    /** Whether the term is of a keyed lock. */
+    /** Whether the term belongs to a per-key lock, whose fences expire. */
     public static boolean concerns(Term term) {
         return TermAccess.stateOf(term).isOfLock() && term.election().indexOf('/') >= 0;
     }
 
     /**
-     * Called when a term has taken a fence's row, and holds its lock.
+     * Checks a term against the horizon, and schedules the expiry of a new per-key fence. Called when the term has
+     * created or taken over a fence's row, and holds the row lock.
      *
      * @throws TermEndedException if the term may be older than a deleted fence
      */
@@ -92,13 +95,14 @@ public final class FenceExpiry {
         }
         ExpiryTable table = new ExpiryTable(connection, schema, options.lockTimeout());
         long nowMillis = table.nowMillis();
-        // The first write precedes the deadline, unless the wall clock was set back.
+        // Use the earlier of the two times. That is the first write, unless the wall clock was set back.
         long sinceMillis = Math.min(firstWrite.toEpochMilli(), deadline.toEpochMilli());
         if (sinceMillis <= nowMillis - LIFE_MIN.toMillis() / 2) {
             requireAfter(table.horizonMillis(claim.mayHaveSnapshot()), sinceMillis, term);
         }
         if (isNew) {
-            // If a term is renewed in time, twice its remaining time is more than its TTL.
+            // The life must be longer than the TTL. Twice the remaining time ensures that, if the term is renewed in
+            // time.
             long lifeMillis = Math.max(
                     Math.max(LIFE_MIN.toMillis(), options.retentionAge().toMillis()), 2 * remaining.toMillis());
             table.add(ExpiryTable.Entry.of(

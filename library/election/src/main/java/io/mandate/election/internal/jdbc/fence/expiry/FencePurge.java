@@ -35,7 +35,10 @@ public final class FencePurge {
     private static final int BATCH_MAX = 100;
     private static final Duration PAUSE = Duration.ofSeconds(30);
 
-    /** One in this many new fences starts the first purge at once, so that short-lived processes purge too. */
+    /**
+     * The first purge normally starts after a pause, but each new fence starts it at once with a probability of one in
+     * this number. That way short-lived processes purge too.
+     */
     private static final int FENCES_PER_EARLY_START = 1_000;
 
     /** The limit of tables whose purge timing is remembered; the map is cleared beyond it. */
@@ -43,10 +46,13 @@ public final class FencePurge {
 
     private static final Map<Table, Pace> PACES = new ConcurrentHashMap<>();
 
-    /** Names the data source by its identity hash, so that a closed pool is not kept. */
+    /**
+     * Identifies a fence table by its data source and schema. It holds only the data source's identity hash, so that a
+     * closed pool can be garbage-collected.
+     */
     private record Table(int dataSource, @Nullable SqlName schema) {}
 
-    /** When the purges of one table start. Thread-safe. */
+    /** Decides when the next purge of one table may start. Thread-safe. */
     private static final class Pace {
         private long nextNanos = System.nanoTime() + PAUSE.toNanos();
         private boolean running;
@@ -81,7 +87,10 @@ public final class FencePurge {
         this.schema = schema;
     }
 
-    /** Called for each new fence that will expire. Does not wait. */
+    /**
+     * Starts a purge in the background if one is due, without waiting for it. Called for each new fence that will
+     * expire.
+     */
     static void startIfDue(DataSource dataSource, JdbcGuardOptions options, GuardSchema schema) {
         if (PACES.size() > PACES_MAX) {
             PACES.clear();
@@ -151,7 +160,10 @@ public final class FencePurge {
         }
     }
 
-    /** Commits the horizon before any fence of the batch is deleted. */
+    /**
+     * Returns the next entries that are due. It first raises the horizon for them and commits, because the horizon must
+     * be visible before any of their fences is deleted.
+     */
     private List<Entry> nextBatch() throws SQLException {
         try (Transaction transaction = Transaction.begin(dataSource, isolation)) {
             ExpiryTable table = table(transaction);
@@ -165,7 +177,10 @@ public final class FencePurge {
         }
     }
 
-    /** Returns false if the resource is still in use. */
+    /**
+     * Deletes an entry with its fence and operations. Returns false, and deletes nothing, if the resource is still in
+     * use. Returns true also if another process has taken the entry.
+     */
     private boolean delete(Entry entry) throws SQLException {
         try (Transaction transaction = Transaction.begin(dataSource, isolation)) {
             ExpiryTable table = table(transaction);

@@ -33,7 +33,11 @@ final class OwnSessions {
 
     private OwnSessions() {}
 
-    /** @throws SQLFeatureNotSupportedException if the product has no way to mark sessions */
+    /**
+     * Returns the implementation of marks for the connection's database.
+     *
+     * @throws SQLFeatureNotSupportedException if the product has no way to mark sessions
+     */
     static SessionMarks marksOf(Connection connection) throws SQLException {
         return switch (Dialect.of(connection)) {
             case POSTGRESQL -> new PostgresMarks();
@@ -51,9 +55,11 @@ final class OwnSessions {
     }
 
     /**
-     * Returns false for a replica, which needs no fence.
+     * Checks that the sessions of the connection's database can be fenced. Returns true if they can, and false for a
+     * replica, which needs no fence.
      *
-     * @param connection with auto-commit
+     * @param connection a connection with auto-commit on
+     * @param more opens a second connection, to test a proxy
      * @throws SQLFeatureNotSupportedException with the reason, if the sessions cannot be fenced
      */
     static boolean require(Connection connection, SessionFence.Connections more) throws SQLException {

@@ -31,11 +31,12 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fences whole database sessions for one term, so that the guard need not know the sessions' transactions (invariant
- * J7).
+ * Fences whole database sessions for one term, so that the guard need not know the sessions' transactions (invariant J7
+ * in ARCHITECTURE.md).
  *
- * <p>The fence is the row {@code sessions/ELECTION} of the fences' table that a session finds, so each tenant has its
- * own. The row is <em>raised</em> while its {@link FenceVersion} is marked, and <em>drained</em> otherwise.
+ * <p>The fence is the row {@code sessions/ELECTION} in whichever fence table the session finds, so each tenant with its
+ * own schema has its own fence. The row is <em>raised</em> while its {@link FenceVersion} is marked, and
+ * <em>drained</em> otherwise.
  *
  * <ol>
  *   <li>A session is admitted if the row belongs to the session's term and is drained, both before and after the
@@ -59,7 +60,7 @@ public final class SessionFence {
     /**
      * The settings that all terms share.
      *
-     * @param schema of the guard's tables; null for the one that each session has
+     * @param schema the schema of the guard's tables; null for each session's current schema
      * @param timeout how long a successor waits for the sessions of its predecessor
      */
     public record Settings(@Nullable SqlName schema, Duration timeout, boolean endsSessions, boolean createsTables) {
@@ -73,11 +74,17 @@ public final class SessionFence {
         CLEAN,
         /** The job has removed the mark, so a successor would have missed the session. */
         MARK_LOST,
-        /** The session is in another schema now, whose fence its next user would pass. */
+        /**
+         * The job has changed the session's schema, so the session's next user would be checked against the fence in
+         * that other schema.
+         */
         SCHEMA_CHANGED
     }
 
-    /** A further round is needed only if the row changes between the take-over and the mark. */
+    /**
+     * How often marking a session is tried. After a take-over of the fence, a further round is needed only if the row
+     * changes again before the session is marked.
+     */
     private static final int ROUNDS_MAX = 4;
 
     /** MySQL's errors for a table that is not among those of LOCK TABLES, and for a session without a database. */
@@ -118,7 +125,8 @@ public final class SessionFence {
      * Admits and marks a session, and leaves its settings and an open transaction as they are. After an exception, the
      * connection must be discarded.
      *
-     * @param more is needed only for a session in a transaction, and for the first session behind a proxy
+     * @param more opens a second connection, which is needed only for a session in a transaction, and for the first
+     *     session behind a proxy
      * @return null on a replica, which needs no fence
      * @throws io.mandate.election.guard.GuardException as {@link Fence#admit} does
      * @throws SQLFeatureNotSupportedException with the reason, if the database's sessions cannot be fenced
@@ -172,7 +180,8 @@ public final class SessionFence {
     }
 
     /**
-     * Marks a session that must not commit, or cannot read the fence. A second session reads the fence in its place.
+     * Marks a session that is in an open transaction, or that cannot read the fence because of LOCK TABLES. A second
+     * session passes the fence in its place, and its mark is copied to the busy session.
      */
     private @Nullable SessionMark markBusy(SessionMarks marks, Connection busy, Connections more) throws SQLException {
         String found = settings.schema() == null ? marks.home(busy) : null;
@@ -208,8 +217,8 @@ public final class SessionFence {
         if (wasReadOnly) {
             connection.setReadOnly(false);
         }
-        // At a higher isolation level, concurrent threads would cause serialization failures for each other, and
-        // Pgpool-II closes a connection after such a failure.
+        // Switch to READ COMMITTED. At a higher isolation level, concurrent threads would cause serialization failures
+        // for each other, and Pgpool-II closes a connection after such a failure.
         String isolation = marks.replaceIsolation(connection, "read committed");
         try {
             if (!hasTables && settings.createsTables()) {
@@ -263,12 +272,18 @@ public final class SessionFence {
                 : Release.SCHEMA_CHANGED;
     }
 
-    /** Removes the mark of a session that another thread may be using, whose settings must therefore stay. */
+    /**
+     * Removes the mark of a session that is already back in its pool. Another thread may be using the session, so this
+     * method does not change auto-commit or any other setting.
+     */
     public void unmarkInPool(Connection physical, SessionMark mark) throws SQLException {
         OwnSessions.marksOf(physical).unmark(physical, mark);
     }
 
-    /** Whether the fence is still as it was when it admitted a mark, so that no successor has looked for that mark. */
+    /**
+     * Whether the fence row still has the token and version with which the mark was set. If so, no successor has begun
+     * to look for sessions with that mark.
+     */
     public boolean isCurrent(Connection connection, SessionMark mark) throws SQLException {
         try (AutoCommit idle = AutoCommit.on(connection)) {
             FenceRow row = table(idle.connection(), mark.table()).read(" FOR UPDATE");
@@ -276,7 +291,10 @@ public final class SessionFence {
         }
     }
 
-    /** Moves the fence on to its next stamp, so that no successor looks for this mark or for others like it. */
+    /**
+     * Advances the fence row to its next stamp, so that a successor neither waits for nor ends any session whose mark
+     * has the old stamp.
+     */
     public void retire(Connection connection, SessionMark mark) throws SQLException {
         long next = FenceVersion.of(mark.version()).following().bits();
         try (AutoCommit idle = AutoCommit.on(connection)) {

@@ -38,7 +38,10 @@ final class SessionTakeOver {
 
     private static final String PREFIX = "sessions/";
 
-    /** A round fails only if another thread or term has changed the row. */
+    /**
+     * The limit of compare-and-set rounds for one row. A write fails only if another thread or term has changed the
+     * row.
+     */
     private static final int ROUNDS_MAX = 32;
 
     /**
@@ -46,7 +49,10 @@ final class SessionTakeOver {
      */
     private static final Duration POLL_MAX = Duration.ofMillis(100);
 
-    /** Makes a proxy send the query to the primary. With auto-commit, the lock ends with the statement. */
+    /**
+     * The suffix of queries that must see the latest row: it makes a proxy send the query to the primary. With
+     * auto-commit, the lock ends with the statement.
+     */
     private static final String LATEST = " FOR UPDATE";
 
     private final SessionMarks marks;
@@ -67,11 +73,13 @@ final class SessionTakeOver {
     }
 
     /**
+     * Takes over the fence of the term's election, after the fences of the election's former names.
+     *
      * @param table the term's fence, on a connection with auto-commit
      * @throws io.mandate.election.guard.GuardException as {@link Fence#admit} does
      */
     void run(FenceTable table) throws SQLException {
-        // A refused term must not touch the fences of former names.
+        // Check the term first, because a refused term must not touch the fences of the election's former names.
         requireAdmitted(table, table.read(LATEST));
         TermOrigin origin = TermAccess.stateOf(term).origin();
         for (String former : formerNames(origin)) {
@@ -94,7 +102,10 @@ final class SessionTakeOver {
                 .toList();
     }
 
-    /** Returns when the row is drained, and has this fence. The row of a former name may have a later fence instead. */
+    /**
+     * Raises the row to the wanted fence, drains its marked sessions, and records it as drained. The row of a former
+     * name is left alone if it already has a later fence.
+     */
     private void take(FenceTable table, Fence wanted) throws SQLException {
         boolean isOwn = wanted.election().equals(term.election());
         for (int round = 0; round < ROUNDS_MAX; round++) {
@@ -159,7 +170,10 @@ final class SessionTakeOver {
         }
     }
 
-    /** Returns when no session has a mark with this stamp. A mark outlasts its session's last commit or rollback. */
+    /**
+     * Waits until no session has a mark with this stamp, and ends such sessions if that is allowed. A session keeps its
+     * mark until after its last commit or rollback, so none of them can commit afterwards.
+     */
     private void drain(FenceTable table, long stamp) throws SQLException {
         long startNanos = System.nanoTime();
         long pauseNanos = Eviction.POLL.toNanos();

@@ -34,7 +34,10 @@ final class FirstWriters {
 
     /** A writer's place at the head of the queue. Closing it lets the next writer proceed. */
     final class Place implements AutoCloseable {
-        /** Called when the writer has the row. A row that a new transaction or another thread finds is committed. */
+        /**
+         * Notes whether the row is known to be committed; called when the writer has locked the row. An existing row
+         * must be committed if it is found by a new transaction, or by a thread that has not created it.
+         */
         void locked(Claim claim) {
             if (claim.creates()) {
                 creator = Thread.currentThread().getId();

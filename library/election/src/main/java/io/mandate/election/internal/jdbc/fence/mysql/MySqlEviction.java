@@ -43,7 +43,10 @@ import org.jspecify.annotations.Nullable;
 public final class MySqlEviction {
     private static final long NO_TOKEN = -1;
 
-    /** The longest pause between checks, which a write reaches while it waits for others of its own term. */
+    /**
+     * The longest pause between checks. The pause grows to this length while no former leader is found, as when the
+     * write waits for other writes of its own term.
+     */
     private static final Duration POLL_MAX = Duration.ofMillis(200);
 
     /** How long a writer polls on its own connection. A large transaction may take longer to roll back. */
@@ -52,7 +55,7 @@ public final class MySqlEviction {
     private static final Executor CHECKS =
             CompletableFuture.delayedExecutor(Eviction.GRACE.toNanos() / 2, TimeUnit.NANOSECONDS, Runnable::run);
 
-    /** The writers of one term in one database, for which one thread checks. */
+    /** Identifies one term in one database. One background thread checks on behalf of all its waiting writers. */
     private record Place(String url, String database, long token) {}
 
     /** A write that is waiting for the row locks. Nobody else can use its connection meanwhile. */
@@ -70,7 +73,10 @@ public final class MySqlEviction {
         this.dataSource = dataSource;
     }
 
-    /** Returns null on Vitess, whose KILL takes the ids of the gateway, while a statement sees those of a tablet. */
+    /**
+     * Returns an eviction for this database, or null on Vitess. There, KILL expects the connection ids of the gateway,
+     * while a statement sees only the ids of a tablet.
+     */
     public static @Nullable MySqlEviction ifSafe(FenceTable table, DataSource dataSource) throws SQLException {
         String version = String.valueOf(table.connection().getMetaData().getDatabaseProductVersion());
         if (version.toLowerCase(Locale.ROOT).contains("vitess")) {
@@ -154,8 +160,8 @@ public final class MySqlEviction {
     }
 
     /**
-     * One timer serves all writes, because waking the timer's thread for each write would cost more than tagging the
-     * transaction.
+     * Schedules a check of the waiting writes, unless one is scheduled already. One timer serves all writes, because
+     * waking the timer's thread for each write would cost more than tagging the transaction.
      */
     private void scheduleCheck() {
         if (checkScheduled.compareAndSet(false, true)) {
@@ -175,7 +181,10 @@ public final class MySqlEviction {
         }
     }
 
-    /** If the pool is exhausted, the check comes after the write has given up, and helps the next write. */
+    /**
+     * Keeps checking for a former leader's session while the write waits; runs on a background thread. If the pool is
+     * exhausted, the check happens only after the write has given up, and helps the next write.
+     */
     private void watch(Waiter waiter) {
         long pauseNanos = Eviction.POLL.toNanos();
         try {
@@ -219,7 +228,10 @@ public final class MySqlEviction {
         }
     }
 
-    /** Names the writer's table in full, because the other connection may belong to another tenant. */
+    /**
+     * Returns the writer's fence table for use on the other connection. The name is qualified by the writer's database,
+     * because the other connection may belong to another tenant.
+     */
     private static FenceTable tableOn(Connection other, Waiter waiter) throws SQLException {
         FenceTable table = waiter.table();
         String database = waiter.place().database();

@@ -47,9 +47,10 @@ final class MySqlHolderCheck implements AutoCloseable {
     }
 
     /**
-     * Returns the predecessor that holds the row, if the committed fence admits the term. The holder row is known to be
-     * uncommitted if two reads at READ UNCOMMITTED return it, and a read at READ COMMITTED between them returns a
-     * different row. {@link #end} makes the second read at READ UNCOMMITTED.
+     * Returns the holder row of the former leader that keeps the fence row locked. Returns null if there is no such
+     * leader, or if the committed fence would refuse this term anyway. The holder row is known to be uncommitted if two
+     * reads at READ UNCOMMITTED return it, and a read at READ COMMITTED between them returns a different row.
+     * {@link #end} makes the second read at READ UNCOMMITTED.
      */
     @Nullable
     HolderRow predecessor() throws SQLException {
@@ -152,7 +153,8 @@ final class MySqlHolderCheck implements AutoCloseable {
 
     private void execute(String sql) throws SQLException {
         try (Statement statement = fences.connection().createStatement()) {
-            // With a fetch size and useCursorFetch, Connector/J would have the server prepare the statement.
+            // Clear the fetch size. With a fetch size and useCursorFetch, Connector/J would have the server prepare the
+            // statement.
             statement.setFetchSize(0);
             statement.execute(sql);
         }

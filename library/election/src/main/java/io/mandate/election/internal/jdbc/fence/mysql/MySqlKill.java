@@ -11,14 +11,14 @@ import java.sql.Statement;
  * the session was seen, or reaches another server or a replica.
  */
 final class MySqlKill {
-    /** The error of a user who may not end the session. */
+    /** MySQL's error code for a user who may not kill the session. */
     static final int DENIED = 1095;
 
     static final String GRANT = "let all candidates log in as one user, or on MariaDB GRANT CONNECTION ADMIN; on MySQL,"
             + " CONNECTION_ADMIN also lets unguarded writes pass read_only, so grant it only where switchovers set"
             + " super_read_only";
 
-    /** The server's clock, in seconds with six decimals. */
+    /** An SQL expression for the server's clock, in seconds with six decimals. */
     static final String NOW = "UNIX_TIMESTAMP(NOW(6))";
 
     /**
@@ -34,7 +34,8 @@ final class MySqlKill {
     private MySqlKill() {}
 
     /**
-     * Returns false if the session is gone, or the KILL was refused as too late.
+     * Kills the session, provided that the KILL reaches the same writable server within {@code delayMicros} after the
+     * session was seen. Returns false if the session is gone, or the KILL was refused by that condition.
      *
      * @param server the {@code server_id} when the session was seen
      * @param seenAt {@link #NOW} when the session was seen
@@ -43,7 +44,8 @@ final class MySqlKill {
             throws SQLException {
         String until = seenAt.add(BigDecimal.valueOf(delayMicros, 6)).toPlainString();
         try (Statement statement = connection.createStatement()) {
-            // With a fetch size and useCursorFetch, Connector/J would have the server prepare the statement.
+            // Clear the fetch size. With a fetch size and useCursorFetch, Connector/J would have the server prepare the
+            // statement.
             statement.setFetchSize(0);
             // Only compare numbers here: MySQL 9.6 crashes when it prepares a KILL with some other expressions.
             statement.execute("KILL CONNECTION IF(NOT @@read_only AND @@server_id = " + server + " AND " + NOW + " < "

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * not. An UPDATE or a locking read of a missing row would lock the gap around it, against other resources too.
  */
 public final class MySqlLock implements FenceLock {
-    /** What ON DUPLICATE KEY UPDATE reports for a row that it has changed. It reports less for all other rows. */
+    /**
+     * The row count that ON DUPLICATE KEY UPDATE reports for a row that it has changed. An inserted or unchanged row
+     * counts less.
+     */
     private static final int CHANGED = 2;
 
     /**
@@ -42,8 +45,8 @@ public final class MySqlLock implements FenceLock {
 
     @Override
     public @Nullable Claim lock(FenceTable table, Claim given) throws SQLException {
-        // Replace a leftover mark: while it stays, versions repeat after 16 writes, which would hide those writes from
-        // a SnapshotCheck.
+        // If no transaction was open, a mark in the row is a leftover, so replace it. While a mark stays, only its
+        // depth changes, so versions would repeat after 16 writes and hide those writes from a SnapshotCheck.
         Claim claim = given.mayHaveSnapshot() ? given : given.asFirst();
         try (FirstWriters.Place place = FirstWriters.await(table, claim.term())) {
             if (lockAndRenew(table, claim)) {
@@ -72,8 +75,9 @@ public final class MySqlLock implements FenceLock {
     }
 
     /**
-     * Asks the server whether a transaction is open, and also refuses a former primary. The query costs a round trip,
-     * but checking for an old snapshot instead would itself start a snapshot.
+     * Asks the server whether a transaction is open, and also throws if the server has become read-only, as a former
+     * primary does. The query costs a round trip, but checking for an old snapshot instead would itself start a
+     * snapshot.
      */
     @Override
     public boolean mayHaveSnapshot(Connection connection) throws SQLException {
@@ -90,8 +94,8 @@ public final class MySqlLock implements FenceLock {
     }
 
     /**
-     * Removes the mark, and refuses a former primary. Where possible that check is part of the UPDATE, which saves a
-     * round trip.
+     * Removes the mark, and throws if the server has become read-only, as a former primary does. Where possible that
+     * check is part of the UPDATE, which saves a round trip.
      */
     @Override
     public boolean unmark(Connection connection, Sql unmarking, Duration timeout) throws SQLException {
@@ -104,9 +108,10 @@ public final class MySqlLock implements FenceLock {
     }
 
     /**
-     * Locks the rows, and returns true if the fence already belonged to the term and has got its new version. A missing
-     * fence gets the token 0. If there may be a snapshot, the fence stays as it is, because a change would hide the
-     * snapshot's copy.
+     * Locks the fence row and, with eviction, the holder row. Returns true if the fence already belonged to the term
+     * and has got its new version. A missing fence is inserted with the token 0. If the transaction may have a
+     * snapshot, the fence is not changed, because the transaction would then read its own change, and
+     * {@link SnapshotCheck} could not see the snapshot's copy of the row.
      */
     private boolean lockAndRenew(FenceTable table, Claim claim) throws SQLException {
         Term term = claim.term();

@@ -42,7 +42,10 @@ public final class MySqlMarks implements SessionMarks {
 
     private record Sighting(long session, long server, BigDecimal seconds) {}
 
-    /** The shared lock on the row lasts for the statement, so no successor can come between the read and the mark. */
+    /**
+     * Tests the condition and takes a free named lock in one statement. The shared lock on the row lasts for the
+     * statement, so no successor can come between the read and the mark.
+     */
     @Override
     public @Nullable SessionMark markIf(FenceTable table, Sql condition) throws SQLException {
         for (long shift = 0; shift < SLOTS; shift++) {
@@ -147,7 +150,10 @@ public final class MySqlMarks implements SessionMarks {
         }
     }
 
-    /** FOR UPDATE makes a proxy ask the primary. */
+    /**
+     * Returns the named locks with this stamp that other sessions hold. The query has FOR UPDATE so that a proxy sends
+     * it to the primary.
+     */
     private static List<Held> held(FenceTable table, long stamp) throws SQLException {
         String prefix = Sql.of("SELECT ")
                 .plus(name(table, Sql.of("?", stamp), Sql.of(Sql.EMPTY_ON_MYSQL)))
@@ -159,7 +165,7 @@ public final class MySqlMarks implements SessionMarks {
                 .plus(" WHERE IS_USED_LOCK(" + name + ") <> CONNECTION_ID() FOR UPDATE", prefix)
                 .rows(table.connection(), table.timeout(), row -> new Held(row.getString(1), row.getLong(2)))
                 .stream()
-                // The lock may have been released between the two calls.
+                // Skip a lock that was released between the query's two calls of IS_USED_LOCK.
                 .filter(lock -> lock.session > 0)
                 .toList();
     }
@@ -186,7 +192,10 @@ public final class MySqlMarks implements SessionMarks {
         return identifier.substring(1, identifier.length() - 1).replace(quote + quote, quote);
     }
 
-    /** A pool's sessions have nearby ids, so the first try nearly always finds a free slot. */
+    /**
+     * Returns an SQL expression for the slot to try: the connection id plus the shift, modulo the number of slots. A
+     * pool's sessions have nearby ids, so the first try nearly always finds a free slot.
+     */
     private static Sql slot(long shift) {
         return Sql.of("MOD(CONNECTION_ID() + " + shift + ", " + SLOTS + ")");
     }
@@ -200,7 +209,7 @@ public final class MySqlMarks implements SessionMarks {
 
     @Override
     public boolean isReplica(Connection connection) throws SQLException {
-        // Aurora's replicas have only the second setting.
+        // Check innodb_read_only too, because Aurora's replicas set only that variable and not read_only.
         return Sql.of("SELECT " + MySqlSession.IS_WRITABLE + " AND NOT @@innodb_read_only FOR UPDATE")
                         .number(connection)
                 == 0;

@@ -21,9 +21,9 @@ import org.slf4j.Logger;
 
 /**
  * Makes sure on MySQL and MariaDB that a guarded transaction sees everything that earlier terms have written (invariant
- * E14), and fails it with SQLState 40001 otherwise. At REPEATABLE READ, a transaction locks the current row of the
- * fence, and goes on reading from the snapshot of its first read. Every guarded write changes that row, so the
- * snapshot's copy shows which writes the snapshot has.
+ * E14 in ARCHITECTURE.md), and fails it with SQLState 40001 otherwise. At REPEATABLE READ, a transaction locks the
+ * current row of the fence, and goes on reading from the snapshot of its first read. Every guarded write changes that
+ * row, so the snapshot's copy shows which writes the snapshot has.
  *
  * <p>The snapshot must have the last write of the earlier terms. Once a term has taken the fence, the fence no longer
  * shows that write. So the term notes it in the resource's <em>hand-over row</em>:
@@ -90,8 +90,8 @@ public final class SnapshotCheck {
         if (WARNED.compareAndSet(false, true)) {
             LOG.warn(
                     "snapshot-older-than-fence resource=\"{}\" cause=\"another transaction of this term has written"
-                            + " since the snapshot, which does not show that\" remedy=\"if they share data, use READ"
-                            + " COMMITTED, or pass this fence first in the transaction\"",
+                            + " since the snapshot, so this transaction does not see that write\" remedy=\"if they"
+                            + " share data, use READ COMMITTED, or pass this fence first in the transaction\"",
                     LogText.escaped(table.resource()));
         }
     }
@@ -107,8 +107,9 @@ public final class SnapshotCheck {
         String url = table.connection().getMetaData().getURL();
         if (WARNED_BY_URL.computeIfAbsent(url, first -> new AtomicBoolean()).compareAndSet(false, true)) {
             LOG.warn(
-                    "snapshot-not-checked resource=\"{}\" cause=\"at REPEATABLE READ, H2 hides that a table was read"
-                            + " before the fence, and lacks an earlier term's writes\" remedy=\"use READ COMMITTED or"
+                    "snapshot-not-checked resource=\"{}\" cause=\"at REPEATABLE READ, H2 keeps a snapshot of each"
+                            + " table, so a table that was read before the fence may lack an earlier term's writes,"
+                            + " and the guard cannot detect that\" remedy=\"use READ COMMITTED or"
                             + " SERIALIZABLE, or pass the fence before the first read\"",
                     LogText.escaped(table.resource()));
         }
@@ -127,8 +128,9 @@ public final class SnapshotCheck {
     }
 
     /**
-     * Whether an earlier check has left its savepoint. Releasing it also drops later savepoints, which is harmless
-     * because the transaction then fails anyway.
+     * Whether an earlier check in this transaction has left its savepoint, and so may have created the snapshot by its
+     * own read. The test releases the savepoint. That also drops later savepoints, which is harmless because the
+     * transaction then fails anyway.
      */
     private static boolean mayHaveBegunSnapshot(FenceTable table) throws SQLException {
         try {

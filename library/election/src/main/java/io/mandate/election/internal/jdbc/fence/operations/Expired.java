@@ -17,7 +17,7 @@ record Expired(long base, long numberMax, long beforeMillis) {
         return new Expired(base, before.last() + 1 - kept.count(), before.nowMillis() - kept.ageMillis());
     }
 
-    /** Whether an operation has this retention. */
+    /** Whether an operation was recorded with this retention, which its {@code recorded_millis} value encodes. */
     boolean concerns(long recordedMillis) {
         return recordedMillis >= base && recordedMillis - base < Retention.TIMES;
     }
@@ -31,7 +31,7 @@ record Expired(long base, long numberMax, long beforeMillis) {
         return concerns(recordedMillis) && wouldInclude(number, recordedMillis);
     }
 
-    /** As {@link #includes}, as the end of an SQL condition. */
+    /** Returns the test of {@link #includes} as SQL that starts with AND, to append to a WHERE clause. */
     Sql condition() {
         return Sql.of(" AND recorded_millis BETWEEN ? AND ?", base, base + Retention.TIMES - 1)
                 .plus(" AND (operation_number <= ? OR recorded_millis < ?)", numberMax, base + beforeMillis);

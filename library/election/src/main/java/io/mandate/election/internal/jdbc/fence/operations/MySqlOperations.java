@@ -28,14 +28,16 @@ record MySqlOperations(OperationTable table, boolean brackets) {
      */
     private static final AtomicLong PAIRS = new AtomicLong();
 
-    /** How many operations with other retentions a purge steps over. Each step costs two requests. */
+    /**
+     * How many operations with other retentions a purge skips at most before it stops. Each skip costs two requests.
+     */
     private static final int KEPT_MAX = 4;
 
     private record Recorded(String id, long millis, long nowMillis) {}
 
     /**
-     * Uses brackets only if the user may delete rows. Any other user would leave the brackets behind, and therefore
-     * reads from the snapshot.
+     * Returns an instance that uses brackets if they are needed and the database user may delete rows. A user without
+     * that privilege would leave the brackets behind, and therefore reads from the snapshot.
      */
     static MySqlOperations of(OperationTable table, boolean needsBrackets) throws SQLException {
         return new MySqlOperations(table, needsBrackets && mayDelete(table));
@@ -61,7 +63,7 @@ record MySqlOperations(OperationTable table, boolean brackets) {
             try {
                 deleteBrackets(operationId, isNew);
             } catch (SQLException sameCause) {
-                // After a lost connection a pool only reports "closed", which must not hide the original failure.
+                // Keep the original failure. After a lost connection, a pool only reports "closed" for the cleanup.
                 if (sameCause != failure) {
                     failure.addSuppressed(sameCause);
                 }
@@ -77,7 +79,10 @@ record MySqlOperations(OperationTable table, boolean brackets) {
         return edge("MIN", " > ?", from - 1);
     }
 
-    /** Deletes by primary key, because a range would lock its gaps. There must be an operation after {@code to}. */
+    /**
+     * Deletes the expired operations with numbers from {@code from} to {@code to}. Each is deleted by its primary key,
+     * because deleting a range would lock the gaps in it. There must be an operation after {@code to}.
+     */
     void delete(long from, long to, Expired expired) throws SQLException {
         if (!brackets) {
             Sql ids = Sql.of("SELECT operation_id")
