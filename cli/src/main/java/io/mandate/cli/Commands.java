@@ -41,11 +41,11 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /**
- * The subcommands. picocli needs some milliseconds for the annotations of each, so it gets only those that the
- * arguments name; the classes of the others are not even loaded.
+ * Registers the subcommands with picocli. picocli needs some milliseconds to read the annotations of each, so only the
+ * subcommand that the arguments name is registered; the classes of the others are not even loaded.
  */
 final class Commands {
-    /** In the order of the help. */
+    /** The names of all subcommands, in the order in which the help lists them. */
     private static final List<String> NAMES = List.of(
             "demo",
             "demo-candidate",
@@ -87,7 +87,11 @@ final class Commands {
 
     private Commands() {}
 
-    /** Adds the command that the arguments name; all if they name none, or one that describes the others. */
+    /**
+     * Adds the subcommand that the arguments name. Adds all subcommands if the arguments name none, or name
+     * {@code help}, {@code manual} or {@code completion}, which describe the others. {@code --version} alone needs
+     * none.
+     */
     static void addTo(CommandLine root, String... arguments) {
         String first = arguments.length > 0 ? arguments[0] : "";
         if (NAMES.contains(first) && !List.of("completion", "manual", "help").contains(first)) {
@@ -97,7 +101,10 @@ final class Commands {
         }
     }
 
-    /** With {@code addMethodSubcommands = false}, a command leaves its methods to this one. */
+    /**
+     * Builds the named subcommand. If it has {@code addMethodSubcommands = false}, its own subcommands are added here:
+     * only the one that the argument {@code next} names, or all if that names none.
+     */
     private static CommandLine command(String name, String next) {
         Class<?> type = typeOf(name);
         CommandLine command = new CommandLine(type);

@@ -33,7 +33,7 @@ final class Failures {
         return exitCode(cause);
     }
 
-    /** Begins the line of a failure. */
+    /** Returns the prefix of an error line, which is red on a terminal. */
     static String prefix() {
         return Terminal.ERROR.paint(Terminal.Style.RED, "mandate:") + " ";
     }

@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code mandate help}. The one of picocli knows no commands below commands. */
+/** {@code mandate help}. It replaces picocli's help command, which cannot describe nested subcommands. */
 @Command(
         name = "help",
         description = "Describe a command, as its --help does.",

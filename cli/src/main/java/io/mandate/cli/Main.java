@@ -44,19 +44,26 @@ import picocli.CommandLine.Spec;
         })
 public final class Main implements Runnable {
 
-    /** Warns of addresses that do not resolve, with a stack trace; the failures of requests say the same. */
+    /**
+     * The gRPC logger that warns, with a stack trace, of addresses that do not resolve. Its warnings are turned off
+     * unless debugging, because the failed request reports the same.
+     */
     private static final Logger CHANNELS = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
-    /** Warns of each oversized or malformed request, with a stack trace: any client could fill the log. */
+    /**
+     * The gRPC logger that warns, with a stack trace, of each oversized or malformed request. Its warnings are turned
+     * off unless debugging, because any client could fill the log with them.
+     */
     private static final Logger TRANSPORT = Logger.getLogger("io.grpc.netty");
 
     @Spec
     private CommandSpec spec;
 
-    /** Reads and writes UTF-8, whatever the JVM's locale. */
+    /** Runs the command and exits. The command reads and writes UTF-8, whatever the JVM's locale. */
     public static void main(String[] arguments) {
         OwnJvm.endWithStarter(ExitCode.FAILED);
-        // picocli would load these types for each command, and no option has one without a converter of ours.
+        // Turn off picocli's converters for these types, which it would load for each command. Every option of such a
+        // type has a converter of ours.
         System.setProperty("picocli.converters.excludes", "java.(sql|time).*");
         OutputFile output = new OutputFile(FileDescriptor.out);
         System.setOut(utf8(output));
@@ -84,8 +91,8 @@ public final class Main implements Runnable {
     }
 
     /**
-     * The command that the arguments name, without reading the others, which costs a fifth of a node's start; all
-     * commands if the arguments name none.
+     * Builds the parser with only the subcommand that the arguments name, or with all subcommands if they name none.
+     * Loading the other subcommands would cost a fifth of a node's start time.
      */
     public static CommandLine commandLine(String... arguments) {
         CommandLine commandLine = new CommandLine(new Main());
@@ -106,7 +113,10 @@ public final class Main implements Runnable {
         throw new ParameterException(spec.commandLine(), "Name a command, for instance: mandate demo");
     }
 
-    /** picocli would let errors through, with a stack trace and the JVM's exit code. */
+    /**
+     * Runs the parsed command, and reports an {@link Error} like any other failure. picocli would let it through, with
+     * a stack trace and the JVM's exit code.
+     */
     private static int run(CommandLine.ParseResult parsed) {
         try {
             return new CommandLine.RunLast().execute(parsed);

@@ -8,7 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file descriptor of this process that remembers why a write failed, which print streams do not report. Thread-safe.
+ * An output stream on a file descriptor of this process. It remembers why a write failed, which print streams do not
+ * report. Thread-safe.
  */
 final class OutputFile extends OutputStream {
     private final FileOutputStream file;
@@ -18,7 +19,10 @@ final class OutputFile extends OutputStream {
         this.file = new FileOutputStream(descriptor);
     }
 
-    /** Why the output is incomplete. Empty if the reader closed the pipe, as {@code mandate get | head} does. */
+    /**
+     * Returns why a write failed. The result is empty if none failed, and also if the reader closed the pipe, as in
+     * {@code mandate get | head}.
+     */
     Optional<String> failure() {
         IOException first = failure;
         String reason = first == null ? null : String.valueOf(first.getMessage());

@@ -10,8 +10,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code mandate rehearse}: the part of {@code mandate prepare} that runs usual commands against its nodes. It has a
- * JVM of its own, so that the archive of the commands has nothing of a node.
+ * {@code mandate rehearse}: a step of {@code mandate prepare} that runs common client commands against temporary nodes,
+ * so that the JVM loads their classes. It runs in a JVM of its own, so that the class archive of the client commands
+ * has none of a node's classes.
  */
 @Command(name = "rehearse", hidden = true)
 final class RehearseCommand implements Callable<Integer> {

@@ -21,7 +21,7 @@ final class UndecodedInput {
 
     private UndecodedInput() {}
 
-    /** The message about the first one; empty if everything was decoded. */
+    /** Returns a message about the first undecodable argument or variable; empty if everything was decoded. */
     static Optional<String> find(String... arguments) {
         return find(List.of(arguments), System.getenv(), System.getProperty("native.encoding", "UTF-8"), COMMAND_LINE);
     }
@@ -56,7 +56,8 @@ final class UndecodedInput {
     }
 
     /**
-     * Whether the process was started with exactly this argument, which then contains a replacement character itself.
+     * Whether the process was started with exactly this argument. If so, the user typed its replacement character,
+     * which is no sign of a decoding failure.
      */
     private static boolean isGiven(String argument, int fromEnd, Path commandLine) {
         try {

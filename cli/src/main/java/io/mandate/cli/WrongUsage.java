@@ -20,7 +20,7 @@ final class WrongUsage {
         CommandLine command = wrong.getCommandLine();
         PrintWriter err = command.getErr();
         Optional<String> value = WrongValue.reason(wrong);
-        // An unknown word comes first: picocli would only name the next missing argument.
+        // Prefer to report an unknown option or command: picocli would only name the next missing argument.
         Optional<String> unknown = unknownWord(command);
         err.println(Failures.prefix() + value.or(() -> unknown).orElse(String.valueOf(wrong.getMessage())));
         if (value.isEmpty() && unknown.isEmpty() && !command.getSubcommands().isEmpty()) {
@@ -37,7 +37,7 @@ final class WrongUsage {
         return command.getUnmatchedArguments().stream()
                 .filter(word -> word.startsWith("-") || !spec.subcommands().isEmpty())
                 .findFirst()
-                // What follows an equals sign may be a password.
+                // Cut an option at its equals sign, because the value may be a password.
                 .map(word -> word.startsWith("-") ? noOption(word.split("=", 2)[0], spec) : noCommand(word, spec));
     }
 

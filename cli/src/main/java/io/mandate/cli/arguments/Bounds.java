@@ -4,7 +4,8 @@ import io.mandate.cli.exit.SettingException;
 import java.time.Duration;
 
 /**
- * Checks the bounds of options where the store's own refusal would not name the option, or an addition would overflow.
+ * Checks that the values of options are within bounds. It is used where the store's own refusal would not name the
+ * option, or where an addition would overflow.
  */
 public final class Bounds {
     private Bounds() {}
@@ -25,7 +26,10 @@ public final class Bounds {
         return value;
     }
 
-    /** Refuses zero, negative durations and any above {@code most}. */
+    /**
+     * Refuses zero and any duration above {@code most}. Negative durations are not checked, because
+     * {@link DurationConverter} returns none.
+     */
     public static Duration positive(String option, Duration value, Duration most) {
         if (value.isZero() || value.compareTo(most) > 0) {
             throw new SettingException(

@@ -10,9 +10,9 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Durations in the forms of Go ({@code 500ms}, {@code 1.5s}, {@code 1h30m}), with days ({@code 7d}), and of ISO 8601
- * ({@code PT90M}). A bare number counts seconds. A hundred years at most, so that nanoseconds fit into a long with room
- * to add.
+ * Parses durations in the forms of Go ({@code 500ms}, {@code 1.5s}, {@code 1h30m}), with days ({@code 7d}), and of ISO
+ * 8601 ({@code PT90M}). A bare number means seconds. The maximum is a hundred years, so that the nanoseconds fit into a
+ * long with room for additions.
  */
 public final class DurationConverter implements ITypeConverter<Duration> {
     static final Duration MAX = Duration.ofDays(36_500);
@@ -20,7 +20,7 @@ public final class DurationConverter implements ITypeConverter<Duration> {
     private static final Pattern PART =
             Pattern.compile("(\\d{1,19}(?:\\.\\d{0,19})?|\\.\\d{1,19})(ns|[uµμ]s|ms|s|m|h|d)");
 
-    /** For options that count milliseconds, unless the value has a unit. */
+    /** Converts a duration to whole milliseconds. A number without a unit means milliseconds. */
     public static final class Millis implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
@@ -30,7 +30,7 @@ public final class DurationConverter implements ITypeConverter<Duration> {
         }
     }
 
-    /** For options that count seconds, unless the value has a unit. */
+    /** Converts a duration to whole seconds. A number without a unit means seconds. */
     public static final class Seconds implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {

@@ -2,7 +2,7 @@ package io.mandate.cli.arguments;
 
 import picocli.CommandLine;
 
-/** Passes arguments on as they are: picocli interprets some of them by default. */
+/** Configures picocli to take arguments literally. By default it interprets some of them. */
 public final class LiteralArguments {
     private LiteralArguments() {}
 

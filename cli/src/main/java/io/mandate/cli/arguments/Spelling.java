@@ -11,7 +11,7 @@ public final class Spelling {
 
     private Spelling() {}
 
-    /** As {@code "; did you mean 'get'?"}, or empty if no known word is near. */
+    /** Returns a suffix for a message, such as {@code "; did you mean 'get'?"}; empty if no known word is similar. */
     public static String hint(String typed, Collection<String> known) {
         String word = bare(typed);
         for (int edits = 0; edits <= Math.min(EDITS_MAX, (word.length() + 1) / 3); edits++) {
@@ -36,7 +36,10 @@ public final class Spelling {
         return Math.min(one.length(), other.length()) >= 3 && (one.startsWith(other) || other.startsWith(one));
     }
 
-    /** An edit adds, removes or replaces a letter, or swaps two neighbours (Damerau, 1964). */
+    /**
+     * Whether at most {@code edits} edits turn one word into the other. An edit adds, removes or replaces a letter, or
+     * swaps two neighbours (Damerau, 1964).
+     */
     private static boolean isWithin(int edits, String one, String other) {
         if (one.isEmpty() || other.isEmpty() || edits < 0) {
             return one.length() + other.length() <= edits;

@@ -3,7 +3,7 @@ package io.mandate.cli.arguments;
 import io.mandate.cli.exit.SettingException;
 import java.util.Locale;
 
-/** The values of a switch in a flag, a variable or a file: Go's words, and those of YAML 1.1. */
+/** Parses the value of a boolean setting from a flag, a variable or a file, as Go or YAML 1.1 spell it. */
 public final class Switches {
     private Switches() {}
 

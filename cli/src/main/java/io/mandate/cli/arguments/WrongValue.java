@@ -16,7 +16,7 @@ public final class WrongValue {
 
     private WrongValue() {}
 
-    /** The reason for a refusal, if that is a value. */
+    /** Returns the message if picocli refused the value of an argument; empty for any other usage error. */
     public static Optional<String> reason(ParameterException refused) {
         ArgSpec argument = refused.getArgSpec();
         if (argument == null || refused.getValue() == null) {

@@ -22,7 +22,7 @@ final class AuthRequests extends RequestOptions {
         printNames("done", List.of(done));
     }
 
-    /** Prints a line for each name; in JSON an object with this field. */
+    /** Prints a line for each name. In JSON, each line is an object with the name under {@code field}. */
     void printNames(String field, List<String> names) {
         names.forEach(name -> output.print(new Fields().with(field, name), Fields.printable(name)));
     }

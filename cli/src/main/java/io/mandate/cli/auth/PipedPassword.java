@@ -6,7 +6,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** A password in the first line of standard input. The sender need not close it, so nothing more is awaited. */
+/**
+ * Reads a password from the first line of standard input. It does not wait for more input, because the sender need not
+ * close the stream.
+ */
 final class PipedPassword {
     private static final int BYTES_MAX = 64 << 10;
 
@@ -22,7 +25,10 @@ final class PipedPassword {
         }
     }
 
-    /** In UTF-16 the byte of a line's end may also be half of another character, so the decoded text decides. */
+    /**
+     * Reads the bytes of the first line. The line end is looked for in the decoded text, because in UTF-16 a newline
+     * byte may also be half of another character.
+     */
     private static byte[] firstLine(InputStream in) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         int previous = 0;

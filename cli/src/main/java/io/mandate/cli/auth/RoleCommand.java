@@ -135,7 +135,7 @@ public final class RoleCommand {
         READWRITE
     }
 
-    /** How far a permission reaches from its key. */
+    /** The options that extend a permission from one key to a range of keys. */
     static final class Extent {
         @Option(names = "--prefix", description = "All keys that start with KEY.")
         private boolean prefix;

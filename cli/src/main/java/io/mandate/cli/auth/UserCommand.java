@@ -118,7 +118,7 @@ public final class UserCommand {
     private static String newPassword(String user) {
         Optional<String> typed = Terminal.askPassword("New password of " + user);
         if (typed.isPresent() && !typed.equals(Terminal.askPassword("Once more"))) {
-            throw new SettingException("the two passwords differ");
+            throw new SettingException("the two passwords differ: run the command again");
         }
         return typed.or(() -> Optional.of(PipedPassword.read(System.in)))
                 .filter(password -> !password.isEmpty())

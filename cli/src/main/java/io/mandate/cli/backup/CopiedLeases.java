@@ -26,7 +26,10 @@ final class CopiedLeases {
         this.enabled = enabled;
     }
 
-    /** Returns whether the keys on a lease are copied; the destination has the lease then. */
+    /**
+     * Returns whether the keys on this lease are to be copied: false if leases are not copied, or the source no longer
+     * has the lease. Before it returns true, the lease is granted at the destination if necessary.
+     */
     boolean copy(long leaseId) {
         return enabled && (renewalNanos.containsKey(leaseId) || mirror(leaseId));
     }
@@ -42,8 +45,8 @@ final class CopiedLeases {
     }
 
     /**
-     * Grants or renews a lease under its id, so that its holder can go on with it; false if the source no longer has
-     * it.
+     * Grants or renews a lease at the destination, under the same id, so that its holder can go on using it there.
+     * Returns false if the source no longer has the lease.
      */
     private boolean mirror(long leaseId) {
         long ttlSeconds = grantedSeconds(leaseId);

@@ -14,13 +14,15 @@ import io.mandate.etcdapi.ResponseHeader;
 import java.util.function.BiConsumer;
 
 /**
- * The source or the destination of a copy. Every answer must be of the store that gave the first one: an address can
- * come to stand for a restored store or for another one. Confined to one thread.
+ * The source or the destination of a copy. It checks that every response comes from the same store as the first
+ * response, because the store at an address can be restored or replaced during the copy. Confined to one thread.
  */
 final class CopiedStore {
     static final String BEGIN_AGAIN = "run the copy again with --overwrite";
 
-    /** While the sizes of values are unknown: 150 MB within etcd's default limit. */
+    /**
+     * The page size while the sizes of values are unknown. With etcd's default request limit, a page is at most 150 MB.
+     */
     static final int PAGE_KEYS_FEW = 100;
 
     static final int PAGE_KEYS_MANY = 1_000;
@@ -33,13 +35,13 @@ final class CopiedStore {
     private final Keys.WireRange keys;
     private long clusterId;
 
-    /** The latest that an answer has shown; 0 before the first one. */
+    /** The latest revision that a response has shown; 0 before the first response. */
     private long revision;
 
     private int largestBytes = 1;
     private int pageKeys = 1;
 
-    /** @param option names the store for the user */
+    /** @param option the option that names this store, for messages */
     CopiedStore(String option, StoreClient client, Keys.WireRange keys) {
         this.option = option;
         this.client = client;
@@ -66,7 +68,9 @@ final class CopiedStore {
                 .getRevision();
     }
 
-    /** The first request of a copy, so its failure has left nothing incomplete. */
+    /**
+     * Counts the keys to copy. This is the first request of a copy, so a failure is not reported as an incomplete copy.
+     */
     long count() {
         try {
             return range(request(keys).setCountOnly(true)).getCount();
@@ -87,7 +91,7 @@ final class CopiedStore {
     }
 
     /**
-     * Reads a range in pages, each at the latest revision, so that no compaction can end it.
+     * Reads a range in pages. Each page is read at the latest revision, so a compaction cannot make the scan fail.
      *
      * @param action gets each page with the part of the range that it covers
      */
@@ -105,7 +109,7 @@ final class CopiedStore {
         } while (page.getMore());
     }
 
-    /** Pages grow while their values are small, and shrink when an answer is too large. */
+    /** Reads one page. The page size grows while the values are small, and shrinks when a response is too large. */
     private RangeResponse page(RangeRequest.Builder request, int pageKeysMax) {
         int fitting = request.getKeysOnly() ? pageKeysMax : Math.min(pageKeysMax, PAGE_BYTES / largestBytes);
         pageKeys = Math.max(1, Math.min(2 * pageKeys, fitting));
@@ -125,7 +129,10 @@ final class CopiedStore {
         }
     }
 
-    /** Checks the answer to a linearizable request, whose revision is never below an earlier answer's revision. */
+    /**
+     * Throws if the cluster id has changed or the revision has fallen. The header must be from a linearizable request,
+     * whose revision is never below that of an earlier response.
+     */
     void requireSameStore(ResponseHeader header) {
         requireSameCluster(header);
         if (header.getRevision() < revision) {
@@ -142,7 +149,10 @@ final class CopiedStore {
         }
     }
 
-    /** Ends the copy: the other store may be the only one that still has the lost data. */
+    /**
+     * Returns the exception that ends the copy because this store was restored or replaced. The copy must not go on:
+     * the other store may be the only one that still has the lost data.
+     */
     StoreException replaced(String evidence) {
         return new StoreException(option + " was restored or replaced, or names two stores: " + evidence
                 + ". The copy is not in sync. Check the address; to make --to equal to what --from has now, "
@@ -158,15 +168,15 @@ final class CopiedStore {
         }
     }
 
-    /** Ends the copy after a request has failed, with the remedy for its kind. */
+    /** Returns the exception that ends the copy after a failed request, with a remedy that suits the status. */
     StoreException failed(Status status) {
         String remedy = String.valueOf(status.getDescription()).contains("space exceeded")
                 ? "start that store with a larger --quota-backend-bytes, disarm its alarm"
-                : needsLogin(status) ? loginRemedy() : "see to that";
+                : needsLogin(status) ? loginRemedy() : "fix that failure";
         return failed(status, "The copy is incomplete: " + remedy + ", and " + BEGIN_AGAIN);
     }
 
-    /** Ends the copy after a request has failed. */
+    /** Returns the exception that ends the copy after a failed request, with the given remedy. */
     StoreException failed(Status status, String remedy) {
         return new StoreException(describe(status) + ". " + remedy);
     }
@@ -175,7 +185,10 @@ final class CopiedStore {
         return option + ": " + status.getCode() + ": " + status.getDescription();
     }
 
-    /** etcd calls a missing user and a wrong password invalid arguments. */
+    /**
+     * Whether a request failed for lack of a valid login or permission. The text is checked too, because etcd reports a
+     * missing user and a wrong password as invalid arguments.
+     */
     private static boolean needsLogin(Status status) {
         return status.getCode() == Status.Code.PERMISSION_DENIED
                 || status.getCode() == Status.Code.UNAUTHENTICATED

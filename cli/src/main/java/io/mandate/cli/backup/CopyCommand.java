@@ -105,7 +105,7 @@ public final class CopyCommand implements Callable<Integer> {
                     + " create one of them with another --initial-cluster-token");
         }
         if (present > 0 && offered == 0) {
-            throw new SettingException("--from has no such keys, and --to has " + present + ": are they swapped?");
+            throw new SettingException("--from has no keys to copy, and --to has " + present + ": are they swapped?");
         }
         if (present > 0 && !overwrite) {
             throw new SettingException("--to has " + present + " such keys already: --overwrite deletes them");

@@ -25,10 +25,14 @@ final class CopyLogins {
     @Option(names = "--to-user", paramLabel = "NAME[:PASSWORD]", description = "As --user, for the destination.")
     private @Nullable String to;
 
-    /** By option, so that the password for both stores is asked for once. */
+    /** The passwords by the option that named their user, so that one password for both stores is asked for once. */
     private final Map<String, String> passwords = new HashMap<>();
 
-    /** Adds the user of the store that {@code side}, which is --from or --to, names. May ask for a password. */
+    /**
+     * Adds the login for one store to that store's options. May ask for a password.
+     *
+     * @param side {@code --from} or {@code --to}
+     */
     EtcdOptions addTo(EtcdOptions store, String side) {
         String own = side.equals("--from") ? from : to;
         String user = own == null ? both : own;

@@ -26,12 +26,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Does all that a copy does at its destination. A failure there ends the copy with a {@link StoreException}, also a
- * write whose outcome is unknown: if it were repeated, the first one could still overwrite a later change. Confined to
- * one thread.
+ * Sends all requests of a copy to its destination. Any failure there ends the copy with a {@link StoreException}. This
+ * includes a write whose outcome is unknown: it cannot be retried, because the first attempt could still take effect
+ * and overwrite a later change. Confined to one thread.
  */
 final class CopyWriter {
-    /** Within etcd's default limits. A transaction that the destination finds too large is split. */
+    /**
+     * The most operations in one transaction, which is within etcd's default limits. A transaction that the destination
+     * finds too large is split.
+     */
     private static final int OPERATIONS_MAX = 128;
 
     private static final int BYTES_MAX = 1 << 20;
@@ -53,7 +56,7 @@ final class CopyWriter {
         return Event.newBuilder().setKv(kv).build();
     }
 
-    /** Must be called before the first write. */
+    /** Records the destination's initial state for {@link #requireUnchanged}. Must be called before the first write. */
     void begin() {
         destination.orEnd(check::begin);
     }
@@ -63,7 +66,7 @@ final class CopyWriter {
         destination.orEnd(() -> check.requireUnchanged(leases::renew));
     }
 
-    /** Makes a part of the range equal to what the source has there. */
+    /** Makes a part of the key range at the destination equal to {@code wanted}, the source's keys in that part. */
     void reconcile(Keys.WireRange part, List<KeyValue> wanted) {
         Map<ByteString, KeyValue> missing = new LinkedHashMap<>();
         wanted.forEach(kv -> missing.put(kv.getKey(), kv));
@@ -112,7 +115,10 @@ final class CopyWriter {
         leases.renew();
     }
 
-    /** A key that is left out is deleted: it may have been copied before it got its lease. */
+    /**
+     * Converts an event to a put or a delete. A key whose lease is not copied is deleted, because the key may have been
+     * copied before it got the lease.
+     */
     private RequestOp operation(Event event) {
         KeyValue kv = event.getKv();
         boolean copied = kv.getLease() == 0 || leases.copy(kv.getLease());
@@ -158,7 +164,7 @@ final class CopyWriter {
         }
     }
 
-    /** By the store's limits or by gRPC's. Such a request had no effect. */
+    /** Whether the store or gRPC refused a request for its size. Such a request had no effect. */
     private static boolean isTooLarge(Status status) {
         String text = String.valueOf(status.getDescription());
         return status.getCode() == Status.Code.INVALID_ARGUMENT
@@ -166,7 +172,10 @@ final class CopyWriter {
                 : status.getCode() == Status.Code.RESOURCE_EXHAUSTED && text.contains("message");
     }
 
-    /** One put is sent as such: in a transaction, a value at the limit of both stores would be over it. */
+    /**
+     * Sends a batch as one transaction. A single put is sent as a plain put, because the overhead of a transaction
+     * would take a value that is at the request limit of both stores over that limit.
+     */
     private void send(List<RequestOp> batch) {
         List<KeyValue> previous = versionsOf(batch);
         StoreClient client = destination.client();
@@ -185,7 +194,10 @@ final class CopyWriter {
         }
     }
 
-    /** Without their values, which {@code prev_kv} would send along. */
+    /**
+     * Reads the destination's current versions of a batch's keys, without their values. Asking the write for
+     * {@code prev_kv} would transfer the values too.
+     */
     private List<KeyValue> versionsOf(List<RequestOp> batch) {
         TxnRequest.Builder reads = TxnRequest.newBuilder();
         batch.forEach(operation -> reads.addSuccessBuilder()
@@ -199,8 +211,8 @@ final class CopyWriter {
     }
 
     /**
-     * Gets the destination's revision, and so its fencing tokens, above one of the source. Returns what the user must
-     * do if it cannot. An etcd ignores the request.
+     * Raises the destination's revision, and so its fencing tokens, above the given revision of the source. Returns
+     * empty on success, and otherwise what the user must do. An etcd server ignores the request.
      */
     Optional<String> raiseAbove(long revision) {
         Metadata metadata = new Metadata();

@@ -6,8 +6,8 @@ import io.mandate.etcdapi.KeyValue;
 import java.util.SplittableRandom;
 
 /**
- * Detects that somebody else has changed the copied keys at the destination. It keeps a sum over the keys and their
- * revisions as the copy has left them, which takes no memory for each key. The keys are only read again if the
+ * Detects that another client has changed the copied keys at the destination. It keeps a checksum over the keys and
+ * their revisions as the copy has left them, so it needs no memory per key. The keys are only read again if the
  * destination has a revision that the copy did not make. Confined to one thread.
  */
 final class DestinationCheck {
@@ -15,30 +15,30 @@ final class DestinationCheck {
     private long expectedSum;
     private long scannedSum;
 
-    /** Up to this revision the destination has only changes that the sum has too. */
+    /** The destination's revision up to which the checksum includes every change. */
     private long accounted;
 
     DestinationCheck(CopiedStore destination) {
         this.destination = destination;
     }
 
-    /** Takes what the destination has now as the beginning. */
+    /** Computes the initial checksum from the keys that the destination has now. */
     void begin() {
         accounted = destination.revision();
         expectedSum = scan(() -> {});
     }
 
-    /** The copy has overwritten or deleted a version. */
+    /** Records that the copy has overwritten or deleted this version of a key. */
     void replaced(KeyValue previous) {
         expectedSum -= hash(previous.getKey(), previous.getModRevision());
     }
 
-    /** The copy has written a key. */
+    /** Records that the copy has written a key. */
     void put(ByteString key, long revision) {
         expectedSum += hash(key, revision);
     }
 
-    /** The copy has made a revision. */
+    /** Records that a write of the copy has created this revision. */
     void made(long revision) {
         if (revision == accounted + 1) {
             accounted = revision;
@@ -46,7 +46,8 @@ final class DestinationCheck {
     }
 
     /**
-     * Throws if the keys are not as the copy has left them. The copy does not undo that: the writers may have moved.
+     * Throws if the keys are not as the copy has left them. The copy does not undo such changes, because the
+     * application's writers may have switched to the destination.
      *
      * @param meanwhile runs between the pages of a long check
      */
@@ -70,7 +71,10 @@ final class DestinationCheck {
         return scannedSum;
     }
 
-    /** The generator only mixes the bits, so that two changes do not cancel each other in the sum. */
+    /**
+     * Hashes a version of a key. The random generator only mixes the bits, so that two changes do not cancel each other
+     * in the checksum.
+     */
     private static long hash(ByteString key, long revision) {
         return new SplittableRandom(new SplittableRandom(revision).nextLong() + key.hashCode()).nextLong();
     }

@@ -4,7 +4,7 @@ import io.mandate.cli.exit.NodeException;
 import io.mandate.server.etcd.call.EtcdApiOptions;
 import io.mandate.server.memory.DataSize;
 
-/** Says which heap a snapshot needs. */
+/** Builds the messages that say how much heap the data of a snapshot need. */
 final class HeapAdvice {
     private HeapAdvice() {}
 

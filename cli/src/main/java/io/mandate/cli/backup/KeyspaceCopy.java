@@ -17,10 +17,14 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the source, compares the two stores page by page while it writes the watch's changes, and then goes on with
- * those alone. The pages are of different revisions, but each later change follows, so the stores are equal once the
- * watch has passed the last page's. The copy is in sync when it has reached a revision that the source had after the
- * last time. Whenever the watch ends, all begins again, and only differences are written. Confined to one thread.
+ * Copies a range of keys from one store to another, and keeps the copy in sync. It starts a watch on the source, and
+ * then compares the two stores page by page, while it also writes the changes that the watch reports. Afterwards it
+ * writes only those changes. Whenever the watch ends, the procedure starts again, and only differences are written.
+ * Confined to one thread.
+ *
+ * <p>The pages are read at different revisions, but the watch delivers every later change, so the stores are equal once
+ * the watch has passed the revision of the last page. In each round, the copy reads the source's current revision, and
+ * counts as in sync when the watch has reached it.
  *
  * <p>The copy pins no revision, so a compaction of the source cannot stop it.
  */
@@ -28,7 +32,7 @@ final class KeyspaceCopy {
     private static final long ROUND_MILLIS = 500;
     private static final long BETWEEN_PAGES_MILLIS = 1;
 
-    /** No store has a lower limit for requests. */
+    /** A key and value up to this size fit into a request of every store. */
     private static final int ALWAYS_FITTING_BYTES = 256;
 
     private final CopiedStore source;
@@ -55,7 +59,8 @@ final class KeyspaceCopy {
      * Copies the range, and then its changes.
      *
      * @param progress shows how far the keys have been read
-     * @param inSync gets the revision whenever the copy is in sync with a new one, and returns whether to go on
+     * @param inSync is called with the revision whenever the copy is in sync with a newer revision, and returns whether
+     *     to go on
      */
     void run(Progress progress, LongPredicate inSync) throws InterruptedException {
         try (progress) {
@@ -85,13 +90,19 @@ final class KeyspaceCopy {
         return (long) kv.getKey().size() + kv.getValue().size();
     }
 
-    /** A page counts the keys from its first one on. */
+    /**
+     * Shows the progress after a page. A page's response counts all keys from its first key to the end of the range,
+     * which gives the total.
+     */
     private void show(Progress progress, String step, long keysOfPage, long keysFromPageOn) {
         progress.count(step, keysRead + keysOfPage, keysRead + keysFromPageOn, "keys");
         keysRead += keysOfPage;
     }
 
-    /** Returns false if the source has failed in a way that passes. */
+    /**
+     * Copies under one watch. Returns true when {@code inSync} has ended the copy, and false after a transient failure
+     * of the source, in which case the caller tries again.
+     */
     private boolean attempt(Progress progress, LongPredicate inSync) {
         Status failure;
         try {
@@ -119,7 +130,8 @@ final class KeyspaceCopy {
         requireSameHistory();
         writer.requireUnchanged();
         if (bytes(largest) > ALWAYS_FITTING_BYTES) {
-            // It goes first, so that a destination that cannot take it refuses before anything has changed there.
+            // Write the largest entry first, so that a destination whose request limit is too low refuses it before
+            // anything has changed there.
             writer.write(List.of(CopyWriter.put(largest)));
             largest = KeyValue.getDefaultInstance();
         }
@@ -171,8 +183,9 @@ final class KeyspaceCopy {
     }
 
     /**
-     * A restored etcd can have the cluster id of before and a later revision, also behind a proxy that keeps the watch
-     * open. But its history lacks the latest change that was copied.
+     * Throws if the source's history lacks the latest change that was copied, which shows that the source was restored.
+     * The other checks can miss that: a restored etcd can have its old cluster id and a later revision, and a proxy can
+     * keep the watch open.
      */
     private void requireSameHistory() {
         Event change = latestChange;
@@ -191,7 +204,8 @@ final class KeyspaceCopy {
             if (failed.getStatus().getCode() != Status.Code.OUT_OF_RANGE) {
                 throw failed;
             }
-            // The revision is compacted, which shows nothing, or in the future, which the present one shows.
+            // The revision is either compacted, which proves nothing, or in the future. In that case, reading the
+            // current revision throws, because the revision has fallen.
             source.revision();
         }
     }

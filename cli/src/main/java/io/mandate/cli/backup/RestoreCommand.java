@@ -57,17 +57,25 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true)
 final class RestoreCommand implements Callable<Integer> {
-    /** No file can show what came after it, so only the operator can know. */
+    /**
+     * Warns that fencing tokens may have jumped ahead after the snapshot was saved. The file cannot show that, so only
+     * the operator can know.
+     */
     private static final String LEAP_NOTICE = "mandate: new fencing tokens follow from this snapshot and the clock."
             + " If tokens have leapt since it was saved (to 16 digits by a restore with release 0.0.2, or by"
             + " --bump-revision, --above-token or 'mandate copy'), restore again with --above-token N, the largest"
             + " that a guard has seen";
 
-    /** Who moves from etcd expects all keys to arrive, and etcdutl keeps leases. */
+    /**
+     * Warns that leases are dropped. A user who moves from etcd expects all keys to arrive, and etcdutl keeps leases.
+     */
     private static final String LEASES_NOTICE = "mandate: etcd's leases will end at the first start, and their keys"
             + " with them. To keep them, restore again into an empty directory with --keep-leases";
 
-    /** The initial member of a cluster that has grown still has the list from its first start. */
+    /**
+     * Warns that the member list is shorter than that of etcd's cluster. If a cluster has grown, the configuration of
+     * an initial member still has the list from its first start.
+     */
     private static final String MEMBERS_NOTICE = "mandate: etcd's cluster had %d members, and --initial-cluster names"
             + " %d. Members that are restored with different lists form separate stores. Unless the cluster is to"
             + " shrink, restore again into an empty directory with the list of all members";

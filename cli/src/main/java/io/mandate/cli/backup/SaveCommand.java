@@ -65,7 +65,10 @@ public final class SaveCommand implements Callable<Integer> {
         }
     }
 
-    /** A member with a leader; without one any member, because the last survivor's data are worth saving most. */
+    /**
+     * Chooses the member to take the snapshot from: one that has a leader, or else any member, because the data of the
+     * last survivor are the most important to save.
+     */
     private StoreClient.Member choose(StoreClient client) {
         try {
             client.read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
@@ -78,7 +81,7 @@ public final class SaveCommand implements Callable<Integer> {
         return client.lastAnswering();
     }
 
-    /** The last message is the digest of all before it. */
+    /** Streams the snapshot to {@code out} and verifies it. The last message is the digest of all earlier messages. */
     private static void receive(StoreClient.Member member, OutputStream out, Progress progress) throws IOException {
         progress.waiting(member.address() + " takes the snapshot");
         long received = 0;
@@ -95,7 +98,8 @@ public final class SaveCommand implements Callable<Integer> {
             progress.bytes("saving", received, received + part.getRemainingBytes());
         }
         if (!Arrays.equals(last, digest.digest())) {
-            throw new IOException("the snapshot from " + member.address() + " does not match its checksum");
+            throw new IOException(
+                    "the snapshot from " + member.address() + " does not match its checksum; save it again");
         }
     }
 }

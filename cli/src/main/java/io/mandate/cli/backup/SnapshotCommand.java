@@ -61,7 +61,9 @@ public final class SnapshotCommand {
         }
     }
 
-    /** The hash is what {@code etcdctl endpoint hashkv} prints at the revision. */
+    /**
+     * Returns the output row of one group. Its hash is what {@code etcdctl endpoint hashkv} prints at that revision.
+     */
     private static Fields describe(BackupFile backup, int group, Keyspace keyspace) {
         return new Fields()
                 .with("taken", backup.takenText())

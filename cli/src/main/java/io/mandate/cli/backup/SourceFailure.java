@@ -2,7 +2,7 @@ package io.mandate.cli.backup;
 
 import io.grpc.Status;
 
-/** The source of a copy has failed or has ended the watch, which the copy may outlast. */
+/** Thrown if the source of a copy has failed or has ended the watch. The copy retries if the failure is transient. */
 final class SourceFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -23,11 +23,11 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of a copy's source after a revision, from one member. It is never resumed, and fails with a
- * {@link SourceFailure}. Confined to one thread.
+ * A watch on one member of a copy's source, which reports the changes after a revision. It is never resumed: when it
+ * breaks, it throws a {@link SourceFailure}. Confined to one thread.
  */
 final class SourceWatch implements AutoCloseable {
-    /** Bounds the changes that wait in memory, beside one response. */
+    /** The most bytes of changes that {@link #take} collects in memory. The last response may exceed the limit. */
     private static final int BYTES_MAX = 1 << 20;
 
     private static final WatchRequest PROGRESS = WatchRequest.newBuilder()
@@ -40,7 +40,10 @@ final class SourceWatch implements AutoCloseable {
     /** Up to this revision all changes have been returned. */
     private long reached;
 
-    /** @param after a revision that exists: a watcher of a future one gets no progress */
+    /**
+     * @param after the revision after which changes are reported. It must exist, because a watcher of a future revision
+     *     gets no progress notifications
+     */
     SourceWatch(CopiedStore source, Channel member, long after) {
         this.source = source;
         this.reached = after;
@@ -64,7 +67,7 @@ final class SourceWatch implements AutoCloseable {
         return reached;
     }
 
-    /** The answer moves {@link #reached} on also while only other keys change. */
+    /** Requests a progress notification, which advances {@link #reached} even if no watched key changes. */
     void requestProgress() {
         send(PROGRESS);
     }
@@ -84,7 +87,7 @@ final class SourceWatch implements AutoCloseable {
         return new CancellationException("interrupted");
     }
 
-    /** Returns the changes that come within a time, or sooner if they are many. */
+    /** Collects changes for the given time and returns them. Returns earlier if they reach {@link #BYTES_MAX}. */
     List<Event> take(long millis) {
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         List<Event> events = new ArrayList<>();
@@ -104,7 +107,10 @@ final class SourceWatch implements AutoCloseable {
         return events;
     }
 
-    /** A fragment may end within a revision, so only the last one moves {@link #reached}. */
+    /**
+     * Adds the new events of a response to the list. A fragment may end within a revision, so only the last fragment
+     * advances {@link #reached}.
+     */
     private void add(WatchResponse response, List<Event> events) {
         source.requireSameCluster(response.getHeader());
         response.getEventsList().stream()
@@ -120,7 +126,10 @@ final class SourceWatch implements AutoCloseable {
         }
     }
 
-    /** What reading the keys again can fix is UNAVAILABLE. */
+    /**
+     * Returns the response, or throws if the watch has ended. The status is UNAVAILABLE if reading the keys again can
+     * fix the failure, so that the copy retries.
+     */
     private static WatchResponse live(@Nullable WatchResponse response) {
         if (response == null) {
             throw new SourceFailure(Status.UNAVAILABLE.withDescription("the source ended the watch"));

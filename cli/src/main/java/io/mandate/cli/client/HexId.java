@@ -3,7 +3,7 @@ package io.mandate.cli.client;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** An id as all commands print it: hexadecimal, unsigned. */
+/** Parses an id in the form in which all commands print it: hexadecimal and unsigned. */
 public abstract class HexId implements ITypeConverter<Long> {
     public static final class Lease extends HexId {
         Lease() {

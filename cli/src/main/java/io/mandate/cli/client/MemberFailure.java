@@ -3,13 +3,19 @@ package io.mandate.cli.client;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
-/** Why one member of a store did not answer a request, in plain words: gRPC's own are "io exception". */
+/**
+ * Why one member of a store did not answer a request. The message is in plain words, because gRPC often says only "io
+ * exception".
+ */
 public final class MemberFailure extends Exception {
     private static final long serialVersionUID = 1L;
 
     private static final String NO_LEADER = "etcdserver: no leader";
 
-    /** A refused change of members. It has the code of a lost connection. */
+    /**
+     * The text with which a store refuses a change of members. Only the text distinguishes this refusal from a lost
+     * connection, which has the same status code.
+     */
     private static final String UNHEALTHY = "etcdserver: unhealthy cluster";
 
     private final Status status;
@@ -38,7 +44,10 @@ public final class MemberFailure extends Exception {
         return status.getCode() == Status.Code.UNAVAILABLE && NO_LEADER.equals(status.getDescription());
     }
 
-    /** A failure on this side has a cause, which describes it better. */
+    /**
+     * Describes a status in plain words. A failure on the client's side has a cause, whose message is preferred because
+     * it says more.
+     */
     public static String words(Status status) {
         Throwable cause = status.getCause();
         while (cause != null && cause.getCause() != null) {
@@ -53,8 +62,8 @@ public final class MemberFailure extends Exception {
     }
 
     /**
-     * Whether this ends the request: the member has answered, or the caller has no time left. Otherwise another may
-     * answer.
+     * Returns true if this failure is the final result of the request: the member has refused it, the login has failed,
+     * or the call was cancelled. Returns false if another member should be tried.
      */
     boolean isAnswer() {
         return switch (status.getCode()) {
@@ -96,7 +105,7 @@ public final class MemberFailure extends Exception {
         return status;
     }
 
-    /** The failure of a request that may have taken effect. */
+    /** Returns the exception for a write that may have taken effect, whose message says that the outcome is unknown. */
     StatusRuntimeException asUnknown() {
         return status.withDescription(getMessage()
                         + ": it is unknown whether the write took effect or still will; read before you repeat it")

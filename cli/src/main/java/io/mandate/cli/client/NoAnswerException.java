@@ -20,7 +20,7 @@ final class NoAnswerException extends Exception {
         this.timeoutMillis = timeoutMillis;
     }
 
-    /** Whether all members refused the connection: then waiting does not help. */
+    /** Whether every connection attempt failed outright, and not by a timeout. Waiting does not help in that case. */
     boolean areAllRefused() {
         return failures.stream().allMatch(MemberFailure::isRefusedConnection);
     }
@@ -30,7 +30,7 @@ final class NoAnswerException extends Exception {
         return failures.stream().noneMatch(MemberFailure::isHeard);
     }
 
-    /** Each member with its failure. */
+    /** Returns a text that lists each member with its failure. */
     String reasons() {
         return failures.stream().map(Throwable::getMessage).collect(Collectors.joining(", "));
     }

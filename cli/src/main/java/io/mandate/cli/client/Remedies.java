@@ -1,13 +1,18 @@
 package io.mandate.cli.client;
 
-/** What a user can do if no member is reached, in terms of the options that the command has. */
+/**
+ * The advice in the error message if no member is reached, worded for the options that the command has.
+ *
+ * @param unreachable the advice if the store seems to be down
+ * @param tls the advice if the failure looks like a TLS problem
+ */
 public record Remedies(String unreachable, String tls) {
-    /** For the options of {@link RequestOptions}. */
+    /** The advice for commands that have the options of {@link RequestOptions}. */
     static final Remedies OF_ENDPOINTS = new Remedies(
             "is the store running? 'mandate dev' starts one here, --endpoints names another",
             "check http or https, --cacert and --cert; a node logs why it refuses");
 
-    /** For an option whose address has all settings. */
+    /** Returns the advice for a command whose option takes the address and the TLS settings in one URL. */
     public static Remedies ofAddress(String option) {
         return new Remedies(
                 "is the store running at the address of " + option + "?",

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 
 /** The options of every command that sends requests to a store. */
 public class RequestOptions {
-    /** A longer one is most likely a mistake. */
+    /** The longest timeout that is accepted. A longer timeout is most likely a mistake. */
     private static final Duration TIMEOUT_MAX = Duration.ofHours(24);
 
     @Mixin
@@ -34,7 +34,7 @@ public class RequestOptions {
         return new StoreClient(options(group), timeout);
     }
 
-    /** May ask for a password. */
+    /** Returns the connection options for a group, or for group 0 if none is given. May ask for a password. */
     public final EtcdOptions options(@Nullable Integer group) {
         Bounds.positive("--timeout", timeout, TIMEOUT_MAX);
         int number = group == null ? 0 : group;

@@ -23,21 +23,21 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * A watch that survives the streams that it uses. It knows the first revision that it has not received, and resumes
- * there, at the same member or another. Streams require a leader, so a member that loses it ends them instead of
- * falling silent.
+ * A watch that resumes when its gRPC stream breaks. It knows the first revision that it has not received, and resumes
+ * there, at the same member or another. Its streams require a leader, so a member that loses its leader ends them
+ * instead of falling silent.
  *
- * <p>A revision is received when all its events have arrived. The store may send them in fragments: events of a
- * revision that can continue in the next fragment are kept until that has arrived, and dropped if the stream breaks
- * before. So the caller gets each revision whole, once, and without gaps. Confined to one thread.
+ * <p>A revision counts as received when all its events have arrived. The store may send them in fragments. The events
+ * of a revision that can continue in the next fragment are held back until that fragment has arrived, and dropped if
+ * the stream breaks before. So the caller gets each revision whole, once, and without gaps. Confined to one thread.
  */
 public final class ResumingWatch {
-    /** One request, and an unbounded number of answers. */
+    /** etcd's Watch method as a server stream: one request, and an unbounded number of responses. */
     private static final MethodDescriptor<WatchRequest, WatchResponse> WATCH = WatchGrpc.getWatchMethod().toBuilder()
             .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
             .build();
 
-    /** Prevents a busy loop when streams break as soon as they are opened. */
+    /** The pauses before a watch resumes. They prevent a busy loop when streams break as soon as they are opened. */
     private static final Backoff PAUSES = Backoff.between(Duration.ofMillis(50), Duration.ofSeconds(1));
 
     private final StoreClient client;
@@ -65,7 +65,7 @@ public final class ResumingWatch {
     }
 
     /**
-     * Watches until the caller has enough.
+     * Watches until {@code events} returns false.
      *
      * @param events receives each event and returns whether to continue
      * @throws StatusRuntimeException if no member can be reached at the start; OUT_OF_RANGE if the next revision has
@@ -139,8 +139,8 @@ public final class ResumingWatch {
             return;
         }
         if (response.getEventsCount() == 0 && !response.getFragment()) {
-            // A progress notification: no event up to there concerns these keys, so a compaction up to there loses
-            // nothing.
+            // This is a progress notification: no event up to its revision concerns the watched keys. Resume after that
+            // revision, so that a compaction up to it does no harm.
             next = Math.max(next, response.getHeader().getRevision() + 1);
             return;
         }
@@ -148,7 +148,11 @@ public final class ResumingWatch {
         giveWhole(response.getFragment(), events);
     }
 
-    /** @param goesOn whether more events of the last revision may follow */
+    /**
+     * Passes the buffered events of all complete revisions to the caller.
+     *
+     * @param goesOn whether more events of the last revision may follow
+     */
     private void giveWhole(boolean goesOn, Predicate<Event> events) {
         long last = incomplete.get(incomplete.size() - 1).getKv().getModRevision();
         List<Event> whole = goesOn
@@ -182,7 +186,10 @@ public final class ResumingWatch {
                 : Status.FAILED_PRECONDITION.withDescription(reason).asRuntimeException();
     }
 
-    /** The statuses that etcd's own client retries, and the status of a server which is stopping. */
+    /**
+     * Whether a watch that failed with this status should be resumed. That is so for the statuses that etcd's own
+     * client retries, and for the status of a server which is stopping.
+     */
     public static boolean isWorthResuming(Status status) {
         return switch (status.getCode()) {
             case UNAVAILABLE, INTERNAL, CANCELLED -> true;

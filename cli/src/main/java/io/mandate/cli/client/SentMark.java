@@ -4,7 +4,7 @@ import io.grpc.Attributes;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 
-/** Whether a call was sent on a connection; if not, it had no effect. Used for one call. */
+/** Records whether one call was sent on a connection. A call that was not sent had no effect. */
 final class SentMark extends ClientStreamTracer.Factory {
     private volatile boolean set;
 

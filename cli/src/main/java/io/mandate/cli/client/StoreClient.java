@@ -69,7 +69,7 @@ public final class StoreClient implements AutoCloseable {
             .setCountOnly(true)
             .build();
 
-    /** A stream that ends after the first renewal. */
+    /** etcd's keep-alive stream as a unary call, which ends after the first renewal. */
     public static final MethodDescriptor<LeaseKeepAliveRequest, LeaseKeepAliveResponse> RENEWAL =
             LeaseGrpc.getLeaseKeepAliveMethod().toBuilder()
                     .setType(MethodDescriptor.MethodType.UNARY)
@@ -80,10 +80,10 @@ public final class StoreClient implements AutoCloseable {
     private final long timeoutNanos;
     private final Remedies remedies;
 
-    /** The endpoint that answered the last request. */
+    /** The index of the endpoint that answered the last request. */
     private int current;
 
-    /** One endpoint; its channel names the group. */
+    /** One endpoint. Its channel adds the Raft group to every call. */
     public record Member(String address, Channel channel) {}
 
     /** How a request may be sent. */
@@ -94,7 +94,10 @@ public final class StoreClient implements AutoCloseable {
         WRITE
     }
 
-    /** Connects to the options' group; 0 is not sent, so that etcd, which has no others, works too. */
+    /**
+     * Connects to the Raft group in the options. No header is sent for group 0, so etcd, which has no groups, works
+     * too.
+     */
     public StoreClient(EtcdOptions options, Duration timeout) {
         this(options, timeout, Remedies.OF_ENDPOINTS);
     }
@@ -121,12 +124,12 @@ public final class StoreClient implements AutoCloseable {
         }
     }
 
-    /** Names the group in each call. */
+    /** Returns an interceptor that adds the header with the Raft group to each call, except for group 0. */
     public static ClientInterceptor toGroup(int group) {
         return attaching(MandateMetadata.GROUP.name(), group == 0 ? "" : Integer.toString(group));
     }
 
-    /** Makes members refuse at once what they cannot do without a leader. */
+    /** Returns an interceptor that makes a member without a leader refuse the call at once. */
     public static ClientInterceptor requiringLeader() {
         return attaching("hasleader", "true");
     }
@@ -144,7 +147,7 @@ public final class StoreClient implements AutoCloseable {
         return channels;
     }
 
-    /** Sends a request that changes nothing, or the same however often it is applied. */
+    /** Sends a read-only or idempotent request, which may be sent to several members. */
     public <Q, A> A read(MethodDescriptor<Q, A> method, Q request) {
         return read(method, request, new Metadata());
     }
@@ -155,8 +158,8 @@ public final class StoreClient implements AutoCloseable {
     }
 
     /**
-     * As {@link #read}, for a caller that can ask for less. A store sends whatever is asked for, so an answer above 32
-     * MiB fails here, with RESOURCE_EXHAUSTED, before it fills the heap.
+     * Reads as {@link #read} does, for a caller that can retry with a smaller page. A store sends whatever is asked
+     * for, so a response above 32 MiB fails here, with RESOURCE_EXHAUSTED, before it fills the heap.
      */
     public <Q, A> A readPage(MethodDescriptor<Q, A> method, Q request) {
         return answered(method, request, Kind.PAGE, new Metadata());
@@ -198,10 +201,11 @@ public final class StoreClient implements AutoCloseable {
     }
 
     /**
-     * Finds a member that has a majority now, however long that takes.
+     * Finds a member that can reach a majority, and waits until there is one.
      *
-     * @param patient whether to wait also if all members refuse connections, instead of failing as a request would
-     * @param unable is called once, with the reason, if there is none yet
+     * @param patient true to wait in any case; false to fail if all members refuse connections, or none answers within
+     *     the timeout
+     * @param unable is called once, with the reason, if the first round finds no such member
      */
     public Member awaitAble(boolean patient, Consumer<String> unable) {
         long firstEndNanos = System.nanoTime() + timeoutNanos;
@@ -262,7 +266,7 @@ public final class StoreClient implements AutoCloseable {
         try {
             call(member, KVGrpc.getRangeMethod(), PROBE, Kind.READ, new Metadata(), attemptNanos);
         } catch (StatusRuntimeException refused) {
-            // It has answered, and so it will the write.
+            // The member refused the probe, but it answered, so it will answer the write too.
         }
     }
 
@@ -313,7 +317,7 @@ public final class StoreClient implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw Status.CANCELLED.withDescription("interrupted").asRuntimeException();
         }
-        // Otherwise a channel waits up to two minutes before it reconnects to an endpoint that was absent for long.
+        // Reconnect at once. A channel would otherwise wait up to two minutes after its endpoint was down for long.
         channels.values().forEach(ManagedChannel::resetConnectBackoff);
     }
 

@@ -10,11 +10,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Whether the endpoints of {@code mandate status} are one store. An endpoint without a leader may be out of date, so
- * only its cluster counts.
+ * Checks whether the endpoints of {@code mandate status} belong to one store, by comparing their cluster ids, members
+ * and leaders. An endpoint without a leader may be out of date, so only its cluster id is compared.
  */
 final class Agreement {
-    // Each answer, with the first endpoint that has given it.
+    // These maps hold each distinct answer, with the first endpoint that has given it.
 
     private final Map<Long, String> clusters = new LinkedHashMap<>();
     private final Map<String, String> members = new LinkedHashMap<>();
@@ -29,7 +29,10 @@ final class Agreement {
         }
     }
 
-    /** Copies of one node have the same ids and peer URLs, and differ only in their names or client URLs. */
+    /**
+     * Records an endpoint's member list. Names and client URLs are compared too, because copies of one node have the
+     * same ids and peer URLs.
+     */
     void add(String endpoint, List<Member> listed) {
         members.putIfAbsent(
                 listed.stream()
@@ -40,12 +43,15 @@ final class Agreement {
                 endpoint);
     }
 
-    /** Whether there is a difference that an election or a change of members causes for a moment. */
+    /**
+     * Whether the endpoints disagree only on members or leaders, which may be the brief effect of an election or a
+     * change of members.
+     */
     boolean mayComeSoon() {
         return clusters.size() == 1 && difference().isPresent();
     }
 
-    /** What the endpoints disagree on, and what to check. */
+    /** Returns what the endpoints disagree on and what to check; empty if they agree. */
     Optional<String> difference() {
         if (clusters.size() > 1) {
             return Optional.of(String.join(" and ", clusters.values())

@@ -44,7 +44,10 @@ import picocli.CommandLine.Spec;
 public final class MemberCommand implements Runnable {
     private static final List<String> HEADINGS = List.of("MEMBER", "NAME", "ROLE", "PEER URL", "CLIENT URLS");
 
-    /** What needs no quotes in a shell, and does not separate the members of {@code --initial-cluster}. */
+    /**
+     * Matches a valid member name: one that needs no quotes in a shell, and has none of the separators of
+     * {@code --initial-cluster}.
+     */
     private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{N}_.-]*");
 
     /** 0.0.0.0 and [::], however they are spelled. */
@@ -137,7 +140,7 @@ public final class MemberCommand implements Runnable {
         }
     }
 
-    /** The URL in the form that a node makes of its own. */
+    /** Validates a peer URL, and normalizes it as a node normalizes its own peer URL. */
     private static String peerUrl(String url) {
         try {
             Endpoint endpoint = Endpoint.parse(url);
@@ -171,7 +174,7 @@ public final class MemberCommand implements Runnable {
         }
     }
 
-    /** A member that has not started has no name yet; any will do. */
+    /** Returns a member's name. A member that has not started has none yet, so its id in hexadecimal is used. */
     public static String nameInCluster(Member member) {
         return isStarted(member) ? member.getName() : Long.toHexString(member.getID());
     }

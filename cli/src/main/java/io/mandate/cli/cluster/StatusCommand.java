@@ -45,10 +45,16 @@ public final class StatusCommand implements Callable<Integer> {
     private static final List<String> HEADINGS =
             List.of("ENDPOINT", "GROUP", "MEMBER", "ROLE", "TERM", "REVISION", "APPLIED", "DATA", "ERRORS");
 
-    /** How a node's error begins when it has not applied its log, so that its revision and size say nothing. */
+    /**
+     * The prefix of the error that a node reports while it has not applied its log. Its revision and size are
+     * meaningless then.
+     */
     private static final String REVISION_UNKNOWN = "revision unknown";
 
-    /** The endpoints are asked one after the other, so a leader or a member can change in between. */
+    /**
+     * The most rounds of requests while the endpoints disagree. They are asked one after the other, so a leader or a
+     * member can change within a round.
+     */
     private static final int ROUNDS_MAX = 4;
 
     private static final long PAUSE_MILLIS = 300;
@@ -83,7 +89,7 @@ public final class StatusCommand implements Callable<Integer> {
         round.lines.forEach(store.output::print);
         List<List<String>> rows = round.rows;
         if (store.output.isTable()) {
-            // With a single group, the column would only raise questions.
+            // Omit the group column if there is a single group, because it would only raise questions.
             boolean several = rows.stream().map(row -> row.get(1)).distinct().count() > 1 || onlyGroup != null;
             store.output.write(Table.lines(
                     several ? HEADINGS : withoutGroup(HEADINGS),
@@ -105,7 +111,8 @@ public final class StatusCommand implements Callable<Integer> {
             try {
                 able = ask(endpoint, channel, round);
             } catch (StatusRuntimeException tokenRefused) {
-                // Without a leader each member has tokens of its own.
+                // Retry with a new auth token. Without a leader, each member accepts only the tokens that it has
+                // issued.
                 able = ask(endpoint, channel, round);
             }
             round.allAble &= able && (!several || askForMembers(endpoint, channel, round));
@@ -132,7 +139,7 @@ public final class StatusCommand implements Callable<Integer> {
     private static void addFailure(String endpoint, int group, StatusRuntimeException failed, Round round) {
         String why = failed.getStatus().getCode().toString();
         round.rows.add(List.of(endpoint, Integer.toString(group), "-", "-", "-", "-", "-", "-", why));
-        // In the column of the errors.
+        // Skip the other columns, so that the reason appears in the error column.
         round.lines.add(new Fields()
                 .with("endpoint", endpoint)
                 .absent(HEADINGS.size() - 2)

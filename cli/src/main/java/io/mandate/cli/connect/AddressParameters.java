@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** What follows the question mark in an address of Mandate or etcd. */
+/** Parses and formats the query parameters in an address of Mandate or etcd. */
 final class AddressParameters {
     private AddressParameters() {}
 
@@ -23,7 +23,10 @@ final class AddressParameters {
         return parameters;
     }
 
-    /** The end of an address for another process, which may work in another directory; empty without parameters. */
+    /**
+     * Formats the parameters as the query of an address for another process; empty without parameters. File paths are
+     * made absolute, because that process may have another working directory.
+     */
     static String query(Map<String, String> parameters) {
         return parameters.isEmpty()
                 ? ""

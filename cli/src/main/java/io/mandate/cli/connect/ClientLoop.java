@@ -12,8 +12,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event loop of a command's connections. HotSpot delays its exit by 300 ms while a thread is in native code, as an
- * idle loop is, and gRPC's own loops cannot be reached. Thread-safe.
+ * The Netty event loop of a command's connections. HotSpot delays its exit by 300 ms while a thread is in native code,
+ * as an idle loop is. The command therefore has its own loop, which it can park before it exits; gRPC's default loops
+ * are not accessible. Thread-safe.
  */
 public final class ClientLoop {
     private static @Nullable EventLoopGroup loop;
@@ -30,7 +31,8 @@ public final class ClientLoop {
     }
 
     /**
-     * Keeps the loop out of native code for a moment. If it were shut down, channels that still close would log errors.
+     * Parks the loop's thread for a moment, so that it is not in native code when the JVM exits. The loop is not shut
+     * down, because channels that are still closing would log errors.
      */
     public static synchronized void parkForExit() {
         if (loop != null) {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The libraries of a store that the distribution lacks, and that {@code mandate store fetch} gets. */
+/** The store adapters and JDBC drivers that the distribution lacks, and that {@code mandate store fetch} downloads. */
 public enum Driver {
     CASSANDRA(
             "Cassandra",
@@ -53,7 +53,7 @@ public enum Driver {
         this.className = className;
     }
 
-    /** The driver that an address needs; empty if the distribution has it, or if nobody knows such addresses. */
+    /** Returns the driver that an address needs; empty if the distribution includes it, or the scheme is unknown. */
     static Optional<Driver> of(String address) {
         return Stream.of(values())
                 .filter(driver -> driver.beginning.matcher(address).lookingAt())
@@ -85,7 +85,7 @@ public enum Driver {
         return artifact.startsWith("io.mandate:");
     }
 
-    /** Does not load the library, which would take long. */
+    /** Whether the class loader has the store's library. The library is not loaded, because that would take long. */
     boolean isLibraryIn(ClassLoader classes) {
         return classes.getResource(className.replace('.', '/') + ".class") != null;
     }

@@ -24,13 +24,19 @@ import picocli.CommandLine.Option;
 public final class EndpointOptions {
     private static final String VARIABLE = "MANDATE_ENDPOINTS";
 
-    /** Also names stores of other kinds. The commands of {@code mandate run} get it, and so use the same store. */
+    /**
+     * The variable with the address of a store of any kind. {@code mandate run} sets it for its child process, which
+     * therefore uses the same store.
+     */
     private static final String STORE_VARIABLE = "MANDATE_STORE";
 
     private static final Pattern SCHEME = Pattern.compile("([A-Za-z][A-Za-z0-9+-]*):.*", Pattern.DOTALL);
     private static final Pattern HOST_AND_PORT = Pattern.compile("[^:]+:[0-9]+\\s*([,/?].*)?", Pattern.DOTALL);
 
-    /** Includes etcdctl's schemes for Unix sockets, so that they are refused as such and not as another store. */
+    /**
+     * The URL schemes of Mandate and etcd. They include etcdctl's schemes for Unix sockets, so that such an address is
+     * refused as a socket, and not as an unknown kind of store.
+     */
     private static final Set<String> SCHEMES_OF_ENDPOINTS = Set.of("http", "https", "etcd", "etcds", "unix", "unixs");
 
     private static final String UNVERIFIED = "insecure-skip-tls-verify";
@@ -62,16 +68,19 @@ public final class EndpointOptions {
     private boolean hasToldUnused;
 
     /**
-     * How this process reaches a store, and how another one can.
+     * The connection options of this process, and the equivalent address to pass to another process.
      *
      * @param address the members, the parameters that their address had, and the settings for TLS; never a password
      */
     public record Access(EtcdOptions options, String address) {}
 
-    /** An address, and the option or variable that has it. */
+    /** An address, and the name of the option or variable that it came from. */
     private record Named(String source, String address) {}
 
-    /** The store named on the command line, else in the environment, else the local node. May ask for a password. */
+    /**
+     * Returns the connection options for the store that the command line names, or else the environment, or else for
+     * the local node. May ask for a password.
+     */
     public EtcdOptions options() {
         return access().options();
     }
@@ -87,9 +96,9 @@ public final class EndpointOptions {
     }
 
     /**
-     * The environment without the carriage returns of a file from Windows.
+     * Returns the environment without the trailing carriage returns that a file from Windows leaves in the values.
      *
-     * @throws SettingException if a variable of the commands has a damaged name
+     * @throws SettingException if a variable for Mandate or etcdctl has a malformed name
      */
     static Map<String, String> checked(Map<String, String> environment) {
         List<String> faults = Variables.misnamed(environment, "MANDATE_", EtcdctlVariables.PREFIX);
@@ -106,7 +115,10 @@ public final class EndpointOptions {
         return security.isLoginGiven();
     }
 
-    /** After {@link #access}: the variables by which another process of this command logs in as this one does. */
+    /**
+     * Returns the environment variables that give another {@code mandate} process the same login as this one. Call it
+     * after {@link #access}.
+     */
     public Map<String, String> login() {
         return security.login();
     }
@@ -140,7 +152,10 @@ public final class EndpointOptions {
         return new Access(options, String.join(",", options.endpoints()) + AddressParameters.query(parameters));
     }
 
-    /** Returns the environment without what etcdctl has for another store than the one at these URLs. */
+    /**
+     * Returns the environment without etcdctl's credentials if etcdctl is set up for a store other than the one at
+     * these URLs.
+     */
     private Map<String, String> forStore(List<String> urls, Map<String, String> own, Map<String, String> variables) {
         boolean mayBeItsMember = urls.stream().allMatch(url -> url.startsWith("https://"))
                 && !own.containsKey(UNVERIFIED)
@@ -159,7 +174,7 @@ public final class EndpointOptions {
         return left;
     }
 
-    /** True also if etcdctl's variables name no store. */
+    /** Whether etcdctl's variables name the store at these URLs, or name no store at all. */
     private static boolean isStoreOfEtcdctl(List<String> urls, Map<String, String> variables) {
         String members = EtcdctlVariables.value("endpoints", variables);
         String itsDomain = EtcdctlVariables.value("discovery-srv", variables);
@@ -193,8 +208,8 @@ public final class EndpointOptions {
     }
 
     /**
-     * The address of a store that is neither Mandate nor etcd, such as {@code jdbc:...}: see
-     * {@link io.mandate.election.store.Stores}. Empty if endpoints are named, or nothing is.
+     * Returns the address if the store is neither Mandate nor etcd, such as {@code jdbc:...}: see
+     * {@link io.mandate.election.store.Stores}. Empty if the store is Mandate or etcd, or if no store is named.
      */
     public Optional<String> otherStore() {
         return otherStore(checked(System.getenv()));
@@ -213,7 +228,10 @@ public final class EndpointOptions {
         return isOther ? Optional.of(text) : Optional.empty();
     }
 
-    /** A member of Mandate may be called as a store is, whose adapter is not installed. */
+    /**
+     * Whether an address begins with the scheme of a known store. If that store's adapter is not installed,
+     * {@code host:port} does not count, because a Mandate host may have a name such as {@code zookeeper}.
+     */
     private static boolean isKnown(String address) {
         return StoreAddress.hasAdapter(address)
                 || (Driver.of(address).isPresent()
@@ -228,7 +246,7 @@ public final class EndpointOptions {
             return new Named("--discovery-srv", String.join(",", discover(environment)));
         }
         if (otherStore(environment).isPresent()) {
-            // Without the address, which may contain a password.
+            // The message omits the address, which may contain a password.
             throw new SettingException((given == null ? STORE_VARIABLE : "--endpoints or --store")
                     + " names a store that does not speak the etcd v3 API, which this command needs:"
                     + " give --endpoints with the host:port of Mandate or etcd");
@@ -243,7 +261,7 @@ public final class EndpointOptions {
                 .orElse(new Named(VARIABLE, LOCAL));
     }
 
-    /** Empty if the members are not to be found by DNS. */
+    /** Returns the domain for SRV discovery; empty if the members are not to be found by DNS. */
     private String domain(Map<String, String> environment) {
         String own = SecurityOptions.value(domain, "discovery-srv", environment);
         return own.isEmpty() && variable(environment).isBlank()
@@ -259,7 +277,8 @@ public final class EndpointOptions {
         boolean mayBePlain = allowed.isEmpty() || Switches.isOn(insecure, allowed);
         List<String> urls = SrvDiscovery.urls(domain(environment), name, SrvDiscovery::lookUp);
         if (!mayBePlain && isPlain(String.join(",", urls))) {
-            throw new SettingException(insecure + " is false, but DNS names only members without TLS: " + urls);
+            throw new SettingException(insecure + " is false, but DNS names only members without TLS: " + urls
+                    + "; add _etcd-client-ssl records, or unset the variable");
         }
         return urls;
     }
@@ -269,7 +288,7 @@ public final class EndpointOptions {
         return store.isBlank() ? environment.getOrDefault(VARIABLE, "") : store;
     }
 
-    /** Reads the address that an option or a variable has. */
+    /** Parses an address. {@code source} is the option or variable that it came from, for messages. */
     public static EtcdOptions parse(String source, List<String> texts) {
         try {
             return EtcdOptions.ofAddress(String.join(",", texts));

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** etcdctl's variables for certificates and users. They count where nothing of Mandate's own decides the matter. */
+/**
+ * Reads etcdctl's environment variables for certificates and users. Such a variable applies only if no flag, Mandate
+ * variable or address parameter covers the same setting.
+ */
 final class EtcdctlVariables {
     static final String PREFIX = "ETCDCTL_";
 
@@ -21,7 +24,7 @@ final class EtcdctlVariables {
     private static final List<String> OF_ACCESS =
             List.of("cacert", "cert", "key", PLAIN, SKIP_VERIFICATION, "user", "password");
 
-    /** The names after the prefix that the commands read. */
+    /** The variables that the commands read, without their prefix. */
     private static final Set<String> SERVED = Set.of(
             "ENDPOINTS",
             "DISCOVERY_SRV",
@@ -35,7 +38,7 @@ final class EtcdctlVariables {
             "USER",
             "PASSWORD");
 
-    /** Scripts keep the place of the program in these. */
+    /** Variables that are no settings of etcdctl: scripts keep the path of the program in them. */
     private static final Set<String> NO_SETTINGS = Set.of("BIN", "PATH");
 
     private static final Map<String, String> INSTEAD =
@@ -43,7 +46,10 @@ final class EtcdctlVariables {
 
     private EtcdctlVariables() {}
 
-    /** One line about all variables of etcdctl that no command reads; empty if there are none. */
+    /**
+     * Returns a warning that lists the variables of etcdctl that are set and that no command reads; empty if there are
+     * none.
+     */
     static Optional<String> unread(Map<String, String> environment) {
         List<String> unread = environment.entrySet().stream()
                 .filter(variable -> variable.getKey().startsWith(PREFIX)
@@ -68,9 +74,10 @@ final class EtcdctlVariables {
     }
 
     /**
-     * Returns the variables for certificates and users that do not count if etcdctl is set up for another store.
+     * Returns the variables for certificates and users that must be ignored if etcdctl is set up for another store.
      *
-     * @param mayBeItsMember whether the address asks for TLS and has no settings for that. It then gets the files
+     * @param mayBeItsMember whether the address asks for TLS and has no TLS settings. The variables for certificate
+     *     files then still apply, and are not returned
      */
     static List<String> ofItsOwnStore(boolean mayBeItsMember, Map<String, String> environment) {
         return OF_ACCESS.stream()
@@ -94,9 +101,9 @@ final class EtcdctlVariables {
     }
 
     /**
-     * The environment, with the values that count under Mandate's names.
+     * Returns the environment with each applicable variable of etcdctl copied to the equivalent variable of Mandate.
      *
-     * @param own what flags, Mandate's variables and the address set, by the names of the options
+     * @param own the settings from flags, Mandate's variables and the address, by option name; they take precedence
      * @param plain whether the address asks for no TLS; as in etcdctl, the variables for TLS then mean nothing
      */
     static Map<String, String> below(Map<String, String> own, boolean plain, Map<String, String> environment) {

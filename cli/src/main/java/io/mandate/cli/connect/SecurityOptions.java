@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * etcdctl's options for certificates and users. Each has a variable, as {@code MANDATE_CACERT} for {@code --cacert}.
+ * etcdctl's options for certificates and users. Each has an environment variable, such as {@code MANDATE_CACERT} for
+ * {@code --cacert}.
  */
 public final class SecurityOptions {
     /** The variables of these options. */
@@ -118,7 +119,7 @@ public final class SecurityOptions {
                 || !value(certificate, "cert", environment).isEmpty();
     }
 
-    /** Adds these options to the options of an address. */
+    /** Returns the security settings of an address with these options applied on top. May ask for a password. */
     EtcdSecurity addTo(EtcdSecurity ofAddress, Map<String, String> environment) {
         EtcdSecurity security = ofAddress;
         String trusted = value(authorities, "cacert", environment);
@@ -142,7 +143,7 @@ public final class SecurityOptions {
         // NAME:PASSWORD on the command line wins over a password in the environment.
         String secret = value(password, "password", user != null && user.contains(":") ? Map.of() : environment);
         if (name.startsWith(":") || (name.isEmpty() && password != null)) {
-            throw new SettingException("--user has no name for the password");
+            throw new SettingException("--user has no name for the password: write --user NAME");
         }
         if (name.isEmpty()) {
             return security;

@@ -16,14 +16,15 @@ import javax.naming.directory.InitialDirContext;
 
 /** Finds the members of a store by DNS records of the type SRV (RFC 2782), with the names that etcd's clients use. */
 final class SrvDiscovery {
-    /** Priority, weight, port, host. */
+    /** Matches an SRV record: priority, weight, port and host. */
     private static final Pattern RECORD = Pattern.compile("\\d+ \\d+ (\\d+) (\\S+?)\\.?");
 
     private SrvDiscovery() {}
 
     /**
-     * The members with TLS; only if there are none, those without. DNS can be forged, so each must be in the domain:
-     * otherwise its certificate would prove only a name that the forger chose.
+     * Returns the URLs of the members with TLS or, only if there are none, of the members without TLS. Each host must
+     * be in the domain, because DNS can be forged, and a certificate would then prove only a name that the forger
+     * chose.
      *
      * @param name tells several stores in one domain apart; may be empty
      */
@@ -32,8 +33,8 @@ final class SrvDiscovery {
         List<String> encrypted = lookUp.apply("_etcd-client-ssl" + rest);
         List<String> records = encrypted.isEmpty() ? lookUp.apply("_etcd-client" + rest) : encrypted;
         if (records.isEmpty()) {
-            throw new SettingException(
-                    "--discovery-srv: DNS knows neither _etcd-client-ssl" + rest + " nor _etcd-client" + rest);
+            throw new SettingException("--discovery-srv: DNS knows neither _etcd-client-ssl" + rest
+                    + " nor _etcd-client" + rest + ": check the domain and --discovery-srv-name, or give --endpoints");
         }
         return records.stream()
                 .sorted()
@@ -46,7 +47,8 @@ final class SrvDiscovery {
         if (!parts.matches()
                 || !("." + parts.group(2))
                         .endsWith("." + domain.toLowerCase(Locale.ROOT).replaceFirst("\\.$", ""))) {
-            throw new SettingException("--discovery-srv: the record '" + record + "' names no host in " + domain);
+            throw new SettingException("--discovery-srv: the record '" + record + "' names no host in " + domain
+                    + ": correct the record, or give --endpoints");
         }
         return parts.group(2) + ":" + parts.group(1);
     }

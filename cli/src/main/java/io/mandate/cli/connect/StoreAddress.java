@@ -36,7 +36,7 @@ public final class StoreAddress {
         });
     }
 
-    /** Whether an installed adapter knows addresses that begin as this one. */
+    /** Whether an installed adapter supports the scheme of this address. */
     static boolean hasAdapter(String address) {
         String scheme = address.split(":", 2)[0].toLowerCase(Locale.ROOT);
         return Stores.providers(CLASSES).stream()
@@ -49,7 +49,7 @@ public final class StoreAddress {
                 : !driver.isLibraryIn(CLASSES) && !hasJdbcDriver(address);
     }
 
-    /** Another maker's driver may serve the address. */
+    /** Whether any JDBC driver accepts the address. It may be from another vendor than the expected driver. */
     private static boolean hasJdbcDriver(String address) {
         try {
             return DriverManager.getDriver(address) != null;

@@ -9,9 +9,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Repeats requests to a store that time out. The first one of a process often does, because it loads a driver, logs in
- * and connects. A failure counts as a timeout by the time that it took, since each driver has its own exceptions. Other
- * failures are not repeated. Confined to one thread.
+ * Retries requests to a store that time out. The first request of a process often times out, because it loads a driver,
+ * logs in and connects. A timeout is recognised by how long the request took, since each driver has its own exceptions.
+ * Other failures are not retried. Confined to one thread.
  */
 public final class TimeoutRetries {
     private static final int ATTEMPTS_MIN = 3;
@@ -25,8 +25,8 @@ public final class TimeoutRetries {
     /**
      * Creates the retries for one store.
      *
-     * @param timeout with which the store was opened
-     * @param notices is told of the first timeout
+     * @param timeout the request timeout with which the store was opened
+     * @param notices receives a line at the first timeout
      */
     public TimeoutRetries(Duration timeout, PrintWriter notices) {
         this(timeout, notices, System::nanoTime);
@@ -40,7 +40,7 @@ public final class TimeoutRetries {
     }
 
     /**
-     * The answer to a request, which must bear being sent again.
+     * Sends a request and returns its answer, retrying after timeouts. The request must be safe to send again.
      *
      * @throws StoreException if it fails otherwise, or has timed out at least 3 times and for 30 seconds
      */
@@ -52,7 +52,8 @@ public final class TimeoutRetries {
                 return once(request.get());
             } catch (StoreException failed) {
                 long nowNanos = clockNanos.getAsLong();
-                // Adapters give up a request that has waited in their queue for three quarters of the timeout.
+                // A failure after three quarters of the timeout counts as a timeout, because adapters give up a request
+                // that has waited so long in their queue.
                 if (nowNanos - sentNanos < timeout.toNanos() / 4 * 3) {
                     throw failed;
                 }
@@ -68,9 +69,9 @@ public final class TimeoutRetries {
     }
 
     /**
-     * Waits for an answer, for which the store has a time limit.
+     * Waits for the answer to a request, without a retry. The store's own timeout bounds the wait.
      *
-     * @throws StoreException if there is none
+     * @throws StoreException if the request fails
      */
     public static <A> A once(CompletionStage<A> request) throws InterruptedException {
         try {

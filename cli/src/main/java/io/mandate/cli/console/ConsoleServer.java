@@ -31,8 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the page, and the two paths that it calls on a node's JSON gateway. A request gets one view and the page asks
- * again, so no thread and no state belongs to a page. Thread-safe.
+ * The HTTP server of {@code mandate console}. It serves the page, and the two paths that the page would otherwise call
+ * on a node's JSON gateway. The page polls, and each request gets one view, so an open page holds no thread and no
+ * state in the server. Thread-safe.
  */
 public final class ConsoleServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleServer.class);
@@ -63,13 +64,13 @@ public final class ConsoleServer implements AutoCloseable {
     private final StoreConsole console;
     private final Map<String, String> files = ConsoleFiles.byPath();
 
-    /** One for each connection at most. */
+    /** The threads that serve requests, at most one for each connection. */
     private final ExecutorService threads = Executors.newCachedThreadPool(new DefaultThreadFactory("console", true));
 
     /**
      * Begins to listen.
      *
-     * @param console closed with this
+     * @param console is closed when this server is closed
      */
     public ConsoleServer(InetSocketAddress address, RequestRules rules, StoreConsole console) throws IOException {
         // The JDK's server has no limits unless these properties set them.
@@ -87,9 +88,9 @@ public final class ConsoleServer implements AutoCloseable {
     }
 
     /**
-     * Returns if a store that does not speak etcd's API can be shown with these names. Sends no request.
+     * Checks that the console can show a store that does not speak etcd's API. Sends no request.
      *
-     * @throws SettingException if it needs names
+     * @throws SettingException if no names are given, and the store cannot list its elections
      */
     public static void requireShowable(LeaseStore store, List<String> names) {
         if (names.isEmpty()
@@ -175,7 +176,7 @@ public final class ConsoleServer implements AutoCloseable {
     private static int group(HttpExchange exchange) {
         String group = Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("mandate-group"), "0");
         if (!group.matches("\\d{1,9}")) {
-            throw new Refusal(Refusal.BAD_REQUEST, "the group is no number from 0 on: choose group 0");
+            throw new Refusal(Refusal.BAD_REQUEST, "the group is not a number of 0 or more: choose group 0");
         }
         return Integer.parseInt(group);
     }

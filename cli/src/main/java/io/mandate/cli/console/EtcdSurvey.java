@@ -27,13 +27,14 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * Reads a store with etcd's API, which tells the times of leases, and can find the elections: it scans the keys without
- * their values, and reads those values that matter and have changed.
+ * The console's {@link Survey} for a store with etcd's API, which reports the remaining time of leases. It can find
+ * elections without knowing their names: it scans the keys without their values, and then reads the values that the
+ * console needs and that have changed.
  */
 public final class EtcdSurvey implements Survey {
     private static final int PAGE_KEYS = 10_000;
 
-    /** Each costs a request. */
+    /** The most leases whose remaining time is read, because each costs a request. */
     private static final int TIMED_LEASES_MAX = 200;
 
     private static final Pattern LONG_ID = Pattern.compile("/-?[0-9a-f]{12,16}(-[^/]*)?$");
@@ -42,7 +43,7 @@ public final class EtcdSurvey implements Survey {
     private final StoreClient client;
     private Map<String, Entry> known = Map.of();
 
-    /** Takes the client, which is closed with this. */
+    /** Creates a survey that owns the client, and closes it in {@link #close}. */
     public EtcdSurvey(LeaseStore store, StoreClient client) {
         this.store = store;
         this.client = client;
@@ -118,7 +119,10 @@ public final class EtcdSurvey implements Survey {
         }
     }
 
-    /** A server may leave out the lease with the value, so a key that ends in a long id is read in any case. */
+    /**
+     * Whether the console needs the value of this key. A server may omit the lease id in a scan without values, so a
+     * key that ends in a long id counts as a candidate even without a lease.
+     */
     private static boolean matters(ByteString bytes, long leaseId) {
         if (bytes.size() > LeaseStore.KEY_BYTES_MAX || !bytes.isValidUtf8()) {
             return false;
@@ -131,7 +135,7 @@ public final class EtcdSurvey implements Survey {
                         && (leaseId != 0 || LONG_ID.matcher(key).find()));
     }
 
-    /** etcd's API counts whole seconds. */
+    /** Adds a lease's TTL and remaining time to the snapshot. etcd's API reports both in whole seconds. */
     private static void time(StoreClient etcd, long id, Snapshot into) {
         LeaseTimeToLiveResponse time = etcd.read(
                 LeaseGrpc.getLeaseTimeToLiveMethod(),

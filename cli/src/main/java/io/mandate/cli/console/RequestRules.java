@@ -19,14 +19,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Whose requests a console answers. The check of the host keeps out a page whose name was pointed at this machine (DNS
- * rebinding), and the check of the origin keeps out a page that posts here from elsewhere. Thread-safe.
+ * Decides which HTTP requests the console answers. The check of the Host header keeps out a page whose name was pointed
+ * at this machine (DNS rebinding), and the check of the Origin header keeps out a page that posts here from elsewhere.
+ * Thread-safe.
  */
 public final class RequestRules {
     private static final int TOKEN_CHARS_MIN = 16;
     private static final int TOKEN_CHARS_MAX = 1_024;
 
-    /** What a token must be, in messages. */
+    /** The description of a valid token, for messages. */
     public static final String TOKEN_FORM = "a token of " + TOKEN_CHARS_MIN + " to " + TOKEN_CHARS_MAX
             + " characters of ASCII without spaces, as 'openssl rand -hex 16' prints it";
 
@@ -54,13 +55,20 @@ public final class RequestRules {
         return TOKEN.matcher(text).matches();
     }
 
-    /** Ports do not count: a tunnel or a container changes them. */
+    /**
+     * Returns the host name without its port; empty if it is malformed. Ports are ignored, because a tunnel or a
+     * container changes them.
+     */
     private static Optional<String> nameOf(String host) {
         Matcher parts = HOST.matcher(host.toLowerCase(Locale.ROOT));
         return parts.matches() ? Optional.of(parts.group(1)) : Optional.empty();
     }
 
-    /** @param local the address at which the request has arrived */
+    /**
+     * Refuses a request whose Host or Origin header is not that of this console.
+     *
+     * @param local the address at which the request has arrived
+     */
     void requireOwnPage(Headers headers, InetAddress local) {
         List<String> given = headers.getOrDefault("Host", List.of());
         String host = given.size() == 1 ? given.get(0) : "";
@@ -83,7 +91,10 @@ public final class RequestRules {
         }
     }
 
-    /** If a proxy has dropped the port from the Host header, only the browser can tell that the ports were the same. */
+    /**
+     * Whether the Origin header matches the Host header. If a proxy has dropped the port from the Host header, equal
+     * names suffice, provided that the browser itself reports the request as same-origin.
+     */
     private static boolean isOwn(String origin, String host, boolean isSameForBrowser) {
         String authority = origin.replaceFirst("(?i)^https?://", "");
         return !authority.equals(origin)
@@ -104,7 +115,7 @@ public final class RequestRules {
         }
         String given = Objects.requireNonNullElse(headers.getFirst("Authorization"), "");
         given = given.startsWith(BEARER) ? given.substring(BEARER.length()) : given;
-        // The time of the comparison depends only on the length of the first argument.
+        // Compare in constant time: the duration depends only on the length of the given token.
         if (!MessageDigest.isEqual(
                 given.getBytes(StandardCharsets.UTF_8), token.get().get().getBytes(StandardCharsets.UTF_8))) {
             throw new Refusal(

@@ -73,7 +73,7 @@ public final class DemoCommand implements Callable<Integer> {
         }
     }
 
-    /** The shortest TTL of a store, once it has answered. */
+    /** Waits until the store answers a request, and returns the shortest TTL that the store supports. */
     private Duration ttlMin(String address) throws InterruptedException {
         try (LeaseStore opened = StoreAddress.open(address, Demo.TIMEOUT)) {
             new TimeoutRetries(Demo.TIMEOUT, spec.commandLine().getErr()).answer(() -> opened.read("mandate-demo"));

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * Has Maven fetch a driver into an installation. Maven knows the user's mirrors, proxies and credentials.
  *
- * @param maven its command
+ * @param maven the command that starts Maven
  */
 record DriverFetch(Installation installation, String maven) {
     private static final Duration LIMIT = Duration.ofMinutes(30);
@@ -25,7 +25,7 @@ record DriverFetch(Installation installation, String maven) {
     /**
      * Fetches the driver. The installation is unchanged if Maven fails.
      *
-     * @return how many jars it has
+     * @return the number of jars that were installed
      */
     int fetch(Driver driver) throws IOException, InterruptedException {
         requireWritable(installation.drivers());
@@ -69,7 +69,7 @@ record DriverFetch(Installation installation, String maven) {
     private int runMaven(Path project, boolean inClone) throws InterruptedException {
         List<String> command = new ArrayList<>(List.of(maven, "-q", "-B", "package"));
         if (inClone) {
-            // The profiles of the clone's launcher, which has built most of these modules already.
+            // Use the same profiles as the clone's launcher, which has built most of these modules already.
             command.addAll(List.of("-Pquick,launcher", "-pl", ":" + DriverProject.NAME, "-am"));
         }
         ProcessBuilder builder =
@@ -94,7 +94,10 @@ record DriverFetch(Installation installation, String maven) {
         }
     }
 
-    /** Replaces jars by renaming, because a command that is running may read them. */
+    /**
+     * Moves the fetched jars into the installation, and returns their number. Each jar is replaced by an atomic rename,
+     * because a running command may be reading it.
+     */
     private int install(Path fetched) throws IOException {
         List<Path> jars;
         try (Stream<Path> files = Files.list(fetched)) {

@@ -9,10 +9,13 @@ import java.util.stream.Collectors;
 final class DriverProject {
     static final String NAME = "mandate-drivers";
 
-    /** Below the project's directory. */
+    /** The directory into which Maven copies the jars, relative to the project's directory. */
     static final String JARS = "jars";
 
-    /** Jars of one family must have one version, also if some are in the distribution and others are fetched. */
+    /**
+     * A set of libraries that must all have one version, even if some are in the distribution and others are fetched.
+     * The distribution's version of the artifact {@code member} decides.
+     */
     private record Family(String member, String group, String bom) {}
 
     private static final List<Family> FAMILIES = List.of(
@@ -20,10 +23,10 @@ final class DriverProject {
             new Family("grpc-api", "io.grpc", "grpc-bom"),
             new Family("protobuf-java", "com.google.protobuf", "protobuf-bom"));
 
-    /** Several groups have an artifact of this name. */
+    /** An artifact name that several groups use, so it is fetched even if the distribution has a jar of that name. */
     private static final String AMBIGUOUS = "annotations";
 
-    /** File names have no version, so that a later fetch replaces the jars. */
+    /** The template of the POM. It strips the version from the jars' names, so that a later fetch replaces them. */
     private static final String POM = """
             <project>
               <modelVersion>4.0.0</modelVersion>
@@ -55,10 +58,11 @@ final class DriverProject {
     private DriverProject() {}
 
     /**
-     * The text of its {@code pom.xml}.
+     * Returns the text of the project's {@code pom.xml}.
      *
-     * @param libraries of the distribution: their versions by the names of their artifacts
-     * @param inClone whether it lies two directories below a clone, whose modules provide the adapter
+     * @param libraries the versions of the distribution's libraries, by artifact name
+     * @param inClone whether the project lies two directories below a clone of Mandate, whose modules provide the
+     *     adapter
      */
     static String pom(Driver driver, Map<String, String> libraries, boolean inClone) {
         String boms = FAMILIES.stream()

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true)
 public final class FetchCommand implements Callable<Integer> {
-    /** For the help, and for completion. */
+    /** Supplies the names of the drivers to picocli, for the help and for completion. */
     static final class Names implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
@@ -49,7 +49,7 @@ public final class FetchCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (!Driver.names().contains(store.toLowerCase(Locale.ROOT))) {
-            // Without the argument, which may be an address with a password.
+            // The message omits the argument, which may be an address with a password.
             throw new SettingException(
                     "name one of " + String.join(", ", Driver.names()) + ": other stores need no jars, or are unknown");
         }

@@ -22,7 +22,10 @@ import java.util.stream.Stream;
 record Installation(Path home, Path drivers) {
     private static final Pattern JAR = Pattern.compile("(.+?)-([0-9].*)\\.jar");
 
-    /** The one that this process runs from. The launcher finds the drivers by the same rule. */
+    /**
+     * Returns the installation that this process runs from. The launcher finds the directory of drivers by the same
+     * rule.
+     */
     static Installation own() throws URISyntaxException {
         Path jar = Path.of(Installation.class
                 .getProtectionDomain()
@@ -50,7 +53,10 @@ record Installation(Path home, Path drivers) {
         return versions;
     }
 
-    /** The clone of Mandate that has the sources of this adapter, if the distribution lies where that built it. */
+    /**
+     * Returns the clone of Mandate in whose {@code cli/target} this distribution lies, if the clone has the sources of
+     * the adapter. Empty otherwise, and for a JDBC driver.
+     */
     Optional<Path> cloneWith(Driver driver) {
         return Stream.iterate(home, directory -> directory.getParent() != null, Path::getParent)
                 .filter(directory -> driver.isAdapter() && directory.endsWith(Path.of("cli", "target")))

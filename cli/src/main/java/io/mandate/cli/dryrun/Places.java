@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** Checks the directories, files and addresses that a node would use, for the user who runs this process. */
 public final class Places {
-    /** Reaches the files of a group below {@code snapshots}. */
+    /** How many directory levels are checked, which is enough for a group's files below {@code snapshots}. */
     private static final int DATA_LEVELS = 3;
 
     private final Report report;
@@ -26,7 +26,11 @@ public final class Places {
         this.report = report;
     }
 
-    /** Checks the data directory, in which etcd may still run, and into which so many bytes are to be restored. */
+    /**
+     * Checks the permissions and free space of the data directory, which a running etcd may still use.
+     *
+     * @param restoredBytes the size of the data that are to be restored into it
+     */
     public void dataDirectory(Path directory, long restoredBytes) {
         if (!directory("--data-dir", directory)) {
             return;
@@ -71,7 +75,10 @@ public final class Places {
         }
     }
 
-    /** Certificates, and what a file system keeps in its root, may belong to others. */
+    /**
+     * Whether an entry of the data directory is one that a node writes. Other entries, such as certificates and
+     * {@code lost+found}, may belong to other users.
+     */
     private static boolean isOfANode(Path part) {
         return String.valueOf(part.getFileName()).matches("identity|members|lock|log|snapshots");
     }
@@ -84,7 +91,7 @@ public final class Places {
         }
     }
 
-    /** Returns whether the directory can be written, or else created. */
+    /** Checks that the directory can be written or created. If not, reports that and returns false. */
     public boolean directory(String flag, Path directory) {
         Path present = nearest(directory);
         if (!Files.isDirectory(present)) {
@@ -112,7 +119,7 @@ public final class Places {
         }
     }
 
-    /** Checks that a URL's host is this machine. Whether its port is free shows only when etcd has stopped. */
+    /** Checks that a URL's host is this machine. The port is not checked, because etcd may still be listening on it. */
     public void address(URI url) {
         if (url.getScheme().startsWith("unix")) {
             Path socket = Path.of(url.getSchemeSpecificPart().substring(2)).toAbsolutePath();
@@ -136,7 +143,7 @@ public final class Places {
         return "run 'chown -R " + user + " " + place + "'";
     }
 
-    /** The place itself, or the closest one above it that exists. */
+    /** Returns the path itself if it exists, and otherwise its nearest existing ancestor. */
     private static Path nearest(Path place) {
         Path present = place.toAbsolutePath();
         for (Path above = present.getParent();

@@ -16,12 +16,12 @@ import java.util.List;
 /**
  * Compares a snapshot with the limits of the node that is to serve it.
  *
- * @param quotaBytes as it is set, before the heap lowers it
- * @param members the members of the initial cluster; 0 if that is wrong
+ * @param quotaBytes the configured quota, before it is lowered to fit the heap
+ * @param members the number of members in the initial cluster; 0 if that setting is invalid
  */
 public record SnapshotFit(MemoryBudget memory, long quotaBytes, long requestBytesMax, long groups, int members) {
 
-    /** Reads the file, and returns the size of its data. */
+    /** Reads the snapshot, adds to the report whatever does not fit, and returns the size of the snapshot's data. */
     public DataSize check(Path file, Report report) {
         try {
             BackupFile backup = BackupFile.open(file);

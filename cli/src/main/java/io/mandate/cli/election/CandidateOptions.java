@@ -52,9 +52,13 @@ final class CandidateOptions {
             description = "A leader hands over to a waiting candidate with a higher priority (${DEFAULT-VALUE}).")
     int priority;
 
-    /** Call it before {@link #join}. */
+    /**
+     * Prepares the supervision of a child command. Call it before {@link #join}, because it sets a system property for
+     * the candidate.
+     */
     SupervisedCommand supervise(List<String> command, Duration grace) {
-        // The end of this process does not prove the end of its command to a successor on this host.
+        // Stop a successor on this host from taking over as soon as it sees that this process has ended, because the
+        // child command may still be running then.
         System.setProperty("io.mandate.markProcess", "false");
         store.tellIfLoginIsNotPassedOn();
         return new SupervisedCommand(command, ttl, grace, earlyTakeOver);

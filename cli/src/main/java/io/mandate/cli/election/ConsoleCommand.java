@@ -131,7 +131,7 @@ public final class ConsoleCommand implements Callable<Integer> {
         }
     }
 
-    /** The file is read for each request, so the token can be rotated. */
+    /** Returns a supplier of the token in a file. The file is read for each request, so the token can be rotated. */
     private static Supplier<String> tokenIn(Path path) {
         SecretFile file = new SecretFile(
                 path,

@@ -67,7 +67,8 @@ public final class DrainCommand implements Callable<Integer> {
             Workload workload = new Workload(open, name);
             WorkloadState state = workload.state(false);
             if (undo) {
-                // The member may have left: --undo lets it accept partitions when it comes back.
+                // Do not require the member to exist. It may have left, and --undo lets it accept partitions on its
+                // return.
                 Workload.done(workload.control().undrain(member));
             } else {
                 Workload.requireMember(state, member);
@@ -104,7 +105,7 @@ public final class DrainCommand implements Callable<Integer> {
     }
 
     private boolean goOnWaiting(long now, Progress progress) {
-        // A person who sees the progress needs only the last line.
+        // Print each change, except for a person who sees the progress bar and needs only the last line.
         if (now != owned && (now == 0 || !output.isTable() || !Terminal.ERROR.isPresent())) {
             progress.clear();
             output.print(fields(now), member + " owns " + now + " partitions of " + name);

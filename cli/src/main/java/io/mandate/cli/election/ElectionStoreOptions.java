@@ -35,13 +35,16 @@ final class ElectionStoreOptions {
     @Nullable
     Integer group;
 
-    /** Connects to the store of an election with this name; an invalid name is refused before. */
+    /** Connects to the store of the named election. An invalid name is refused before connecting. */
     OpenStore open(String election) {
         Optional<String> other = endpoints.otherStore();
         return other.isPresent() ? openOther(other.get(), election) : openGroup(election);
     }
 
-    /** The store for a console. A wrong address is refused now, but the store may be away. */
+    /**
+     * Returns the store for a console. An invalid address is refused at once, but an unreachable store is not, because
+     * the page retries.
+     */
     ShownStore shown(List<String> names) {
         Optional<String> other = endpoints.otherStore();
         try {
@@ -71,7 +74,10 @@ final class ElectionStoreOptions {
         return timeout.duration;
     }
 
-    /** A command may put {@code MANDATE_STORE} among its arguments, where every user could read a password. */
+    /**
+     * Warns that a login from the command line does not reach the child command. The password is left out of
+     * {@code MANDATE_STORE}, because the child may put that among its arguments, which every user can read.
+     */
     void tellIfLoginIsNotPassedOn() {
         if (endpoints.isLoginGiven()) {
             System.err.println("mandate: --user and --password do not reach the command; if it must log in, set"
@@ -79,13 +85,15 @@ final class ElectionStoreOptions {
         }
     }
 
-    /** With {@link #variables}, the options by which another process of this command opens the same store. */
+    /**
+     * Returns the options that another {@code mandate} process needs, with {@link #variables}, to open the same store.
+     */
     List<String> arguments() {
         String ofTimeout = "--timeout=" + timeout.duration.toMillis() + "ms";
         return group == null ? List.of(ofTimeout) : List.of(ofTimeout, "--group=" + group);
     }
 
-    /** They may hold a password. */
+    /** Returns the environment variables for that other process. They may hold a password. */
     Map<String, String> variables(OpenStore open) {
         Map<String, String> variables = new HashMap<>(endpoints.login());
         variables.put("MANDATE_STORE", open.addresses());

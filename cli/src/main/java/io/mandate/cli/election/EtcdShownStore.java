@@ -12,7 +12,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mandate or etcd, for a console.
+ * Gives the console access to a Mandate or etcd store.
  *
  * @param only the one group to show; null if the page chooses
  */

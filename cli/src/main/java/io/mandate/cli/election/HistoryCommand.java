@@ -66,7 +66,7 @@ public final class HistoryCommand implements Callable<Integer> {
     }
 
     private static List<String> row(TermRecord term, boolean latest) {
-        // A leader that was killed could not record the end of its term.
+        // An earlier term without a recorded end is shown as "unheard": a killed leader cannot record the end.
         String ended =
                 term.why().map(why -> why.name().toLowerCase(Locale.ROOT)).orElse(latest ? "-" : "unheard");
         return List.of(

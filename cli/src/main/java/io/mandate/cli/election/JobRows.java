@@ -16,12 +16,16 @@ import java.util.Optional;
 final class JobRows {
     private static final String NONE = "-";
 
-    /** @param partitions empty for a job without partitions */
+    /**
+     * The data of one row: a job or a partition.
+     *
+     * @param partitions empty for a job without partitions
+     */
     record Shown(JobStatus job, String state, UnfinishedSlots unfinished, List<JobStatus> partitions) {}
 
     private JobRows() {}
 
-    /** A table, and below it why the last runs have failed, and the unfinished slots. */
+    /** Returns the table of jobs, followed by the failures of their last runs and by their unfinished slots. */
     static List<String> lines(List<Shown> jobs) {
         List<String> lines = Table.lines(
                 List.of("JOB", "STATE", "NEXT SLOT", "LAST RUN", "RESULT", "TOOK", "LAST SUCCESS", "SKIPS"),
@@ -29,7 +33,7 @@ final class JobRows {
         return withRemarks(lines, jobs);
     }
 
-    /** A row shows the run in progress, or else the last one. */
+    /** Returns the table of partitions. Each row shows the run in progress, or else the last run. */
     static List<String> partitionLines(List<Shown> partitions) {
         List<List<String>> rows = partitions.stream()
                 .map(shown -> {

@@ -49,7 +49,7 @@ import picocli.CommandLine.TypeConversionException;
         },
         mixinStandardHelpOptions = true)
 public final class JobsCommand implements Callable<Integer> {
-    /** The command turns picocli's own converters for times off, to start faster. */
+    /** Parses the time of a slot. picocli's own converters for times are turned off, so that commands start faster. */
     static final class SlotTime implements ITypeConverter<Instant> {
         @Override
         public Instant convert(String text) {
@@ -182,7 +182,7 @@ public final class JobsCommand implements Callable<Integer> {
         return ExitCode.NO;
     }
 
-    /** Returns the jobs to print, each with its partitions. */
+    /** Carries out the action that the options request, if any, and returns the jobs to print with their partitions. */
     private CompletableFuture<Map<JobStatus, List<JobStatus>>> ask(Jobs jobs) {
         if (partitions != null) {
             return jobs.partitions(partitions).thenApply(all -> {

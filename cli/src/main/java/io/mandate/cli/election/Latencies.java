@@ -13,23 +13,28 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.ToLongFunction;
 
 /**
- * How long a store takes for a key that only one client reads and writes: medians of the requests that were answered.
+ * The median latencies of reading and writing a key that only one client uses. Only answered requests count.
  *
- * @param refusedWrites of {@value #SAMPLES}, although each expected the version that was just read
+ * @param refusedWrites how many of the {@value #SAMPLES} writes were refused, although each expected the version that
+ *     was just read
  */
 record Latencies(double readMillis, double writeMillis, int refusedWrites) {
     static final int SAMPLES = 20;
 
-    /** Outlasts the samples, also if some time out. */
+    /** The TTL of the test key's lease. It outlasts all samples, even if some time out. */
     private static final long TTL_MILLIS = 600_000;
 
     private record Sample(long readNanos, long writeNanos, boolean written) {}
 
-    /** Also tests that the store keeps conditions: the first request to a store with emulated leases does. */
+    /**
+     * Measures the latencies. On a store with emulated leases, the first request also tests that the store enforces the
+     * conditions of writes.
+     */
     static Latencies measure(LeaseStore store, TimeoutRetries retries) throws InterruptedException {
         String key =
                 "mandate/check/" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + "/key";
-        // The first request is the one most likely to time out, and a grant that does may leave a lease behind.
+        // Begin with a read. The first request is the most likely to time out, and a grant that times out may leave a
+        // lease behind.
         retries.answer(() -> store.read(key));
         long ttlMillisMin = store.guarantees().ttlMillisMin();
         long lease = retries.answer(() -> store.grant(ttlMillisMin * Math.max(1, TTL_MILLIS / ttlMillisMin)))

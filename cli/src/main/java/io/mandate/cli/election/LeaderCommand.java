@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
         description = "Print who leads an election, and with which token. Exit code 1 if nobody does.",
         mixinStandardHelpOptions = true)
 public final class LeaderCommand implements Callable<Integer> {
-    /** An observer has no lease; this only determines how often it polls. */
+    /** The TTL setting of the observer. An observer has no lease, so this only determines how often it polls. */
     private static final Duration OBSERVER_TTL = Duration.ofSeconds(2);
 
     @Mixin
@@ -49,7 +49,7 @@ public final class LeaderCommand implements Callable<Integer> {
         }
     }
 
-    /** Until this process ends, or nobody reads its output. */
+    /** Prints each change of the leader, until this process ends or nobody reads its output. */
     private int watch(Election election) throws InterruptedException {
         CountDownLatch unread = new CountDownLatch(1);
         election.observe(leader -> {

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 
-/** Shared by the commands that lead. */
+/** Helpers for the commands that lead an election or hold a lock. */
 final class Leading {
     private Leading() {}
 

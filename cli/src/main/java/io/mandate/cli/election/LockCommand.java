@@ -104,7 +104,10 @@ public final class LockCommand implements Callable<Integer> {
         return waitMax.isZero() ? lock.tryAcquire() : lock.tryAcquire(waitMax);
     }
 
-    /** A free lock is not acquired either if the store does not answer within so short a time. */
+    /**
+     * Returns the message for a lock that was not acquired. After a timeout it names two causes, because even a free
+     * lock is not acquired if the store does not answer in time.
+     */
     private String notHad() {
         return waitMax == null || waitMax.isZero()
                 ? "lock " + name + " is held by another process"

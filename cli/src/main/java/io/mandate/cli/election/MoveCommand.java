@@ -145,7 +145,10 @@ public final class MoveCommand implements Callable<Integer> {
         }
     }
 
-    /** No refusal: a lock leaves no trace, and a store may have been emptied. */
+    /**
+     * Warns if the source store has no trace of the election. This is not an error, because a lock leaves no trace, and
+     * a store may have been emptied.
+     */
     private void warnIfUnknown(LeaseStore source, String former, String option)
             throws InterruptedException, ExecutionException {
         if (StoredElections.candidates(source, former)
@@ -164,7 +167,10 @@ public final class MoveCommand implements Callable<Integer> {
         }
     }
 
-    /** The login of the target is not used, because it would go to another server. */
+    /**
+     * Opens the source store. The login options of the target are not used, because the credentials would go to another
+     * server.
+     */
     private LeaseStore open(String address, String former) {
         if (!address.matches("(?is)(etcd|http)s?://.*|[^:/]+:\\d+(,.*)?")) {
             if (fromGroup != null) {

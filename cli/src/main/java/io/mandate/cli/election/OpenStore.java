@@ -5,7 +5,7 @@ import io.mandate.election.store.LeaseStore;
 /**
  * A connected store.
  *
- * @param addresses as {@code --store} takes them; they may contain a password
+ * @param addresses the store's address in the form of {@code --store}; it may contain a password
  */
 record OpenStore(LeaseStore store, String addresses) implements AutoCloseable {
     @Override

@@ -98,7 +98,7 @@ public final class PartitionsCommand implements Callable<Integer> {
         }
     }
 
-    /** Checks all arguments before it changes anything. */
+    /** Applies the requested pins, unpins, pause or resume. All arguments are checked before anything is changed. */
     private void change(Workload workload) throws Exception {
         PartitionAdmin control = workload.control();
         if (!pins.isEmpty() || !unpins.isEmpty()) {
@@ -133,7 +133,10 @@ public final class PartitionsCommand implements Callable<Integer> {
         }
     }
 
-    /** Prints what changed since the last call; a terminal shows only the latest state. */
+    /**
+     * Prints the workload if it has changed since the last call; a terminal shows only the latest state. Returns false
+     * if nobody reads the output any more.
+     */
     private boolean show(Workload workload) throws Exception {
         WorkloadState state = workload.state(all);
         List<String> lines = output.lines(WorkloadFields.of(state, all), () -> WorkloadTable.lines(state, all));

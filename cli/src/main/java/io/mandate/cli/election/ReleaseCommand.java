@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 /** The {@link Releaser} of {@code mandate run} and {@code mandate lock}. */
 @Command(name = "release-when-gone", hidden = true, description = "Release a term whose supervisor was killed.")
 public final class ReleaseCommand implements Callable<Integer> {
-    /** The connection may have been idle for days. */
+    /** How often a request is tried. The first attempt may fail, because the connection may have been idle for days. */
     private static final int ATTEMPTS_MAX = 3;
 
     @Mixin
@@ -35,7 +35,10 @@ public final class ReleaseCommand implements Callable<Integer> {
     @Option(names = "--token", required = true, description = "The creation of the term's key.")
     private long token;
 
-    /** It gets the user's system properties, such as a trust store, but no agents, whose ports are taken. */
+    /**
+     * Describes the releaser process of a term. Its JVM gets the user's system properties, such as a trust store, but
+     * no agents, because this process already uses their ports.
+     */
     static Releaser of(Term term, OpenStore open, ElectionStoreOptions store) {
         List<String> jvmOptions = new ArrayList<>(List.of("-Xms8m", "-XX:-UsePerfData"));
         Stream.of(System.getenv().getOrDefault("MANDATE_JAVA_OPTS", "").split("\\s+"))

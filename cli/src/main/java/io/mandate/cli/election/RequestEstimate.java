@@ -4,13 +4,13 @@ import io.mandate.election.store.StoreGuarantees;
 import java.time.Duration;
 
 /**
- * How many requests an election sends while nothing happens. {@code EmulatedLeasesCostTest} counts them for stores
- * without leases: 3.9 a second with 3 candidates and a TTL of 2 s, 9 with 10.
+ * Estimates how many requests an idle election sends. {@code EmulatedLeasesCostTest} counts them for stores without
+ * leases: with a TTL of 2 s, 3.9 a second for 3 candidates, and 9 a second for 10.
  */
 final class RequestEstimate {
     private static final double RENEWALS_PER_TTL = 3;
 
-    /** Of a holder that waits, whose lease then lasts longer. */
+    /** The renewals per TTL of a waiting candidate that is not next in line. Its lease lasts longer than a TTL. */
     private static final double RENEWALS_PER_TTL_OF_A_WAITING_HOLDER = 0.25;
 
     private static final double RENEWALS_PER_TTL_OF_THE_NEXT = 1;
@@ -31,7 +31,7 @@ final class RequestEstimate {
         double ofWaiting =
                 waiting == 0 ? 0 : RENEWALS_PER_TTL_OF_THE_NEXT + (waiting - 1) * RENEWALS_PER_TTL_OF_A_WAITING_HOLDER;
         double renewals = (RENEWALS_PER_TTL + ofWaiting) / ttlSeconds;
-        // The first that waits observes the leader, and each of the others one that waits, half as often.
+        // The first waiting candidate polls the leader. Each other one polls a waiting candidate, half as often.
         double polls = waiting == 0
                 ? 0
                 : 1 / Math.min(POLL_SECONDS_MAX, ttlSeconds / 2)

@@ -20,7 +20,7 @@ final class RequestTimeout {
     @Spec
     private CommandSpec spec;
 
-    /** Returns the store, whose timeout grows with the TTL unless the user has chosen it. */
+    /** Makes the store's timeout grow with the TTL, unless the user has given {@code --timeout}. Returns the store. */
     <S extends LeaseStore> S appliedTo(S store) {
         if (spec.findOption("--timeout").originalStringValues().isEmpty()) {
             io.mandate.election.store.RequestTimeout.followTtl(store);

@@ -54,7 +54,7 @@ public final class RunCommand implements Callable<Integer> {
         }
     }
 
-    /** Prevents a busy loop with a command that fails at once. */
+    /** The pause before a restart, which prevents a busy loop with a command that fails at once. */
     private static final long RESTART_PAUSE_MILLIS = 1_000;
 
     @Mixin
@@ -135,7 +135,8 @@ public final class RunCommand implements Callable<Integer> {
                         }
                     }
                     case ASKED -> {
-                        // The election was handed over, or this process is stopping: then campaigning again is refused.
+                        // Campaign again after a hand-over. If this process is stopping instead, the next campaign is
+                        // refused, which ends the loop.
                     }
                 }
             }

@@ -12,7 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The history of a job, as {@code mandate jobs} prints it. */
 final class RunRows {
-    /** @param partition null for a job without partitions */
+    /**
+     * One run in the history.
+     *
+     * @param partition the name of the run's partition; null for a job without partitions
+     */
     record Row(@Nullable String partition, NumberedRun numbered) {}
 
     private RunRows() {}

@@ -63,14 +63,14 @@ final class StoreCheckCommand implements Callable<Integer> {
     @Parameters(paramLabel = "ADDRESS", description = "The store, such as etcd://localhost:2379.")
     private String address;
 
-    /** For scripts, which get one line at the end. People get each finding at once. */
+    /** Collects the findings for scripts, which get one line at the end. People get each finding at once. */
     private final Fields result = new Fields();
 
     @Override
     public Integer call() throws Exception {
         if (candidates < 1) {
             throw new SettingException(
-                    "--candidates " + candidates + " is below 1: an election needs one to have a leader");
+                    "--candidates " + candidates + " is below 1: an election needs at least one candidate");
         }
         try (LeaseStore store = open()) {
             StoreGuarantees guarantees = store.guarantees();
@@ -137,7 +137,10 @@ final class StoreCheckCommand implements Callable<Integer> {
         return fault.isEmpty();
     }
 
-    /** Says what happened. It is no part of the verdict, because elections delete no records. */
+    /**
+     * Tests whether the store accepts the replacement of a record that does not exist, and describes the outcome. The
+     * outcome does not affect the verdict, because elections delete no records.
+     */
     static String replaceMissingRecord(EmulatedLeases store, TimeoutRetries retries) throws InterruptedException {
         String write = "a replacement of a missing record ";
         try {
@@ -150,9 +153,9 @@ final class StoreCheckCommand implements Callable<Integer> {
     }
 
     /**
-     * What elections would suffer on this store; empty if it has passed.
+     * Returns what would go wrong with elections on this store; empty if the store has passed the test.
      *
-     * @throws StoreException if too many writes failed to tell
+     * @throws StoreException if too many writes failed for a verdict
      */
     static Optional<String> fault(Latencies latencies, WriteRaces.Seen races) {
         if (races.winnersMax() > 1) {

@@ -15,12 +15,12 @@ import java.util.stream.Collectors;
 
 /** A partitioned workload that a command shows or changes. */
 final class Workload {
-    /** In case the watch has stalled. */
+    /** The longest wait for an event between two polls, in case the watch has stalled. */
     private static final long POLL_MILLIS = 1_000;
 
     /**
-     * A change of many partitions sends many events, and reading a workload takes a request for some dozens of
-     * partitions.
+     * The shortest pause between two polls. A change of many partitions sends many events, and each poll costs one
+     * request per some dozens of partitions.
      */
     private static final long PAUSE_MILLIS = 100;
 
@@ -43,8 +43,9 @@ final class Workload {
     }
 
     /**
-     * The state of the workload.
+     * Reads the state of the workload.
      *
+     * @param since whether to also read when the term of each partition began
      * @throws UnknownException if there is no such workload
      */
     WorkloadState state(boolean since) throws Exception {
@@ -72,7 +73,7 @@ final class Workload {
         boolean poll() throws Exception;
     }
 
-    /** Calls it until it returns false. */
+    /** Calls {@code poll} whenever the workload may have changed, until it returns false. */
     void follow(Poll poll) throws Exception {
         Semaphore changes = new Semaphore(0);
         Watch watch = open.store().watch(name + "/", changes::release);

@@ -8,11 +8,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What {@code mandate partitions} prints for scripts. The first field says which of three kinds a line is. */
+/**
+ * What {@code mandate partitions} prints for scripts. The first field says whether a line is about a member, a
+ * partition or the workload.
+ */
 final class WorkloadFields {
     private WorkloadFields() {}
 
-    /** The members, with {@code all} the partitions, and the workload as the last line. */
+    /** Returns a line for each member, then for each partition if {@code all} is set, and last for the workload. */
     static List<Fields> of(WorkloadState state, boolean all) {
         List<Fields> lines = new ArrayList<>();
         state.members().forEach(member -> lines.add(ofMember(member)));

@@ -19,7 +19,7 @@ final class WorkloadTable {
 
     private WorkloadTable() {}
 
-    /** A line for each member, with {@code all} one for each partition too, and a summary as the last line. */
+    /** Returns a line for each member, then for each partition if {@code all} is set, and last a summary. */
     static List<String> lines(WorkloadState state, boolean all) {
         List<String> lines = new ArrayList<>();
         lines.add(String.format(
@@ -71,7 +71,7 @@ final class WorkloadTable {
                 partition.pinned().map(Fields::printable).orElse("-"));
     }
 
-    /** The numbers of partitions that are owned as planned, moving, and without owner. */
+    /** Returns a line with the numbers of owned, moving and unowned partitions. Moving ones also count as owned. */
     static String summary(WorkloadState state) {
         long owned = WorkloadFields.owned(state);
         long moving = WorkloadFields.moving(state);

@@ -14,18 +14,21 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets several clients create a key, or write it at one version, again and again. A store that compares and writes in
- * two steps, as some servers with S3's interface do, accepts more than one of them now and then: so many candidates
- * would lead.
+ * Tests whether a store's conditional writes are atomic. In each race, several clients create the same key at once, or
+ * replace the same version of it. A store that compares and writes in two steps, as some servers with S3's interface
+ * do, sometimes accepts more than one of the writes. In an election, several candidates would then lead.
  */
 final class WriteRaces {
     static final int CLIENTS = 8;
 
-    /** What the clients race for. A server may keep one condition and not the other. */
+    /**
+     * The kind of write that the clients race with. A server may enforce the condition of one kind and not of the
+     * other.
+     */
     enum Kind {
         REPLACEMENT(40, "replaced 1 version"),
 
-        /** Fewer, because in a store without leases each leaves a record. */
+        /** Creations get fewer races, because in a store without leases each race leaves a record behind. */
         CREATION(10, "created 1 key");
 
         final int races;
@@ -38,13 +41,14 @@ final class WriteRaces {
     }
 
     /**
-     * What happened.
+     * The outcome of the races of one kind.
      *
-     * @param races fewer than those of the kind if one had several winners, which is then the last
-     * @param won the races with one winner
-     * @param winnersMax of one race
-     * @param failedWrites those without an answer, which have not won: nobody would lead there
-     * @param lastFailure why the last of them had none
+     * @param races the number of races that were run; the test stops after the first race with several winners
+     * @param won the number of races with exactly one winner
+     * @param winnersMax the largest number of winners in one race
+     * @param failedWrites the number of writes without an answer. They do not count as winners, because a candidate
+     *     would not lead after such a write
+     * @param lastFailure why the last of those writes failed; null if none failed
      */
     record Seen(
             Kind kind,
@@ -110,7 +114,8 @@ final class WriteRaces {
         int winnersMax = 0;
         boolean over = false;
         while (!over) {
-            // A store without leases keeps a directory in one record, so only a new directory has it create one.
+            // Use a new directory for each creation. A store without leases keeps a directory in one record, so only a
+            // key in a new directory makes it create a record.
             String key = directory + (kind == Kind.CREATION ? "-" + races : "") + "/race";
             if (races == 0 || kind == Kind.CREATION) {
                 lineUp(key);
@@ -129,7 +134,10 @@ final class WriteRaces {
         return new Seen(kind, races, won, winnersMax, failedWrites, lastFailure);
     }
 
-    /** A client that has yet to connect, or to read the key's record, would come too late for a race. */
+    /**
+     * Makes every client read the key before a race. A client that still had to connect, or to read the key's record,
+     * would come too late.
+     */
     private void lineUp(String key) throws InterruptedException {
         for (LeaseStore client : clients) {
             retries.answer(() -> client.read(key));

@@ -10,7 +10,8 @@ public final class CallerLocale {
     private static final String VARIABLE = "LC_ALL";
 
     /**
-     * '=' and the value of the caller's LC_ALL, or empty if it was not set. Absent if the launcher has not replaced it.
+     * The system property in which the launcher saves the caller's LC_ALL: '=' and the value, or an empty string if
+     * LC_ALL was not set. The property is absent if the launcher has not replaced the locale.
      */
     private static final String PROPERTY = "mandate.callerLcAll";
 

@@ -10,25 +10,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The caller's variables that the launcher's shell does not pass on, such as {@code spring.profiles.active}. The
- * launcher packs them into one variable, and not into an argument, which other users could read.
+ * Recovers the caller's environment variables that the launcher's shell drops because of their names, such as
+ * {@code spring.profiles.active}. The launcher packs them into one variable, and not into an argument, which other
+ * users could read.
  */
 public final class DroppedVariables {
-    /** In Base64, NAME=VALUE and a zero byte for each. */
+    /** The variable that holds them in Base64, each as NAME=VALUE and a zero byte. */
     private static final String PACKED = "mandate_variables";
 
     private static final Logger LOG = LoggerFactory.getLogger(DroppedVariables.class);
 
     private DroppedVariables() {}
 
-    /** Their names; bytes that are no UTF-8 are replaced. */
+    /** Returns the names of the packed variables. Bytes that are not valid UTF-8 are replaced. */
     static Stream<String> names(Map<String, String> environment) {
         byte[] entries = Base64.getMimeDecoder().decode(environment.getOrDefault(PACKED, ""));
         return Stream.of(new String(entries, StandardCharsets.UTF_8).split("\0"))
                 .map(entry -> entry.split("=", 2)[0]);
     }
 
-    /** Unpacks them in the environment of a process that is about to start. */
+    /** Unpacks the variables into the environment of a process that is about to start. */
     public static void restore(Map<String, String> environment) {
         String packed = environment.remove(PACKED);
         if (packed == null) {
@@ -39,7 +40,7 @@ public final class DroppedVariables {
         for (String entry : bytes.split("\0", -1)) {
             String text = new String(entry.getBytes(StandardCharsets.ISO_8859_1), encoding);
             String[] variable = text.split("=", 2);
-            // What is there already keeps its bytes, which a string may be unable to hold.
+            // Do not set a variable that already has this value: a string may be unable to hold its original bytes.
             if (variable.length < 2 || variable[1].equals(environment.get(variable[0]))) {
                 continue;
             }

@@ -6,15 +6,16 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** What editors and files of variables leave in the names and values of the environment. */
+/** Handles the stray characters that editors and env files leave in the names and values of environment variables. */
 public final class Variables {
     private static final Pattern NAME = Pattern.compile("\\w*");
 
     private Variables() {}
 
     /**
-     * A message for each variable that was meant to have one of the prefixes, and has a name that no shell takes. It is
-     * not read in spite of that: a node that has run without it could move to another directory or cluster.
+     * Returns an error message for each variable that seems meant to have one of the prefixes, but whose name no shell
+     * accepts. The name is not silently repaired, because a node that has run without the variable could then switch to
+     * another directory or cluster.
      */
     public static List<String> misnamed(Map<String, String> environment, String... prefixes) {
         String meant = "(?s)[^!-~]*(export\\s+)?(" + String.join("|", prefixes) + ").*";
@@ -35,7 +36,7 @@ public final class Variables {
                 : "other characters than letters, digits and underscores in its name: remove them";
     }
 
-    /** A file from Windows leaves a carriage return at the end of each value. */
+    /** Removes the carriage return that an env file from Windows leaves at the end of a value. */
     public static String withoutReturn(String value) {
         return value.endsWith("\r") ? value.substring(0, value.length() - 1) : value;
     }

@@ -5,8 +5,8 @@ public final class ExitCode {
     public static final int OK = 0;
 
     /**
-     * The store answered no: a comparison did not hold, or a key or lease does not exist. Or a dry run has found a
-     * misfit.
+     * The store answered no: a comparison did not hold, or a key or lease does not exist. Also used if a dry run has
+     * found something that would keep the node from working.
      */
     public static final int NO = 1;
 
@@ -16,7 +16,7 @@ public final class ExitCode {
     /** The store could not be reached, refused the request, or failed. */
     public static final int FAILED = 3;
 
-    /** {@code mandate run --once}: the election was lost while the command ran, so the command was stopped. */
+    /** {@code mandate run --once} or {@code mandate lock} lost its term, and stopped its command if it had one. */
     public static final int LOST = 4;
 
     /** The cluster has removed the node, which must not be started again on the same data. */

@@ -110,7 +110,10 @@ final class EnforceCommand implements Callable<Integer> {
         }
     }
 
-    /** Refuses by the address, so that nobody fetches a driver in vain. The rest of it may hold a password. */
+    /**
+     * Returns the data source. Another database is refused by its URL alone, so that nobody fetches a driver in vain.
+     * The message shows only the scheme, because the rest of the URL may hold a password.
+     */
     private static DataSource postgres(String url) {
         if (url.startsWith("jdbc:") && !url.startsWith("jdbc:postgresql:")) {
             throw new SettingException("--database " + url.replaceFirst("(?s)^(jdbc:\\w*).*", "$1")

@@ -21,10 +21,10 @@ import picocli.CommandLine.Spec;
 
 /** The conditions under which a command changes a guarded file, and the change itself. */
 final class FileChange {
-    /** The most that a file can remember. */
+    /** How many operation ids the file remembers, which is the maximum that the guard allows. */
     private static final int OPERATIONS_KEPT = 1_024;
 
-    /** Leaves the work without a write. */
+    /** Aborts the guarded work without a write, if the file does not have the expected version. */
     private static final class OtherVersion extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -60,13 +60,13 @@ final class FileChange {
     private @Nullable Long expectedVersion;
 
     /**
-     * Returns the exit code.
+     * Writes the new content under the conditions of the options, prints the outcome, and returns the exit code.
      *
      * @param content makes the new content; it runs again if another writer was faster
      */
     int apply(GuardedFile file, Term term, GuardedWork<FileDraft, byte[]> content) {
         FileGuard guard = checked(file.guard());
-        // The result of an operation tells whether this process has done it.
+        // The operation returns a random id. Another id in the result shows that an earlier call did the write.
         String own = UUID.randomUUID().toString();
         GuardedWork<FileDraft, String> work = draft -> {
             requireVersion(file, draft.present().map(FileVersion::version).orElse(0L));

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The file and the term that the commands on guarded files share. */
+/** The arguments that the commands on guarded files share: the file and the term. */
 final class GuardedFile {
     @Parameters(index = "0", paramLabel = "FILE", description = "The guarded file. Its directory must exist.")
     private Path path;
@@ -50,7 +50,7 @@ final class GuardedFile {
         }
     }
 
-    /** Reads new content to its end. */
+    /** Reads the new content to the end of the stream, and refuses it if it is too large. */
     byte[] content(InputStream source) throws IOException {
         byte[] content = source.readNBytes(FileGuard.CONTENT_BYTES_MAX + 1);
         requireFits(content.length);

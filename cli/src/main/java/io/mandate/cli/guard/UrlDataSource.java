@@ -15,7 +15,10 @@ import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** Opens a connection for each use, with the login of the same variables as a store in a database. */
+/**
+ * A data source that opens a new connection for each use. It takes the login from the same {@code MANDATE_JDBC_*}
+ * variables as a JDBC store does.
+ */
 final class UrlDataSource implements DataSource {
     private static final String PASSWORD = "MANDATE_JDBC_PASSWORD";
     private static final String PASSWORD_FILE = "MANDATE_JDBC_PASSWORD_FILE";

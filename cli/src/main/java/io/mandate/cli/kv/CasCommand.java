@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
                 + " Exit code 1 if not swapped.")
 public final class CasCommand implements Callable<Integer> {
 
-    /** picocli's mixin would add --version, which means something else here. */
+    /** The help option. picocli's standard mixin is not used, because its --version means something else here. */
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,

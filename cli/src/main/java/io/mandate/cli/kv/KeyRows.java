@@ -9,7 +9,7 @@ import java.util.List;
 final class KeyRows {
     private static final List<String> HEADINGS = List.of("KEY", "VALUE", "VERSION", "MODIFIED", "CREATED", "LEASE");
 
-    /** The number of a key's fields. */
+    /** The number of columns in the row of a key. */
     static final int COLUMNS = HEADINGS.size();
 
     private KeyRows() {}
@@ -28,7 +28,10 @@ final class KeyRows {
         return Table.lines(HEADINGS, keys.stream().map(KeyRows::row).toList());
     }
 
-    /** A value for a pipe: text unchanged, with its line ends and tabs; other bytes as in a table. */
+    /**
+     * Formats a value for a pipe. UTF-8 text is unchanged, with its line ends and tabs; other values are in Base64, as
+     * in a table.
+     */
     static String value(KeyValue kv) {
         return kv.getValue().isValidUtf8() ? kv.getValue().toStringUtf8() : Fields.printable(kv.getValue());
     }

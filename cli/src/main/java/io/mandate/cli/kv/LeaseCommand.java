@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND")
 public final class LeaseCommand implements Runnable {
 
-    /** Mandate's lower bound. */
+    /** The shortest TTL that Mandate grants. */
     private static final long TTL_MILLIS_MIN = 100;
 
     @Spec

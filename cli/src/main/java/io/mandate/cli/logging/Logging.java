@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The configuration of logging, unless the system property {@code logback.configurationFile} names another one. It is
- * code because reading XML would take a tenth of a node's start.
+ * Configures Logback, unless the system property {@code logback.configurationFile} names a file. The configuration is
+ * in code, because reading XML would take a tenth of a node's start time.
  */
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_HIGH_PRIORITY)
 public final class Logging extends ContextAwareBase implements Configurator {
@@ -40,8 +40,8 @@ public final class Logging extends ContextAwareBase implements Configurator {
     }
 
     /**
-     * A line that is printed at every level, and not by a logger: in JSON if the log is, otherwise the message after
-     * the prefix.
+     * Formats a line that bypasses the loggers, and so is printed at every log level. The line is JSON if the log is
+     * JSON, and otherwise the prefix followed by the message.
      */
     public static String line(String level, String prefix, String message) {
         return json ? fields(level, Instant.now(), "mandate", message).toString() : prefix + message;
@@ -84,17 +84,17 @@ public final class Logging extends ContextAwareBase implements Configurator {
         standardError.start();
         ch.qos.logback.classic.Logger root = logging.getLogger(Logger.ROOT_LOGGER_NAME);
         root.addAppender(standardError);
-        // The wire libraries log errors only.
+        // Libraries such as gRPC and Netty log errors only.
         root.setLevel(Level.ERROR);
         logging.getLogger("io.mandate").setLevel(Level.INFO);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
-    /** Logback's PatternLayout would load 150 classes for this one form. Thread-safe. */
+    /** The layout of log lines. Logback's PatternLayout would load 150 classes for this one format. Thread-safe. */
     static final class Lines extends LayoutBase<ILoggingEvent> {
         private static final int LEVEL_WIDTH = 5;
 
-        /** Is initialized for the first line: most commands log none. */
+        /** Holds the time format, so that it is built only for the first line: most commands log nothing. */
         private static final class Time {
             static final DateTimeFormatter FORMAT =
                     DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT);

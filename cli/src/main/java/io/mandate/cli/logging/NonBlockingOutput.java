@@ -9,11 +9,12 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a log from blocking those who write to it. A node's log is often on the disk of its data, or in a pipe, and a
- * node that waited for it could neither hand over nor stop. Thread-safe.
+ * An output stream that keeps a stalled log from blocking the threads that write to it. A node's log is often on the
+ * same disk as its data, or in a pipe, and a node that waited for the log could neither hand over nor stop.
+ * Thread-safe.
  *
- * <p>A thread of its own writes each line while the caller waits, so no line is lost when the process ends. If that
- * takes too long, callers do not wait any more until the output has caught up. Lines are kept meanwhile, up to a limit.
+ * <p>A background thread writes each line while the caller waits, so no line is lost when the process ends. If a write
+ * takes too long, callers stop waiting until the output has caught up. Lines are buffered meanwhile, up to a limit.
  */
 public final class NonBlockingOutput extends OutputStream {
     static final int WAITING_BYTES_MAX = 1 << 20;
@@ -21,7 +22,7 @@ public final class NonBlockingOutput extends OutputStream {
 
     private final OutputStream target;
 
-    /** The first one is being written. */
+    /** The lines that are not yet written. The head of the queue is the line being written. */
     private final Queue<byte[]> waiting = new ArrayDeque<>();
 
     private int waitingBytes;
@@ -64,7 +65,7 @@ public final class NonBlockingOutput extends OutputStream {
         }
     }
 
-    /** Waits until all is written, or the time is over: for the end of the process. */
+    /** Waits until all lines are written or the time is over. Call it before the process ends. */
     public synchronized void drain(long millisMax) {
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millisMax);
         try {

@@ -18,7 +18,7 @@ final class ManPage {
     static String of(Topic command, String version, LocalDate day) {
         ManPage man = new ManPage();
         man.line(".TH " + command.path("-").toUpperCase(Locale.ROOT) + " 1 " + day + " \"Mandate " + version + "\"");
-        // A flag must not be hyphenated, or it cannot be searched for.
+        // Turn hyphenation off, because a flag that is split over two lines cannot be searched for.
         man.line(".nh\n.ad l\n.SH NAME");
         man.line(command.path("-") + " \\- " + escaped(command.summary()));
         man.line(".SH SYNOPSIS");
@@ -60,7 +60,8 @@ final class ManPage {
         for (String paragraph : String.join("\n", lines).formatted().split("\n\n", -1)) {
             if (!paragraph.isBlank()) {
                 line(before);
-                // A line that begins with a space keeps its place; the line after it needs a break.
+                // In man(7), an indented line starts a new output line, but the unindented line after it needs an
+                // explicit break.
                 line(escaped(paragraph.strip()).replaceAll("(?m)^( .*\n)(?=\\S)", "$1.br\n"));
                 before = ".PP";
             }

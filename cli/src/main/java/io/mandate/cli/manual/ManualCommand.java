@@ -13,7 +13,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code mandate manual}: the build's step that writes what a package installs below {@code /usr/share}. */
+/**
+ * {@code mandate manual}: a build step that writes the man pages and completion scripts, which a package installs below
+ * {@code /usr/share}.
+ */
 @Command(name = "manual", hidden = true, description = "Write the man pages and the scripts for completion.")
 public final class ManualCommand implements Callable<Integer> {
     @Spec
@@ -25,14 +28,14 @@ public final class ManualCommand implements Callable<Integer> {
     @Parameters(index = "1", paramLabel = "VERSION")
     private String version;
 
-    /** Of the release, in ISO 8601. The clock would make each build differ. */
+    /** The time of the release, in ISO 8601. Reading the clock instead would make each build differ. */
     @Parameters(index = "2", paramLabel = "TIME")
     private String time;
 
     @Override
     public Integer call() throws IOException {
         Topic root = new Topic(spec.root());
-        // Maven also takes the seconds of SOURCE_DATE_EPOCH.
+        // Maven's timestamp may also be in seconds since 1970, as in SOURCE_DATE_EPOCH.
         Instant released = time.matches("\\d+") ? Instant.ofEpochSecond(Long.parseLong(time)) : Instant.parse(time);
         LocalDate day = LocalDate.ofInstant(released, ZoneOffset.UTC);
         for (Topic command : root.all()) {

@@ -8,7 +8,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** A command as its manual and the shells show it: without what is hidden. */
+/** A command as the man pages and completion scripts show it, without its hidden options and subcommands. */
 record Topic(CommandSpec spec) {
     /** This command and all below it, each before its own subcommands. */
     List<Topic> all() {
@@ -16,7 +16,7 @@ record Topic(CommandSpec spec) {
                 .toList();
     }
 
-    /** By name: the order in which reflection finds methods differs from run to run. */
+    /** Returns the subcommands sorted by name, because the order in which reflection finds methods varies. */
     List<Topic> subcommands() {
         return spec.subcommands().values().stream()
                 .map(CommandLine::getCommandSpec)
@@ -41,7 +41,7 @@ record Topic(CommandSpec spec) {
         return spec.name();
     }
 
-    /** All its words, from "mandate" on. */
+    /** Returns the command's full name, beginning with "mandate", with the separator between the words. */
     String path(String separator) {
         return spec.qualifiedName(separator);
     }

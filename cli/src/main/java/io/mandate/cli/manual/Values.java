@@ -4,9 +4,9 @@ import java.util.Locale;
 import picocli.CommandLine.Model.ArgSpec;
 
 /**
- * What a shell can offer as the value of an option or a parameter.
+ * The completions that a shell can offer for the value of an option or a parameter.
  *
- * @param words with spaces between them; empty unless the kind is {@link Kind#WORDS}
+ * @param words the fixed choices, separated by spaces; empty unless the kind is {@link Kind#WORDS}
  */
 record Values(Kind kind, String words) {
     enum Kind {
@@ -17,10 +17,10 @@ record Values(Kind kind, String words) {
         PROGRAMS
     }
 
-    /** By its label, as {@code FILE} or {@code new|existing}, or by its type. */
+    /** Derives the completions from the argument's label, such as {@code FILE} or {@code new|existing}, or its type. */
     static Values of(ArgSpec argument) {
         String label = argument.paramLabel();
-        // Capitals alone, as in N|AGE, stand for something else.
+        // A label in capitals, such as N|AGE, lists placeholders and not literal choices.
         if (label.contains("|") && !label.matches("[A-Z|]+")) {
             return new Values(Kind.WORDS, label.replace('|', ' '));
         }
@@ -38,7 +38,7 @@ record Values(Kind kind, String words) {
         return new Values(kind, "");
     }
 
-    /** The values of the first parameter that has any; no command has two such. */
+    /** Returns the completions of the first parameter that has any. No command has two such parameters. */
     static Values ofParameters(Topic command) {
         return command.parameters().stream()
                 .map(Values::of)

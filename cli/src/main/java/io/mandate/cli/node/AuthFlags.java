@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 final class AuthFlags {
     private static final List<String> JWT_OPTIONS = List.of("sign-method", "priv-key", "pub-key", "ttl");
 
-    /** No option may be repeated. */
+    /** Matches a valid value of {@code --auth-token}: the kind, and then options, none of which may be repeated. */
     private static final String TOKEN = "(simple|jwt)( *, *+([^,=]+)=(?!.*, *\\3=)[^,]*)*";
 
     @Option(
@@ -97,7 +97,10 @@ final class AuthFlags {
                 : Bounds.within("--auth-token-ttl", ttlSeconds, 1, secondsMax);
     }
 
-    /** Of each key alone, and if all can be read, whether they suit the method. */
+    /**
+     * Returns the errors of the JWT key files. Each file is first read alone; if all can be read, the keys are checked
+     * against the signing method.
+     */
     Stream<String> faultsOfFiles() {
         List<String> unreadable = Stream.of(token.split(" *, *"))
                 .filter(part -> part.matches("(priv|pub)-key=.+"))
@@ -108,7 +111,7 @@ final class AuthFlags {
                 : unreadable.stream();
     }
 
-    /** Without those that are empty. */
+    /** Parses the options in {@code --auth-token}, and omits those with an empty value. */
     private Map<String, String> tokenOptions() {
         List<String[]> pairs = Stream.of(token.split(" *, *", -1))
                 .skip(1)

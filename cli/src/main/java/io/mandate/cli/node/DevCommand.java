@@ -27,8 +27,8 @@ public final class DevCommand implements Callable<Integer> {
     private static final String TOKEN = "mandate-dev";
 
     /**
-     * The node's identity is derived from its peer URL. As no other node connects to it, the URL need not be the
-     * port's, and a data directory can be used with any {@code --peer-port}.
+     * The initial cluster, with a fixed peer URL. The node's identity is derived from that URL, so a data directory can
+     * be used with any {@code --peer-port}. The URL need not match the actual port, because no other node connects.
      */
     private static final Map<String, URI> CLUSTER = Map.of(NAME, URI.create("http://127.0.0.1:2380"));
 
@@ -73,7 +73,10 @@ public final class DevCommand implements Callable<Integer> {
         }
     }
 
-    /** A node advises the flags of {@code mandate server}, most of which this command lacks. */
+    /**
+     * Appends the equivalent {@code mandate server} command line to a node's error message, if the message recommends a
+     * flag that {@code mandate dev} lacks.
+     */
     String withCommandFor(String advice) {
         return advice.matches("(?s).*[ (]--(?!data-dir|groups)[a-z].*")
                 ? advice + ". Those are flags of the same node as 'mandate server --name " + NAME + " --data-dir "

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * {@code mandate server --dry-run}. Each check takes only the settings that it needs, so that a wrong one hides no
- * other misfit.
+ * {@code mandate server --dry-run}. Each check reads only the settings that it needs, so that one wrong setting hides
+ * no other problem.
  */
 final class DryRun {
     @Option(
@@ -36,7 +36,10 @@ final class DryRun {
             description = "With --dry-run: check this snapshot too, of etcd or of Mandate, and name the heap for it.")
     private @Nullable Path snapshot;
 
-    /** A start would serve an empty store to one who believes that it restores. */
+    /**
+     * Refuses {@code --from-snapshot} without {@code --dry-run}. The node would otherwise serve an empty store to a
+     * user who believes that it restores the snapshot.
+     */
     void refuseSnapshotAtStart(Findings findings) {
         if (snapshot != null && !isWanted) {
             findings.fault("--from-snapshot needs --dry-run: 'mandate snapshot restore' fills a data directory");
@@ -89,7 +92,8 @@ final class DryRun {
     private static void checkCertificates(
             NodeFlags flags, @Nullable InitialCluster cluster, List<String> unreadable, Report report) {
         List<URI> advertised = urls(flags.advertiseClientUrls == null ? List.of() : flags.advertiseClientUrls);
-        // Clients may know the node by another name than the advertised one.
+        // A host that the certificate lacks is only a note, because clients may use another name than the advertised
+        // one.
         ifRight(() -> flags.tls.forClients(List.of(), new Findings()))
                 .filter(tls -> opens("client", tls, unreadable, report))
                 .ifPresent(tls -> TlsMisfits.ofHosts(tls, advertised).forEach(report::note));
@@ -119,7 +123,10 @@ final class DryRun {
                 .toList();
     }
 
-    /** Empty if the part is not set, or is wrong, which the reading of the settings has found already. */
+    /**
+     * Evaluates a part of the settings; empty if the part is not set or is invalid. The error is dropped, because it
+     * was already recorded when the settings were read.
+     */
     private static <T> Optional<T> ifRight(Supplier<@Nullable T> part) {
         return Optional.ofNullable(new Findings().attempt(part));
     }

@@ -6,17 +6,17 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A flag of etcd 3.4 to 3.7 that a node does not serve. It is ignored, or refused if that could weaken safety.
- * docs/server/etcd-flags.md is generated from this table.
+ * A flag of etcd 3.4 to 3.7 that a node does not implement. It is ignored, or refused if ignoring it could weaken
+ * safety. docs/server/etcd-flags.md is generated from this table.
  *
- * @param name without hyphens and without the prefix {@code experimental-}
+ * @param name the name without leading hyphens and without the prefix {@code experimental-}
  * @param harmless a regular expression of the values that are ignored; all others are refused
- * @param unless when every value is ignored
+ * @param unless the condition under which every value is ignored
  */
 record EtcdFlag(String name, boolean isSwitch, String harmless, Unless unless, String reason) {
     static final String ANY = "(?s).*";
 
-    /** What the other settings must be like for a flag to have no effect in etcd either. */
+    /** A condition on the other settings under which a flag has no effect in etcd either, and so can be ignored. */
     enum Unless {
         NEVER(""),
         MEMBERS_KNOWN("initial-cluster or the data directory names the members"),
@@ -29,7 +29,7 @@ record EtcdFlag(String name, boolean isSwitch, String harmless, Unless unless, S
         }
     }
 
-    /** A switch ends with an exclamation mark here. */
+    /** All such flags. In this table, an exclamation mark after a name marks a boolean flag. */
     static final List<EtcdFlag> ALL = Stream.of(
                     ignored(
                             "a node keeps its data in memory, and has no bbolt file to tune or defragment",
@@ -121,7 +121,7 @@ record EtcdFlag(String name, boolean isSwitch, String harmless, Unless unless, S
         return ALL.stream().filter(flag -> flag.name.equals(name)).findFirst();
     }
 
-    /** Whether the value does not matter, so that it need not be understood. */
+    /** Whether the flag is ignored whatever its value, so that the value need not be parsed. */
     static boolean isAlwaysIgnored(String name) {
         return named(name).filter(flag -> flag.harmless.equals(ANY)).isPresent();
     }

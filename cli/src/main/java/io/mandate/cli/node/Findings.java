@@ -9,12 +9,19 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** What is wrong with a configuration, and what of it has no effect, so that a user learns all of it in one start. */
+/**
+ * Collects the errors (faults) of a configuration and its ignored settings, so that a user learns of all of them in one
+ * start.
+ */
 final class Findings {
     private final Set<String> faults = new LinkedHashSet<>();
     private final Set<Ignored> ignored = new LinkedHashSet<>();
 
-    /** @param suspicious whether it is likely a mistake */
+    /**
+     * A setting that has no effect.
+     *
+     * @param suspicious whether the setting is likely a mistake
+     */
     record Ignored(String origin, String cause, boolean suspicious) {}
 
     void fault(String message) {
@@ -25,7 +32,7 @@ final class Findings {
         ignored.add(new Ignored(origin, cause, suspicious));
     }
 
-    /** Notes that another value is used in place of one with which etcd starts, and returns it. */
+    /** Notes that the node replaces a value which etcd would accept, and returns the replacement {@code used}. */
     <T> T replaced(String flag, Object given, T used, String cause) {
         ignored(flag + " " + given, cause + ", so " + used + " is used", false);
         return used;
@@ -47,7 +54,7 @@ final class Findings {
         return List.copyOf(ignored);
     }
 
-    /** The result of a step; null if it has found a fault, which is kept. */
+    /** Runs a step and returns its result. If the step refuses a setting, records the fault and returns null. */
     <T> @Nullable T attempt(Supplier<@Nullable T> step) {
         try {
             return step.get();
@@ -57,7 +64,9 @@ final class Findings {
         }
     }
 
-    /** As {@link #attempt}, with a result by which the next steps can go on after a fault. */
+    /**
+     * As {@link #attempt}, but returns the substitute instead of null, so that later checks can go on after a fault.
+     */
     <T> T attemptOr(T substitute, Supplier<T> step) {
         return Objects.requireNonNullElse(attempt(step), substitute);
     }

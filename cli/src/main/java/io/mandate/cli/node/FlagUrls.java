@@ -10,13 +10,16 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The URLs of a node's flags, in the forms in which clients name endpoints too. */
+/** Parses the URLs in a node's flags. It accepts the same forms as the clients do for endpoints. */
 final class FlagUrls {
     private static final Pattern ANY_PORT = Pattern.compile(":0/?$");
 
     private FlagUrls() {}
 
-    /** Unix sockets come last, so that clients which try the URLs in turn begin with the network. */
+    /**
+     * Parses the values of a flag. Unix sockets are sorted last, so that clients which try the URLs in turn begin with
+     * the network.
+     */
     static List<URI> of(String flag, List<String> values) {
         List<String> network = values.stream().filter(url -> !isUnix(url)).toList();
         try {
@@ -39,12 +42,12 @@ final class FlagUrls {
         return url.getScheme().endsWith("s");
     }
 
-    /** Whether only this machine can reach it. Nothing is looked up. */
+    /** Whether the URL is a Unix socket or a loopback address, judged by its text without a DNS lookup. */
     static boolean isLocal(URI url) {
         return isUnix(url.toString()) || UrlAuthority.of(url).host().matches("localhost\\.?|127(\\.\\d+){3}|\\[::1]");
     }
 
-    /** The URLs of a flag that members can use; at least one. */
+    /** Returns the URLs that are no Unix sockets, which peers cannot use. Throws if there is no such URL. */
     static List<URI> forPeers(String flag, List<URI> urls) {
         List<URI> network = urls.stream().filter(url -> !isUnix(url.toString())).toList();
         if (network.isEmpty()) {
@@ -53,7 +56,7 @@ final class FlagUrls {
         return network;
     }
 
-    /** As {@link #of}, with a port that is free now in the place of port 0. Empty for no values. */
+    /** Parses the values as {@link #of} does, but replaces port 0 by a port that is free now. Empty for no values. */
     static List<URI> toListenOn(String flag, List<String> values) {
         List<String> withPorts = values.stream()
                 .map(url -> isUnix(url) ? url : ANY_PORT.matcher(url).replaceFirst(zero -> ":" + freePort(flag)))

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 final class LogLevel {
     private static final List<String> LEVELS = List.of("debug", "info", "warn", "error");
 
-    /** Further levels of etcd. */
+    /** The levels of etcd above "error", which are accepted and treated as "error". */
     private static final List<String> ABOVE_ERROR = List.of("dpanic", "panic", "fatal");
 
     @Option(

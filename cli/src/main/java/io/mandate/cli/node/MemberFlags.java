@@ -65,7 +65,10 @@ public final class MemberFlags {
         return directory;
     }
 
-    /** A directory that does not exist begins an empty store. */
+    /**
+     * Refuses a nonexistent data directory whose name looks like a mistake, because the node would start an empty store
+     * in it.
+     */
     private void requireMeant(Path directory) {
         if (directory.startsWith("~")) {
             throw new SettingException(
@@ -81,7 +84,10 @@ public final class MemberFlags {
         }
     }
 
-    /** The token only matters while the data directory is empty, so a restart need not repeat it. */
+    /**
+     * Takes the cluster token from the data directory, if it has one. The flag only matters while the directory is
+     * empty, so a restart need not repeat it.
+     */
     void useStoredToken() {
         InitialCluster.storedToken(namedDirectory(), name).ifPresent(token -> initialClusterToken = token);
     }
@@ -111,7 +117,11 @@ public final class MemberFlags {
         }
     }
 
-    /** Without a flag for it, etcd advertises its default URL, wherever it listens. */
+    /**
+     * Whether the URL that {@code --initial-cluster} lists for this node matches its advertised URLs, or else its
+     * listen URL. Without advertised URLs, the default URL matches too, because etcd then advertises it wherever it
+     * listens.
+     */
     private static boolean isOwn(URI listed, List<URI> advertised, @Nullable URI listen) {
         if (!advertised.isEmpty()) {
             return advertised.contains(listed) || advertised.stream().anyMatch(url -> PeerUrls.areSame(url, listed));
@@ -135,7 +145,7 @@ public final class MemberFlags {
         return dataDirectory == null ? Path.of(name + ".mandate") : dataDirectory;
     }
 
-    /** For flags that {@link #toCluster} has taken. */
+    /** Notes as ignored all but one peer URL of each member. Call it only after {@link #toCluster} has succeeded. */
     void noteFurtherUrls(Findings findings) {
         Map<String, List<URI>> members =
                 initialCluster == null ? Map.of(name, advertised()) : parseCluster(initialCluster);
@@ -147,7 +157,7 @@ public final class MemberFlags {
         });
     }
 
-    /** Other nodes list this one as {@code NAME=URL}, between commas. */
+    /** Refuses a name that other nodes could not list as {@code NAME=URL} in a comma-separated list. */
     private void requireName() {
         if (name.isBlank() || !name.equals(name.strip()) || name.contains(",") || name.contains("=")) {
             throw new SettingException("--name '" + name + "' cannot be listed in --initial-cluster:"

@@ -82,7 +82,7 @@ final class NodeFlags {
             description = "URLs that serve only /metrics, /health, /livez and /readyz.")
     List<String> listenMetricsUrls = new ArrayList<>();
 
-    /** As in etcd, any other value means basic. */
+    /** The detail of the metrics. As in etcd, any value other than "extensive" means "basic". */
     @Option(
             names = "--metrics",
             paramLabel = "basic|extensive",
@@ -98,7 +98,7 @@ final class NodeFlags {
                             + " or that lost its disk (${DEFAULT-VALUE}).")
     String initialClusterState;
 
-    /** Machines that are switched on together start their nodes within a minute. */
+    /** The default is a minute, because machines that are switched on together start their nodes within that time. */
     @Option(
             names = "--initial-cluster-wait",
             paramLabel = "DURATION",
@@ -217,7 +217,10 @@ final class NodeFlags {
     @Mixin
     BackupFlags backup;
 
-    /** Null if {@code findings} has got a fault. Each part is checked, whatever is wrong with the others. */
+    /**
+     * Converts the flags to options; null if {@code findings} has a fault afterwards. Each part is checked, even if
+     * other parts are wrong.
+     */
     @Nullable
     NodeOptions toOptions(Findings findings) {
         URI listenPeerUrl = findings.attempt(() -> listenPeerUrl(findings));
@@ -251,7 +254,7 @@ final class NodeFlags {
         return findings.hasFault() ? null : options;
     }
 
-    /** Sets the URLs and TLS for clients; nothing if they have a fault. */
+    /** Returns a step that sets the URLs and TLS for clients on a builder. It sets nothing if they are invalid. */
     private UnaryOperator<NodeOptions.Builder> clientPort(Findings findings) {
         int faults = findings.faultCount();
         List<URI> urls = toListenOn("--listen-client-urls", listenClientUrls, findings);
@@ -275,7 +278,9 @@ final class NodeFlags {
         return findings.attemptOr(List.of(), () -> FlagUrls.toListenOn(flag, values));
     }
 
-    /** Sets the cluster, and the URL and TLS for members; nothing if they have a fault. */
+    /**
+     * Returns a step that sets the cluster, the peer URL and the peer TLS on a builder. It leaves out what is invalid.
+     */
     private UnaryOperator<NodeOptions.Builder> peerPort(
             @Nullable URI listen, @Nullable InitialCluster cluster, Findings findings) {
         int faults = findings.faultCount();
@@ -295,7 +300,11 @@ final class NodeFlags {
                 findings);
     }
 
-    /** {@link NodeOptions} tells only its first fault, so each port is tried with defaults for all else. */
+    /**
+     * Tries a port's settings on a builder that otherwise has defaults. Returns the step if they are valid; otherwise
+     * records the fault and returns a step that does nothing. Each port is tried alone, because {@link NodeOptions}
+     * reports only its first fault.
+     */
     private UnaryOperator<NodeOptions.Builder> checkedAlone(
             UnaryOperator<NodeOptions.Builder> port, Findings findings) {
         return findings.attempt(port.apply(NodeOptions.builder(member.name, DEFAULTS.dataDirectory()))::build) == null
@@ -324,20 +333,26 @@ final class NodeFlags {
         }
     }
 
-    /** What is wrong with the certificates and keys that the settings name, each file judged alone. Reads them. */
+    /** Reads the certificate and key files that the settings name, and returns the errors of each file. */
     List<String> faultsOfFiles() {
         return Stream.concat(tls.faultsOfFiles(), auth.faultsOfFiles())
                 .distinct()
                 .toList();
     }
 
-    /** The cluster of a node that is not started now. It needs the listen URL only if no other setting has its URL. */
+    /**
+     * Returns the cluster for a node that is not being started, as in a restore. The listen URL is used only if no
+     * other setting gives the node's peer URL.
+     */
     InitialCluster toStoppedCluster() {
         boolean isNamed = member.initialCluster != null || member.initialAdvertisePeerUrls != null;
         return member.toCluster(isNamed ? null : listenPeerUrl(new Findings()));
     }
 
-    /** Members connect to the advertised URL only, so a node needs no other. */
+    /**
+     * Chooses the one URL of {@code --listen-peer-urls} to listen on. Members connect to the advertised URL only, so a
+     * node needs no other.
+     */
     private URI listenPeerUrl(Findings findings) {
         String flag = "--listen-peer-urls";
         List<URI> given = FlagUrls.toListenOn(flag, listenPeerUrls);
@@ -427,7 +442,10 @@ final class NodeFlags {
         return quotaBytes(quotaBytes, Runtime.getRuntime().maxMemory());
     }
 
-    /** The data are in memory, so a larger quota would end in the loss of the node instead of a refused write. */
+    /**
+     * Returns the quota, lowered if necessary to what fits the heap. The data are in memory, so a larger quota would
+     * let the node run out of memory instead of refusing a write.
+     */
     static long quotaBytes(long wantedBytes, long heapBytes) {
         long fittingBytes = MemoryBudget.ofHeap(heapBytes).bytes(Share.DATA);
         if (wantedBytes > fittingBytes) {
@@ -456,7 +474,7 @@ final class NodeFlags {
             throw new SettingException("--auto-compaction-retention: " + unreadable.getMessage());
         }
         if (byRevision) {
-            // etcd keeps a revision for each nanosecond of it.
+            // Given a duration in this mode, etcd keeps one revision per nanosecond, which in effect is all history.
             findings.ignored(
                     "--auto-compaction-retention " + autoCompactionRetention,
                     "--auto-compaction-mode revision takes a number of revisions, so all history is kept",

@@ -17,14 +17,14 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs one node in this process. */
 final class NodeRun {
-    /** Twice what an orderly stop may take. */
+    /** How long the process waits for the node to stop: twice what an orderly stop may take. */
     private static final long STOP_SECONDS_MAX = 10;
 
     private static final long LAST_LINES_MILLIS_MAX = 1_000;
 
     private NodeRun() {}
 
-    /** Returns the exit code when the node was stopped by SIGTERM or SIGINT, or removed from its cluster. */
+    /** Runs a node until it is stopped by SIGTERM or SIGINT, or removed from its cluster, and returns the exit code. */
     static int untilStopped(NodeOptions options) {
         CompletableFuture<Integer> end = new CompletableFuture<>();
         Node node;
@@ -67,7 +67,10 @@ final class NodeRun {
         System.err.println(Logging.line("fatal", "mandate: ", reasonToEnd));
     }
 
-    /** The process ends even if a thread is stuck that the node waits for: what it has acknowledged is on the disk. */
+    /**
+     * Closes the node, but waits only for a limited time, so that the process ends even if a thread is stuck. That is
+     * safe, because every acknowledged write is on the disk.
+     */
     private static void stop(Node node) {
         boolean stopped = CompletableFuture.runAsync(node::close, task -> new Thread(task, "stopping").start())
                 .thenApply(done -> true)

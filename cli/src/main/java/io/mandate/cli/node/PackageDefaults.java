@@ -14,21 +14,24 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The settings whose names begin with {@code default-}. An image, a unit or a manifest gives its values so, and they
- * rank below all settings of the user, wherever each is written.
+ * Handles the settings whose names begin with {@code default-}. A package (a container image, a systemd unit or a
+ * manifest) gives its values in this form. They rank below all settings of the user, whichever source each comes from.
  */
 final class PackageDefaults {
     private final Findings findings;
     private final Set<String> filled = new HashSet<>();
 
-    /** Whether the user has named another file than the package. */
+    /** Whether the package's configuration file exists, and the user has named a different file. */
     private boolean hasTwoFiles;
 
     PackageDefaults(Findings findings) {
         this.findings = findings;
     }
 
-    /** An empty variable is the only way to take back a variable of an image. */
+    /**
+     * Removes each default whose setting the user has given as an empty Mandate variable. Emptying a variable is the
+     * only way to unset a variable of an image.
+     */
     static void removeEmptied(List<Setting> variables) {
         List<String> emptied = variables.stream()
                 .filter(variable -> variable.source() == Source.MANDATE_VARIABLE
@@ -39,10 +42,11 @@ final class PackageDefaults {
     }
 
     /**
-     * The settings of the files that others name. Beside the user's file, the package's gives defaults: it may be all
-     * that says where the data are, or that clients need a certificate.
+     * Reads the configuration files that the other settings name. If the user names a file of their own, the package's
+     * file still supplies defaults, because it may be the only source that says where the data are, or that clients
+     * need a certificate.
      *
-     * @param others in the order of their precedence
+     * @param others the settings from flags and variables, in ascending precedence
      */
     List<Setting> readFiles(List<Setting> others, Function<Path, List<Setting>> reader) {
         Optional<Path> ofPackage = lastFile(others, Setting.DEFAULT + "config-file");
@@ -67,7 +71,7 @@ final class PackageDefaults {
                 .map(setting -> Path.of(setting.value()));
     }
 
-    /** Gives each default its setting's name, or drops it if the user has that setting. */
+    /** Renames each {@code default-NAME} to {@code NAME}, or drops it if the user has set {@code NAME}. */
     void fillIn(Map<String, Setting> settings) {
         for (Setting fallback :
                 settings.values().stream().filter(Setting::isDefault).toList()) {
@@ -88,9 +92,10 @@ final class PackageDefaults {
     }
 
     /**
-     * The packages of release 0.0.3 rank their directory above etcd's variable, and the image also above a file. So
-     * such a node has its data in the package's directory, whatever the other one holds, and only the operator knows
-     * which store counts. A flag or Mandate's variable says so.
+     * Reports a node's data in the package's default directory if the user names another directory. The packages of
+     * release 0.0.3 rank their directory above etcd's variable, and the image also above a file. A node that was
+     * configured by those sources therefore has its data in the package's directory, and only the operator knows which
+     * store counts. That is a fault, until the operator chooses by a flag or by Mandate's variable.
      */
     private void requireNoDataLeft(Setting given, Setting fallback) {
         boolean wasOutranked = given.source() == Source.ETCD_VARIABLE

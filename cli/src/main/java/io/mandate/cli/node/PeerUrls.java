@@ -11,11 +11,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** A member of etcd may have several peer URLs, and spell one in several ways. A node has one. */
+/**
+ * Chooses and compares peer URLs. A member of etcd may have several, and may spell the same URL in several ways,
+ * whereas a Mandate node has exactly one.
+ */
 final class PeerUrls {
     private PeerUrls() {}
 
-    /** The one of a member's URLs that counts. It follows from the URLs alone, so all nodes choose the same. */
+    /** Chooses one of a member's URLs. The choice depends on the URLs alone, so all nodes choose the same. */
     static URI preferred(List<URI> urls) {
         return Collections.min(
                 urls,
@@ -31,19 +34,21 @@ final class PeerUrls {
                         || !Collections.disjoint(addresses(one), addresses(other)));
     }
 
-    /** Whether a node that listens on a URL gets the connections to another one. */
+    /** Whether a node that listens on {@code listen} receives the connections to {@code advertised}. */
     static boolean covers(URI listen, URI advertised) {
         return (ClusterMember.isAnyAddress(listen.toString()) && haveSameSchemeAndPort(listen, advertised))
                 || areSame(listen, advertised);
     }
 
-    /** The one of several URLs to listen on at which the members arrive, also through a translation of addresses. */
+    /**
+     * Chooses the listen URL at which connections to the advertised URL arrive, possibly through address translation.
+     */
     static URI reached(List<URI> listen, URI advertised) {
         if (listen.contains(advertised)) {
             return advertised;
         }
         List<URI> left = narrowed(listen, url -> url.getScheme().equals(advertised.getScheme()));
-        // A machine may know its own name as a loopback address.
+        // Narrow the choice by the text before any lookup, because a machine may resolve its own name to loopback.
         left = narrowed(left, url -> FlagUrls.isLocal(url) == FlagUrls.isLocal(advertised));
         left = narrowed(left, url -> haveSameSchemeAndPort(url, advertised));
         if (left.size() == 1) {

@@ -41,9 +41,9 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /**
- * {@code mandate prepare}: runs nodes and clients once, so that the JVM loads their classes; the launcher has it write
- * them to an archive when it ends. A later start maps the archive instead of reading and verifying some thousand
- * classes again.
+ * {@code mandate prepare}: runs nodes and clients once, so that the JVM loads their classes. The launcher makes the JVM
+ * write these classes to an archive at its exit. A later start maps the archive instead of reading and verifying some
+ * thousand classes again.
  */
 @Command(
         name = "prepare",
@@ -84,7 +84,10 @@ public final class PrepareCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** Has the launcher write the archive of the commands. The caller's settings are for another store. */
+    /**
+     * Runs {@code mandate rehearse} through the launcher, which writes the class archive of the client commands. The
+     * caller's {@code MANDATE_*} variables are removed, because they are meant for another store.
+     */
     private static void rehearse(int port) throws IOException, InterruptedException {
         String launcher = System.getProperty("mandate.launcher");
         if (launcher == null) {

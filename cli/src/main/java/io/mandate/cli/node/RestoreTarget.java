@@ -16,8 +16,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * The member that a restore makes. What its flags leave open comes from the node's own sources, so that the node finds
- * the data.
+ * The member whose data directory a restore creates. Settings that the restore's flags leave open come from the node's
+ * own flags, variables and configuration file, so that the node later finds the data.
  *
  * @param notices which settings were taken from those sources, or why they were not
  */
@@ -30,7 +30,7 @@ public record RestoreTarget(InitialCluster cluster, Path dataDirectory, List<Str
             "--initial-advertise-peer-urls",
             "--listen-peer-urls");
 
-    /** With these, a restore does not depend on the machine on which it runs. */
+    /** If all these flags are given, a restore need not read the variables and configuration file of this machine. */
     private static final Set<String> SUFFICIENT = Set.of("--name", "--data-dir", "--initial-cluster");
 
     private static final String FILE = "--config-file";
@@ -64,7 +64,7 @@ public record RestoreTarget(InitialCluster cluster, Path dataDirectory, List<Str
             if (namesSources || !given.containsKey("--data-dir")) {
                 throw misfit;
             }
-            // The flags may be for another node than this machine's.
+            // Fall back to the flags alone: they may be for another node than the one configured on this machine.
             RestoreTarget alone = read(given, List.of(), Map.of());
             return new RestoreTarget(
                     alone.cluster,
@@ -77,7 +77,7 @@ public record RestoreTarget(InitialCluster cluster, Path dataDirectory, List<Str
         return SHARED.contains(flag) || flag.equals(FILE);
     }
 
-    /** A variable that has no effect on a restore must not stop it either. */
+    /** Returns only the variables that affect a restore, so that a wrong value in another variable cannot stop it. */
     private static Map<String, String> sharedOf(Map<String, String> environment) {
         Map<String, String> shared = new HashMap<>(environment);
         shared.keySet()
@@ -100,7 +100,7 @@ public record RestoreTarget(InitialCluster cluster, Path dataDirectory, List<Str
             findings.fault("a restore has no --dry-run: use 'mandate snapshot status' to check the file");
         }
         if (given.containsKey("--initial-cluster") && !given.containsKey("--initial-advertise-peer-urls")) {
-            // The list has the member's URL, which may not belong to this machine's node.
+            // Take the member's URL from --initial-cluster. This machine's advertised URL may be that of another node.
             node.flags.member.initialAdvertisePeerUrls = null;
         }
         InitialCluster cluster = findings.attempt(node.flags::toStoppedCluster);

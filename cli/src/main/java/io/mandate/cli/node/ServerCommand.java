@@ -62,7 +62,10 @@ public final class ServerCommand implements Callable<Integer> {
             description = "YAML file with settings of the same names ($$MANDATE_CONFIG_FILE).")
     private @Nullable Path configFile;
 
-    /** Keeps the arguments from picocli, which knows neither Go's forms nor the other sources. */
+    /**
+     * Takes the raw arguments before picocli parses them, and leaves it only a request for help or the version. picocli
+     * knows neither Go's flag syntax nor the settings from variables and files.
+     */
     static final class Unparsed implements IParameterPreprocessor {
         @Override
         @SuppressWarnings("JdkObsolete") // picocli's signature
@@ -83,13 +86,18 @@ public final class ServerCommand implements Callable<Integer> {
             return false;
         }
 
-        /** After a flag, {@code -version} may be its value. */
+        /**
+         * Whether a word asks for the help or the version. {@code -version} does not count after a flag, whose value it
+         * may be.
+         */
         private static boolean isHelp(String word, String before) {
             return word.matches("-h|-V|--?help|--version") || (word.equals("-version") && !before.matches("--[^=]+"));
         }
     }
 
-    /** Whether this instance gets the merged settings, and not a user's command line. */
+    /**
+     * True if this instance receives the merged settings of all sources; false if it receives the user's command line.
+     */
     private boolean isMerged;
 
     @Spec
@@ -122,7 +130,10 @@ public final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    /** A start ends at its first fault. A start that succeeds reads no file twice. */
+    /**
+     * Adds the errors of all certificate and key files to a failed start, which reports only its first error. The files
+     * are checked only after a failure, so that a successful start reads no file twice.
+     */
     private NodeException withFaultsOfFiles(NodeException refused) {
         String first = String.valueOf(refused.getMessage());
         return new NodeException(flags.faultsOfFiles().stream()
@@ -141,7 +152,11 @@ public final class ServerCommand implements Callable<Integer> {
         return read(words, environment).requireNoFault();
     }
 
-    /** @param options null if the findings of the sources have a fault */
+    /**
+     * The result of reading all sources.
+     *
+     * @param options null if a setting is invalid; the findings of {@code sources} have the faults
+     */
     private record Reading(SettingSources sources, @Nullable NodeOptions options) {
         Configuration requireNoFault() {
             sources.findings().requireNoFault(sources::withOrigins);
@@ -150,7 +165,7 @@ public final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    /** Sets the options of this instance from all sources, without judging them. */
+    /** Sets the options of this instance from all sources, without validating them. */
     SettingSources merge(List<Setting> above, List<String> words, Map<String, String> environment) {
         isMerged = true;
         SettingSources sources = SettingSources.into(this, above, words, environment);
@@ -161,7 +176,7 @@ public final class ServerCommand implements Callable<Integer> {
     private Reading read(List<String> words, Map<String, String> environment) {
         SettingSources sources = merge(List.of(), words, environment);
         if (logFormat.equals("json")) {
-            // Before anything is logged or refused.
+            // Switch the format first, so that every log line and error is in JSON.
             Logging.asJson();
         }
         Findings findings = sources.findings();

@@ -3,17 +3,20 @@ package io.mandate.cli.node;
 import java.util.List;
 
 /**
- * One setting as a source has it, before anything is known of its name.
+ * One setting as it was read from a source, before its name or value is validated.
  *
  * @param name the name of the flag, without its hyphens
  * @param value as it was typed; the items of a list have commas between them
  * @param origin where it was found, for messages
  */
 record Setting(String name, String value, Source source, String origin) {
-    /** Before a name, in any source but etcd's variables: the value counts only if no source has the name itself. */
+    /**
+     * The prefix that makes a setting a default, which applies only if no source sets the name without the prefix. It
+     * works in every source except etcd's variables.
+     */
     static final String DEFAULT = "default-";
 
-    /** A later one takes precedence. */
+    /** The sources of settings, in ascending precedence. */
     enum Source {
         ETCD_VARIABLE,
         FILE,
@@ -21,7 +24,7 @@ record Setting(String name, String value, Source source, String origin) {
         FLAG
     }
 
-    /** What a setting takes. */
+    /** The kind of value that a setting takes. */
     enum Shape {
         SWITCH,
         NUMBER,
@@ -41,7 +44,7 @@ record Setting(String name, String value, Source source, String origin) {
         return new Setting(otherName, value, source, origin);
     }
 
-    /** The name of the setting that {@code name} gives a value or a default. */
+    /** Returns the name without the prefix {@link #DEFAULT}. */
     static String withoutDefault(String name) {
         return name.startsWith(DEFAULT) ? name.substring(DEFAULT.length()) : name;
     }

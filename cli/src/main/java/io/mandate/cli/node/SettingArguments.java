@@ -29,7 +29,7 @@ final class SettingArguments {
             Optional<Shape> shape = names.shapeOf(name);
             Optional<String> value = parts.length == 2 ? Optional.of(parts[1]) : next(parts[0], rest, names, findings);
             if (shape.isEmpty()) {
-                // Without the value, which may be a password.
+                // The message omits the value, which may be a password.
                 findings.fault("there is no option '" + parts[0] + "'" + names.hint(name, "--"));
             } else if (value.isEmpty()) {
                 findings.fault(parts[0] + " has no value");
@@ -45,9 +45,9 @@ final class SettingArguments {
     }
 
     /**
-     * Takes the next word if it is the value of {@code flag}. Another flag is not: a variable of the shell was empty
-     * then. But after a flag as the help lists it, only another such flag is none, so that a value may begin with
-     * hyphens.
+     * Returns the value of {@code flag}, and consumes the next word if that is the value. Empty if the next word is
+     * another flag, as happens when a shell variable was empty. If {@code flag} is written as the help lists it, only
+     * another listed flag or {@code --} counts as a flag, so that a value may begin with hyphens.
      */
     private static Optional<String> next(String flag, Deque<String> rest, SettingNames names, Findings findings) {
         if (names.shapeOf(nameOf(flag)).equals(Optional.of(Shape.SWITCH))) {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The names that a configuration may have: those that a node serves, and the rest of etcd's. */
+/** The valid names of settings: those that a node implements ("serves"), and the other flags of etcd. */
 final class SettingNames {
     private final Map<String, OptionSpec> served = new TreeMap<>();
 
@@ -23,12 +23,12 @@ final class SettingNames {
                 .forEach(option -> served.put(canonical(option.longestName().substring(2)), option));
     }
 
-    /** etcd 3.6 has dropped the prefix of its experimental flags. */
+    /** Removes the prefix {@code experimental-} from a name, as etcd 3.6 has done for its experimental flags. */
     static String canonical(String name) {
         return name.replaceFirst("^experimental-", "");
     }
 
-    /** The flag that serves a setting, with its hyphens. */
+    /** Returns the node's flag for a setting, with its hyphens; empty if the node does not implement the setting. */
     Optional<String> flagOf(String name) {
         return Optional.ofNullable(served.get(Setting.withoutDefault(name))).map(OptionSpec::longestName);
     }
@@ -43,7 +43,7 @@ final class SettingNames {
                         .toList());
     }
 
-    /** Empty if nobody knows the name. */
+    /** Returns the kind of value that a setting takes; empty if neither Mandate nor etcd has the setting. */
     Optional<Shape> shapeOf(String name) {
         OptionSpec option = served.get(Setting.withoutDefault(name));
         if (option == null) {
@@ -59,7 +59,7 @@ final class SettingNames {
         return Optional.of(List.of(long.class, Long.class).contains(option.type()) ? Shape.NUMBER : Shape.TEXT);
     }
 
-    /** Whether a name is, or is nearly, the name of a setting which is served or may be refused. */
+    /** Whether a name equals or resembles that of a setting which a node implements or may refuse. */
     boolean isNearOneThatMatters(String name) {
         List<String> known = Stream.concat(
                         served.keySet().stream(), EtcdFlag.ALL.stream().map(EtcdFlag::name))
@@ -68,7 +68,10 @@ final class SettingNames {
         return !Spelling.hint(Setting.withoutDefault(name), known).isEmpty();
     }
 
-    /** As {@code "; did you mean '--name'?"} for the prefix {@code "--"}, or empty. */
+    /**
+     * Returns a suggestion for a misspelt name, such as {@code "; did you mean '--name'?"} for the prefix {@code "--"};
+     * empty if no name is similar.
+     */
     String hint(String name, String prefix) {
         return Spelling.hint(
                 name,

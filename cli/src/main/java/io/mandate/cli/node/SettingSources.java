@@ -20,13 +20,16 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * A node's settings from all their sources. Each name gets one value, by the precedence of {@link Source}, before any
- * is converted.
+ * Merges a node's settings from flags, variables and files. Each name gets one value, by the precedence of
+ * {@link Source}, before any value is converted.
  */
 final class SettingSources {
     private static final Pattern FLAG = Pattern.compile("--[a-z][a-z-]*[a-z]");
 
-    /** The defaults of these would begin a new store, or admit all origins. */
+    /**
+     * The settings for which an empty value does not mean "unset". Falling back to their defaults would start a new
+     * store, or admit all origins.
+     */
     private static final Set<String> KEPT_IF_EMPTY = Set.of("data-dir", "name", "initial-cluster-token", "cors");
 
     private final CommandLine command;
@@ -42,7 +45,8 @@ final class SettingSources {
     }
 
     /**
-     * Sets the options of {@code flags}. It throws no fault of the configuration, but adds it to the findings.
+     * Sets the picocli options of {@code flags} from all sources. Errors in the configuration are added to the findings
+     * instead of being thrown.
      *
      * @param above settings that replace the settings of all sources
      */
@@ -83,7 +87,10 @@ final class SettingSources {
         return isUnset;
     }
 
-    /** Repeated flags of a list add up. Otherwise the later setting counts, as in etcd. */
+    /**
+     * Merges two settings of the same name. The values of a repeated list flag are concatenated. Otherwise the later
+     * setting counts, as in etcd.
+     */
     private Setting later(Setting earlier, Setting later) {
         if (earlier.source() == Source.FLAG
                 && shapeOf(later) == Shape.LIST
@@ -109,7 +116,7 @@ final class SettingSources {
                             .ifPresentOrElse(flag -> values.put(flag, setting.value()), () -> unserved.add(setting)));
         }
         command.setAllowOptionsAsOptionParameters(true).setUnmatchedOptionsAllowedAsOptionParameters(true);
-        // picocli ends at the first value that it cannot convert. The others are tried again without that one.
+        // picocli stops at the first value that it cannot convert. Record that fault, and parse the rest again.
         while (true) {
             try {
                 command.parseArgs(values.entrySet().stream()
@@ -126,7 +133,7 @@ final class SettingSources {
         }
     }
 
-    /** Adds the flags of etcd that a node does not serve to the findings. */
+    /** Adds each given flag of etcd that a node does not implement to the findings, as ignored or as refused. */
     void judgeUnserved(Predicate<EtcdFlag.Unless> holds) {
         unserved.forEach(setting -> EtcdFlag.named(setting.name()).orElseThrow().judge(setting, holds, findings));
     }
@@ -148,13 +155,13 @@ final class SettingSources {
         };
     }
 
-    /** Adds to a message where the flags that it names were set, unless on the command line. */
+    /** Appends to a message the variable or file that set each flag in it. Flags from the command line get no note. */
     String withOrigins(String message) {
         List<String> origins = originsOf(message);
         return origins.isEmpty() ? message : message + " (" + String.join(", ", origins) + ")";
     }
 
-    /** Says where the flags in a text were set, unless on the command line. */
+    /** Returns a note on the source of each flag that a text names, except for flags from the command line. */
     List<String> originsOf(String text) {
         return FLAG.matcher(text)
                 .results()

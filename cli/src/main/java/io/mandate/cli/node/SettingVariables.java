@@ -26,7 +26,10 @@ final class SettingVariables {
             "MANDATE_HELP",
             "MANDATE_VERSION");
 
-    /** Kubernetes gives every pod such variables for each service, also for one named "mandate" or "etcd". */
+    /**
+     * Matches the variables that Kubernetes gives every pod for each service. They are no settings, although they have
+     * the prefix of settings if a service is named "mandate" or "etcd".
+     */
     private static final Pattern SERVICE_LINK = Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT(_.+)?|PORT(_\\d+_.+)?)");
 
     private SettingVariables() {}
@@ -58,7 +61,7 @@ final class SettingVariables {
                 findings.fault(
                         origin + " is not a setting of Mandate" + hint + "; the settings are: " + names.listed());
             } else {
-                // Images and scripts use etcd's prefix for their own variables.
+                // This is no fault, because images and scripts use etcd's prefix for their own variables.
                 findings.ignored(origin, "it is not a setting of etcd" + hint, !hint.isEmpty());
             }
         });
@@ -66,8 +69,9 @@ final class SettingVariables {
     }
 
     /**
-     * Scripts around etcd have variables such as {@code ETCD_SNAPSHOT_DIR}, which etcd ignores. Those with the name of
-     * one of Mandate's own flags count only if they make sense as that flag.
+     * Drops the {@code ETCD_*} variables that probably belong to a wrapper script, such as {@code ETCD_SNAPSHOT_DIR},
+     * which etcd ignores. If such a variable has the name of one of Mandate's own flags, it counts only if it makes
+     * sense as that flag.
      */
     static void removeThoseOfScripts(Map<String, Setting> settings, Findings findings) {
         List<String> foreign = new ArrayList<>();

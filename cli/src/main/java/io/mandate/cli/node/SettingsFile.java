@@ -25,14 +25,19 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
-/** The settings of a YAML file. It reads YAML's nodes and not its types, so that each value stays as it was typed. */
+/**
+ * Reads the settings of a YAML file. It works on YAML's syntax nodes, without YAML's type conversions, so that each
+ * value stays as it was typed.
+ */
 final class SettingsFile {
     static final int BYTES_MAX = 1 << 20;
 
-    /** Of the sections in an unknown one; by aliases, a section can contain itself. */
+    /**
+     * How deeply an unknown section is searched. A limit is needed, because an alias can make a section contain itself.
+     */
     private static final int LEVELS_MAX = 3;
 
-    /** In the indentation or around the colon, where text that is copied from a web page has them. */
+    /** Matches a no-break space in the indentation or around the colon, where text copied from a web page has them. */
     private static final Pattern OTHER_SPACE = Pattern.compile("(?m)^ *(?:[\\w-]+:? *)?\u00A0");
 
     /** etcd's sections, and the prefix that their settings have as flags. */
@@ -50,14 +55,21 @@ final class SettingsFile {
             "peer-allowed-cn", "peer-cert-allowed-cn",
             "peer-allowed-hostname", "peer-cert-allowed-hostname");
 
-    /** etcd's file has it in nanoseconds, and at least 100 ms. A smaller number means seconds, as elsewhere. */
+    /**
+     * The setting that etcd's file gives in nanoseconds, with a minimum of 100 ms. A smaller number is read as seconds,
+     * as in other durations.
+     */
     private static final String IN_NANOSECONDS = "watch-progress-notify-interval";
 
-    /** A key with one of these words may have been meant to protect the node, or to say where its data are. */
+    /**
+     * Matches the words which suggest that an unknown key was meant to protect the node, or to say where its data are.
+     */
     private static final Pattern WEIGHTY =
             Pattern.compile("cert|key|tls|ssl|auth|crl|secur|allow|trust|(^|-)ca(-|$)|^data|^storage");
 
-    /** A tilde is YAML's null, but here it may have been meant as the home directory. */
+    /**
+     * The settings for which a bare tilde is refused. It is YAML's null, but may have been meant as the home directory.
+     */
     private static final List<String> DIRECTORIES = List.of("data-dir", "default-data-dir", "snapshot-dir");
 
     private final Path file;
@@ -166,12 +178,15 @@ final class SettingsFile {
         }
     }
 
-    /** etcd ignores every key that it does not know. A node refuses one that may be a setting which matters. */
+    /**
+     * Refuses an unknown key if it may be a misspelt or misplaced setting that matters, and otherwise notes it as
+     * ignored. etcd ignores every unknown key.
+     */
     private void judgeUnknown(String key, NodeTuple entry) {
         String name = SettingNames.canonical(key);
         Node value = entry.getValueNode();
         boolean isEmpty = value instanceof ScalarNode text && text.getValue().isEmpty();
-        // Guides have this key of etcd 3.3 beside the one that has replaced it.
+        // Tolerate etcd 3.3's ca-file if its replacement, trusted-ca-file, is set too, as it is in many guides.
         boolean isReplaced = name.matches("(peer-)?ca-file")
                 && settings.stream()
                         .anyMatch(setting -> setting.name().equals(name.replace("ca-", "trusted-ca-"))
@@ -198,7 +213,9 @@ final class SettingsFile {
                                         || hasKeyThatMayMatter(inner.getValueNode(), levels - 1)));
     }
 
-    /** Empty if the line has no value, as most of etcd's sample file have none. */
+    /**
+     * Returns the value of a setting as text; empty if the line has no value, like most lines of etcd's sample file.
+     */
     private Optional<String> valueOf(String name, Node node, Shape shape) {
         if (node instanceof SequenceNode list) {
             if (shape != Shape.LIST && list.getValue().size() != 1) {
@@ -252,14 +269,17 @@ final class SettingsFile {
         return Optional.of(text);
     }
 
-    /** Helm's templates print large whole numbers as {@code 8.589934592e+09}. */
+    /** Expands a number with an exponent, because Helm's templates print large integers as {@code 8.589934592e+09}. */
     private static String withoutExponent(String number) {
         return number.matches("\\d(\\.\\d+)?e\\+\\d\\d")
                 ? new BigDecimal(number).stripTrailingZeros().toPlainString()
                 : number;
     }
 
-    /** The release 0.0.2 reads {@code name: 01} as 1, so its data are in another directory than the file names. */
+    /**
+     * Refuses a name or data directory that YAML's type conversion would change, if the converted directory exists.
+     * Release 0.0.2 reads {@code name: 01} as 1, so its data are in another directory than the file names.
+     */
     private void requireNoDataUnderRetypedName(String name, String text) {
         if (name.equals("data-dir") || name.equals("name")) {
             String retyped = String.valueOf(yaml.<Object>load(text));

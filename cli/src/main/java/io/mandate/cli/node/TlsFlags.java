@@ -16,7 +16,9 @@ import picocli.CommandLine.Option;
 final class TlsFlags {
     private static final List<String> VERSIONS = List.of("TLS1.2", "TLS1.3");
 
-    /** Suites that Go still has, and that old lists for hardening name. */
+    /**
+     * Matches the broken cipher suites, which are dropped. Go still supports them, and old hardening guides list them.
+     */
     private static final String BROKEN = "TLS_\\w+_WITH_(RC4|3DES)_\\w+";
 
     @Option(
@@ -163,7 +165,10 @@ final class TlsFlags {
                 connecting());
     }
 
-    /** A self-signed certificate proves nothing, and nobody eavesdrops within one machine. */
+    /**
+     * Whether to honour a flag for a self-signed certificate. It is ignored if all URLs are local and unencrypted,
+     * because such a certificate proves nothing, and nobody eavesdrops within one machine.
+     */
     private static boolean isNeeded(String flag, List<URI> urls, Findings findings) {
         if (urls.isEmpty() || urls.stream().anyMatch(url -> FlagUrls.isEncrypted(url) || !FlagUrls.isLocal(url))) {
             return true;
@@ -197,13 +202,13 @@ final class TlsFlags {
             return Stream.empty();
         }
         List<String> known = List.of(((SSLSocketFactory) SSLSocketFactory.getDefault()).getSupportedCipherSuites());
-        // The JVM also takes the suites that it has disabled, and then offers only the others.
+        // Do not report the RSA suites that the JVM may have disabled: it accepts them, and offers only the others.
         return suites().stream()
                 .filter(suite -> !known.contains(suite) && !suite.startsWith("TLS_RSA_WITH_AES_"))
                 .map(suite -> "--cipher-suites has " + suite + ", which this JVM does not know: correct or remove it");
     }
 
-    /** Under the JVM's names: Go has two for some suites. */
+    /** Returns the usable cipher suites under the JVM's names. Go has two names for some suites. */
     private List<String> suites() {
         return cipherSuites.stream()
                 .filter(suite -> !suite.matches(BROKEN))
@@ -226,7 +231,9 @@ final class TlsFlags {
         return new TlsOptions.KeyFiles(connectingCertificate, connectingKey);
     }
 
-    /** etcd would trust the public CAs, which sign for everybody. */
+    /**
+     * Refuses certificate checks without a CA file. etcd would trust the public CAs instead, which sign for everybody.
+     */
     private static void requireCas(String prefix, @Nullable Path given, boolean needed) {
         if (needed && given == null) {
             throw new SettingException(

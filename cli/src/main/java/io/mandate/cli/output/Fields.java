@@ -60,28 +60,28 @@ public final class Fields {
                 : add(name + "Base64", new JsonPrimitive(base64(value)), printable(value));
     }
 
-    /** Adds an object, whose fields are columns each. */
+    /** Adds a nested object. Outside JSON, each of its fields is a column. */
     public Fields with(String name, Fields inner) {
         json.add(name, inner.json());
         cells.addAll(inner.cells);
         return this;
     }
 
-    /** Adds an object whose names vary; it is one column, in JSON. */
+    /** Adds an object whose names vary. Outside JSON, it is one column that holds the object as JSON text. */
     public Fields with(String name, Map<String, String> values) {
         JsonObject object = new JsonObject();
         new TreeMap<>(values).forEach(object::addProperty);
         return add(name, object, object.toString());
     }
 
-    /** Adds an array; it is one column, in JSON. */
+    /** Adds an array. Outside JSON, it is one column that holds the array as JSON text. */
     public Fields with(String name, List<String> values) {
         JsonArray array = new JsonArray();
         values.forEach(array::add);
         return add(name, array, array.toString());
     }
 
-    /** Keeps the places of so many columns. */
+    /** Adds columns without a value, so that later columns keep their positions. JSON gets no fields for them. */
     public Fields absent(int columns) {
         cells.addAll(Collections.nCopies(columns, ABSENT));
         return this;
@@ -93,14 +93,15 @@ public final class Fields {
         return this;
     }
 
-    /** A number with at most so many decimals, never with an exponent; null for what is no number. */
+    /** Rounds a number to the given decimals, for printing without an exponent; null for NaN and infinity. */
     public static @Nullable BigDecimal rounded(double value, int decimals) {
         return Double.isFinite(value) ? BigDecimal.valueOf(value).setScale(decimals, RoundingMode.HALF_UP) : null;
     }
 
     /**
-     * Text unchanged; bytes that are not UTF-8 or have control characters in base64 after a mark, because they would
-     * break rows or the terminal. So is text that begins with that mark.
+     * Returns the bytes as text. Bytes that are not UTF-8 or have control characters would break rows or the terminal,
+     * so they are returned in Base64 after the prefix {@code base64:}. Text that begins with this prefix is encoded
+     * too.
      */
     public static String printable(ByteString bytes) {
         boolean printable = bytes.isValidUtf8()
@@ -124,7 +125,7 @@ public final class Fields {
         return whole;
     }
 
-    /** Without the exact forms, which are no columns. */
+    /** Returns the names of the fields, without the string copies of {@link #withExact}, which are not columns. */
     Set<String> names() {
         return json.keySet();
     }

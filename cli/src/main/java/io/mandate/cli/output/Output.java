@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The option {@code --output}, and the printing of results as it says. */
+/** The option {@code --output}, and the methods that print results in the chosen format. */
 public final class Output {
     enum Format {
         TABLE,
@@ -51,17 +51,17 @@ public final class Output {
         return format == Format.JSON;
     }
 
-    /** Prints one result; for people these lines, which may be none. */
+    /** Prints one result. The table format prints {@code lines} instead, which may be none. */
     public void print(Fields result, String... lines) {
         print(List.of(result), () -> List.of(lines));
     }
 
-    /** Prints results; for people the supplied lines. */
+    /** Prints results. The table format prints the lines of {@code forPeople} instead. */
     public void print(List<Fields> results, Supplier<List<String>> forPeople) {
         write(lines(results, forPeople));
     }
 
-    /** Prints results that have the same plain fields; for people under the fields' names. */
+    /** Prints results that all have the same fields, none of them nested. The table uses their names as headings. */
     public void print(List<Fields> results) {
         if (!results.isEmpty()) {
             List<String> headings = results.get(0).names().stream()

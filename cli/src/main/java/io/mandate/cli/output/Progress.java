@@ -3,14 +3,14 @@ package io.mandate.cli.output;
 import java.io.PrintWriter;
 
 /**
- * How far a long command has come: one line on standard error, which is redrawn and at last removed. Nothing unless
- * that is a terminal. Confined to one thread.
+ * Shows the progress of a long command in one line on standard error, which is redrawn and finally removed. Shows
+ * nothing unless standard error is a terminal. Confined to one thread.
  */
 public final class Progress implements AutoCloseable {
     private static final long REDRAW_NANOS = 100_000_000;
     private static final int BAR_COLUMNS = 20;
 
-    /** A line that has wrapped could not be redrawn, so the terminal cuts it. */
+    /** Turns line wrapping off, so that the terminal cuts a long line. A wrapped line could not be redrawn. */
     private static final String WRAP_OFF = "\u001b[?7l";
 
     private static final String WRAP_ON = "\u001b[?7h";

@@ -40,7 +40,7 @@ public final class Table {
         return line.append(row.get(widths.length - 1)).toString();
     }
 
-    /** A size with at most four digits, up to 10 GB. */
+    /** Formats a size in B, kB or MB. It has at most four digits for sizes below 10 GB. */
     public static String bytes(long count) {
         if (count < 10_000) {
             return count + " B";

@@ -4,8 +4,8 @@ import java.io.Console;
 import java.util.Optional;
 
 /**
- * Whether a person reads a stream. The launcher finds that out: {@code System.console()} knows nothing of standard
- * error, and newer JVMs have one in a pipe too.
+ * Standard output and standard error, and whether each is a terminal. The launcher finds that out, because
+ * {@code System.console()} knows nothing of standard error, and newer JVMs return a console even in a pipe.
  */
 public enum Terminal {
     OUTPUT("mandate.terminal.output"),
@@ -17,7 +17,7 @@ public enum Terminal {
     /** Returns to the top, and empties the screen. */
     public static final String CLEAR_SCREEN = "\u001b[H\u001b[2J";
 
-    /** With the codes of ECMA-48. */
+    /** The text styles, with their codes from ECMA-48. */
     public enum Style {
         PLAIN(0),
         BOLD(1),
@@ -43,7 +43,7 @@ public enum Terminal {
         return Boolean.getBoolean(property) && !kind.isEmpty() && !kind.equals("dumb");
     }
 
-    /** Only on a terminal, and not if {@code NO_COLOR} has a value. */
+    /** Whether to use colour: only on a terminal, and not if {@code NO_COLOR} has a value. */
     public boolean hasColour() {
         return isPresent() && System.getenv().getOrDefault("NO_COLOR", "").isEmpty();
     }
@@ -53,7 +53,7 @@ public enum Terminal {
         return hasColour() ? "\u001b[" + style.code + "m" + text + "\u001b[0m" : text;
     }
 
-    /** Asks without an echo; empty if nobody can be asked. */
+    /** Asks for a password without echoing it; empty if there is no terminal or its input has ended. */
     @SuppressWarnings("SystemConsoleNull") // it is null without a terminal on JDK 17
     public static Optional<String> askPassword(String question) {
         Console console = System.console();

@@ -19,11 +19,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A running command with all the processes that it starts. On Linux they also end when this process is killed: a
- * {@link Watchdog} ends them, and the kernel asks the command's own process to end, or kills it if there is no
- * watchdog. Confined to one thread, which must live as long as the command, because the kernel watches that thread.
+ * {@link Watchdog} ends them, and the kernel sends the command's own process SIGTERM, or SIGKILL if there is no
+ * watchdog. Confined to one thread, which must live as long as the command, because the kernel sends that signal when
+ * the thread ends.
  *
  * <p>The command runs in a session of its own, so its signals to its process group reach neither this process nor the
- * watchdog. With a terminal it does not, because it would lose the terminal.
+ * watchdog. If this process has a terminal, the command gets no new session, because it would lose the terminal.
  */
 final class CommandProcesses implements AutoCloseable {
     /**
@@ -34,7 +35,7 @@ final class CommandProcesses implements AutoCloseable {
     private static final long POLL_MILLIS = 10;
     private static final long KILL_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** A process that is still there so long after SIGKILL cannot be killed. */
+    /** How long after SIGKILL a surviving process is logged as impossible to kill. */
     private static final long KILL_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(CommandProcesses.class);
@@ -73,7 +74,7 @@ final class CommandProcesses implements AutoCloseable {
         CallerLocale.restore(builder.environment());
         CallerJvmOptions.restore(builder.environment());
         builder.environment().putAll(environment);
-        // A run within another run ends with both.
+        // Append the id, so that the processes of a nested run are ended when either run ends.
         builder.environment().merge(RUN, run, (outer, inner) -> outer + ":" + inner);
         try {
             Process process = builder.start();
@@ -86,7 +87,7 @@ final class CommandProcesses implements AutoCloseable {
         }
     }
 
-    /** True in doubt. */
+    /** Whether this process has a controlling terminal; true if that cannot be determined. */
     private static boolean hasTerminal() {
         return LinuxProcesses.ofHost()
                 .status(ProcessHandle.current().pid())
@@ -100,8 +101,8 @@ final class CommandProcesses implements AutoCloseable {
     }
 
     /**
-     * Looks for new processes, tells the watchdog, and returns those that may still run. A process can be recognised by
-     * its parent alone, so it must be found before the parent ends.
+     * Looks for new processes, tells the watchdog, and returns those that may still run. Some processes can be
+     * recognised only by their parent, so they must be found before the parent ends.
      */
     Set<Long> follow() {
         Set<Long> running = tree.running();
@@ -123,7 +124,8 @@ final class CommandProcesses implements AutoCloseable {
         if (!running.isEmpty()) {
             watchdog.ifPresent(shell -> shell.stopping(Duration.ofNanos(Math.max(0, leftNanos.getAsLong()))));
         }
-        // The processes that they start in the meantime may clean up for them, so those are asked afterwards.
+        // Signal in rounds. A process that is started during the shutdown may be cleaning up for its parent, so it gets
+        // SIGTERM only after the processes of the previous round have ended.
         while (!running.isEmpty() && leftNanos.getAsLong() > 0) {
             running.forEach(id -> tree.signal(id, false));
             running = await(running, leftNanos);

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The tree on other systems than Linux, where a process is found only through its living parent. */
+/** The process tree on systems other than Linux, where a process is found only through its living parent. */
 final class Descendants implements ProcessTree {
     private final Set<ProcessHandle> followed = new HashSet<>();
 

@@ -9,12 +9,15 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The tree on Linux. A process belongs to it if it has the run's id in its environment, or if its parent or the leader
- * of its session does. Where {@code /proc} hides processes, the negative id of a process group stands for its hidden
- * members.
+ * The process tree on Linux. A process belongs to the tree if it has the run's id in its environment, or if its parent
+ * or its session leader belongs to the tree. Where {@code /proc} hides processes, the negative id of a process group
+ * represents the hidden members of that group.
  */
 final class LinuxProcessTree implements ProcessTree {
-    /** How often one poll lists the processes. On a busy host, some process ends during every listing. */
+    /**
+     * The most times that one poll lists the processes. A listing is repeated if a process ends during it, which on a
+     * busy host happens every time.
+     */
     private static final int LISTINGS_MAX = 10;
 
     private final Process root;
@@ -22,20 +25,26 @@ final class LinuxProcessTree implements ProcessTree {
     private final LinuxProcesses processes;
     private final long startTicks;
 
-    /** The start of each process that runs or whose session goes on. It tells a process from a later one of its id. */
+    /**
+     * The start time, by id, of each process of the tree that runs or whose session still has processes. The start time
+     * distinguishes a process from a later one with the same id.
+     */
     private final Map<Long, Long> followed = new HashMap<>();
 
-    /** The other processes of the last poll. They are not read again, so a poll costs little on a large host. */
+    /**
+     * The processes that the last poll found outside the tree. They are not read again, so a poll costs little on a
+     * large host.
+     */
     private final Set<Long> strangers = new HashSet<>();
 
-    /** Whether the last poll cannot have missed the child of a process that ended meanwhile. */
+    /** False if the last poll may have missed a child process, because its parent ended during the listing. */
     private boolean isComplete;
 
     LinuxProcessTree(Process root, String run, LinuxProcesses processes) {
         this.root = root;
         this.run = run;
         this.processes = processes;
-        // If the process has already ended, the processes that it left are searched for among all.
+        // If the process has already ended, use 0, so that processes of every age are searched for its children.
         this.startTicks =
                 processes.status(root.pid()).map(ProcessStatus::startTicks).orElse(0L);
         followed.put(root.pid(), startTicks);
@@ -46,7 +55,7 @@ final class LinuxProcessTree implements ProcessTree {
         boolean readsAll = strangers.isEmpty();
         Set<Long> running = poll();
         if (running.isEmpty() && !readsAll) {
-            // A process of the command may have got the id of a stranger.
+            // Read all processes again, because a process of the command may have reused the id of a stranger.
             strangers.clear();
             running = poll();
         }
@@ -120,7 +129,7 @@ final class LinuxProcessTree implements ProcessTree {
             followed.put(pid, ticks);
             return status;
         }
-        // The environment is also empty if the process has just ended, which its status shows now.
+        // Read the status again: the environment is also empty if the process has just ended.
         return processes.status(pid);
     }
 
@@ -134,7 +143,10 @@ final class LinuxProcessTree implements ProcessTree {
         return followed.size() > before;
     }
 
-    /** The followed processes that could not be read, and their groups if nothing was read of their sessions. */
+    /**
+     * Returns the processes of the tree that could not be read. If no process in the session of such a process was read
+     * either, its process group is included too, as a negative id.
+     */
     private Set<Long> unseen(Map<Long, ProcessStatus> table) {
         Set<Long> sessions = table.values().stream().map(ProcessStatus::session).collect(Collectors.toSet());
         Set<Long> unseen = new HashSet<>();

@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The processes of the host, as proc(5) shows them. A process that it does not show has ended only if it hides none.
- * Otherwise the shell's {@code kill} asks the kernel, because {@link ProcessHandle} relies on {@code /proc} too.
- * Confined to one thread.
+ * Reads the processes of the host from {@code /proc} (proc(5)). A process that is missing there is known to have ended
+ * only if {@code /proc} hides no processes. Otherwise this class asks the kernel through the shell's {@code kill},
+ * because {@link ProcessHandle} relies on {@code /proc} too. Confined to one thread.
  */
 final class LinuxProcesses {
     private static final String PRINT_ENDED =
@@ -51,7 +51,7 @@ final class LinuxProcesses {
         return !hides;
     }
 
-    /** In ascending order, which mostly puts parents before their children. */
+    /** Lists the process ids in ascending order, which mostly puts parents before their children. */
     Set<Long> pids() {
         Set<Long> pids = new TreeSet<>();
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(proc, "[0-9]*")) {
@@ -64,17 +64,20 @@ final class LinuxProcesses {
         return pids;
     }
 
-    /** Empty if the process has ended, or cannot be read. */
+    /** Returns the status of a process; empty if the process has ended, or cannot be read. */
     Optional<ProcessStatus> status(long pid) {
         return isOwn ? ProcessStatus.parse(text(pid + "/stat")) : Optional.empty();
     }
 
-    /** Empty if the process has ended, or belongs to another user. */
+    /** Returns the raw environment of a process; empty if the process has ended, or belongs to another user. */
     String environment(long pid) {
         return text(pid + "/environ");
     }
 
-    /** Of processes and groups (negative ids) that have no {@link #status}, those that are not known to have ended. */
+    /**
+     * Returns those of the given processes and groups (negative ids) that are not known to have ended. It is for ids
+     * that have no {@link #status}.
+     */
     Set<Long> notEnded(Set<Long> unseen) {
         Set<Long> left = new HashSet<>(unseen);
         left.removeIf(this::isKnownToHaveEnded);
@@ -96,7 +99,7 @@ final class LinuxProcesses {
         return !hides && !listFailed && Files.notExists(proc.resolve(Long.toString(id)));
     }
 
-    /** What a script prints; nothing if it cannot run. */
+    /** Runs a shell script with the ids as arguments, and returns its output; empty if it cannot run. */
     private static String shell(String script, Set<Long> ids) {
         List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", script, "mandate"));
         ids.forEach(id -> words.add(id.toString()));

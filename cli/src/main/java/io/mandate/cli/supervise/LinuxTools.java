@@ -42,7 +42,9 @@ record LinuxTools(Optional<Path> shell, Optional<Path> setsid, Optional<Path> se
                 .findFirst();
     }
 
-    /** BusyBox's setpriv cannot, nor can util-linux's setpriv before 2.33. */
+    /**
+     * Whether this setpriv supports {@code --pdeathsig}. That of BusyBox does not, nor that of util-linux before 2.33.
+     */
     private static boolean signalsAtParentsEnd(Path setpriv) {
         try {
             Process tried = new ProcessBuilder(

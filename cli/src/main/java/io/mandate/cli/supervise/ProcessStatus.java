@@ -12,12 +12,12 @@ import java.util.Optional;
  * @param startTicks when it started, counted from the start of the machine
  */
 record ProcessStatus(boolean ended, long parent, long session, boolean hasTerminal, long startTicks) {
-    /** Fields are numbered from one; the first two, id and name, are cut off. */
+    /** The number of the first field after the id and the name. proc(5) numbers the fields from one. */
     private static final int FIRST_FIELD = 3;
 
     private static final int START_FIELD = 22;
 
-    /** Empty if the text is no status. */
+    /** Parses the content of a stat file; empty if the text has too few fields. */
     static Optional<ProcessStatus> parse(String text) {
         // The name, before the last bracket, may contain spaces and brackets.
         String[] fields = text.substring(text.lastIndexOf(')') + 1).strip().split(" ", -1);
@@ -25,7 +25,7 @@ record ProcessStatus(boolean ended, long parent, long session, boolean hasTermin
             return Optional.empty();
         }
         String state = field(fields, 3);
-        // The first thread of a process is a zombie also while its other threads run.
+        // A zombie state is not enough: a process also shows it if its first thread has ended while others run.
         boolean hasOtherThreads = Long.parseLong(field(fields, 20)) > 1;
         return Optional.of(new ProcessStatus(
                 (state.equals("Z") || state.equals("X")) && !hasOtherThreads,

@@ -18,16 +18,17 @@ import org.slf4j.LoggerFactory;
  * when less than a third of the TTL remains, which timely renewals prevent, and SIGKILL when a tenth remains. Processes
  * that are left when the command has exited by itself are ended in the same way.
  *
- * <p>If this process is killed, at least the time between these two remains of the term, and the command may take that
- * long to end. Confined to one thread, which must live as long as the command.
+ * <p>If this process is killed, at least a third of the TTL remains, so the command may take the same time to end: a
+ * third minus a tenth of the TTL. Confined to one thread, which must live as long as the command.
  */
 public final class SupervisedCommand {
-    /** For the help of the commands that run one. */
+    /** The help text of the parameter that takes the command to run. */
     public static final String DESCRIPTION = "The command and its arguments, after --.";
 
     /**
-     * For the election of a command: the longest that the library allows. An overdue drain releases the election, which
-     * must wait for a process that cannot be killed.
+     * The drain timeout for the election of a supervised command, which is the longest that the library allows. When
+     * the timeout passes, the election is released, and that must not happen while a process that cannot be killed
+     * still runs.
      */
     public static final Duration DRAIN_TIMEOUT = Duration.ofDays(1);
 
@@ -47,8 +48,8 @@ public final class SupervisedCommand {
     public record Result(End end, int exitCode) {}
 
     /**
-     * The pause between two polls for the command's processes is a tenth of its age, within these bounds: most commands
-     * start their processes at once, and a poll lists all processes of the host.
+     * The pause between two polls for the command's processes is a tenth of the command's age, within these bounds:
+     * most commands start their processes at once, and a poll lists all processes of the host.
      */
     private static final long POLL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -62,10 +63,11 @@ public final class SupervisedCommand {
     private final Duration earlyTakeOver;
 
     /**
-     * Starts nothing yet.
+     * Describes the command without starting it.
      *
      * @param grace how long the command may take to end after SIGTERM while the term lasts
-     * @param earlyTakeOver how long the term outlives this process; zero if it lasts for its TTL
+     * @param earlyTakeOver the grace of early take-over, by which the term outlives this process; zero if the term
+     *     lasts for its TTL
      */
     public SupervisedCommand(List<String> command, Duration ttl, Duration grace, Duration earlyTakeOver) {
         this.earlyTakeOver = earlyTakeOver;
@@ -84,7 +86,8 @@ public final class SupervisedCommand {
             throws InterruptedException {
         long stopNanos = ttl.toNanos() / 3;
         long leftNanos = Math.min(grace.toNanos(), stopNanos - reserveNanos());
-        // The watchdog needs the rest to find the processes.
+        // With early take-over, the command gets at most a third of that grace to end if this process is killed. The
+        // watchdog needs the rest to find the processes.
         Duration killedTimeout =
                 Duration.ofNanos(earlyTakeOver.isZero() ? leftNanos : Math.min(leftNanos, earlyTakeOver.toNanos() / 3));
         try (CommandProcesses processes = CommandProcesses.start(command, environment, killedTimeout, releaser)) {
@@ -100,7 +103,8 @@ public final class SupervisedCommand {
             processes.end(() ->
                     Math.min(endNanos - System.nanoTime(), term.remaining().toNanos() - reserveNanos()));
             if (end == End.TERM_OVER) {
-                // The command may have ended quickly, before the end of its term.
+                // Release with the real reason, because the command may have ended so quickly that its term still
+                // lasts.
                 release.accept(TermEnd.STORE_UNREACHABLE);
             }
             return new Result(end, processes.command().exitValue());
@@ -111,7 +115,10 @@ public final class SupervisedCommand {
         return ttl.toNanos() / 10;
     }
 
-    /** On a thread of its own: {@link Process#onExit} needs the common pool, which has one thread on two cores. */
+    /**
+     * Runs a task when the command has exited. It waits on a new thread, because {@link Process#onExit} needs the
+     * common pool, which has only one thread on two cores.
+     */
     private static void whenExited(Process command, Runnable task) {
         Thread waiter = new Thread(
                 () -> {
@@ -142,7 +149,7 @@ public final class SupervisedCommand {
             if (signal != null) {
                 return signal;
             }
-            // The term may have been renewed in the meantime.
+            // Read the remaining time again, because the term may have been renewed during the wait.
             if (term.remaining().toNanos() <= stopNanos) {
                 return End.TERM_OVER;
             }

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A shell that ends the processes of a command if this process dies first: even the death of a killed process closes
- * its end of a pipe. The shell has a session of its own, so neither signals of the terminal nor those of the command to
- * its group reach it. Confined to one thread.
+ * A shell that ends the processes of a command if this process dies first. It notices the death by a pipe, which the
+ * kernel closes even if this process is killed. The shell has a session of its own, so it gets neither the terminal's
+ * signals nor those that the command sends to its process group. Confined to one thread.
  */
 final class Watchdog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
@@ -40,8 +40,8 @@ final class Watchdog implements AutoCloseable {
      * Starts a watchdog, before the command; empty if there is no shell.
      *
      * @param run a text that only the environment of the command's processes contains
-     * @param waitMax how long they may take to end after the death of this process
-     * @param isTied whether the kernel asks the command to end
+     * @param waitMax how long those processes may take to end after the death of this process
+     * @param isTied whether the kernel sends the command SIGTERM when this process dies
      */
     static Optional<Watchdog> start(
             LinuxTools tools, String run, Duration waitMax, boolean isTied, Optional<Releaser> releaser) {
@@ -60,7 +60,8 @@ final class Watchdog implements AutoCloseable {
                                 LinuxProcesses.ofHost().showsAll() ? "shown" : "hidden"))
                 .redirectError(ProcessBuilder.Redirect.INHERIT));
         releaser.ifPresent(wanted -> {
-            // systemd sends SIGTERM to what is left of a service whose main process has died.
+            // Make the releaser ignore signals: systemd sends SIGTERM to all remaining processes of a service whose
+            // main process has died.
             ProcessBuilder builder =
                     shell(tools, "trap '' HUP INT TERM; exec \"$@\"", "mandate-releaser", wanted.command());
             builder.environment().putAll(wanted.environment());
@@ -83,7 +84,7 @@ final class Watchdog implements AutoCloseable {
         return new ProcessBuilder(words);
     }
 
-    /** Without its comments, because lists of processes show the script. */
+    /** Loads the watchdog's script. Its comments are removed, because process listings show the whole script. */
     private static String script() {
         try (InputStream script = Watchdog.class.getResourceAsStream("watchdog.sh")) {
             if (script == null) {
@@ -106,7 +107,7 @@ final class Watchdog implements AutoCloseable {
         order("command " + command.pid());
     }
 
-    /** Reports what {@link ProcessTree#followed} returns now. */
+    /** Tells the watchdog which processes to end: the current result of {@link ProcessTree#followed}. */
     void follow(Map<Long, Long> startTicks) {
         order(startTicks.entrySet().stream()
                 .map(process -> " " + process.getKey() + ":" + process.getValue())

@@ -33,7 +33,7 @@ enum Column {
         this.decimals = decimals;
     }
 
-    /** Null if it is unknown. */
+    /** Returns this column's figure for a node; null if it is unknown. */
     @Nullable
     BigDecimal of(NodeFigures node, List<NodeFigures> all) {
         double value = switch (this) {

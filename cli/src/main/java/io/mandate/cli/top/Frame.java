@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The figures of all nodes at one moment. */
 public final class Frame {
-    /** Room for usual values, so that columns stay in their places from frame to frame. */
+    /** The minimum column width. It fits usual values, so that columns keep their places from frame to frame. */
     private static final int FIGURE_WIDTH_MIN = 4;
 
-    /** With one space between columns, a table with names of nine letters fits into 80. */
+    /** The spaces between columns. With one, a table with node names of nine letters fits into 80 characters. */
     private static final int GAP = 1;
 
     private final Instant time;
@@ -33,7 +33,7 @@ public final class Frame {
         return nodes.stream().allMatch(NodeFigures::isWell);
     }
 
-    /** For scripts: a line for each node. */
+    /** Returns the output for scripts: a line for each node. */
     public List<Fields> fields() {
         return nodes.stream().map(this::fieldsOf).toList();
     }
@@ -50,7 +50,7 @@ public final class Frame {
         return fields.with("error", node.now().error);
     }
 
-    /** For people. Columns that do not fit into the width go on in another table below. */
+    /** Returns the output for people. Columns that do not fit into the width continue in another table below. */
     public List<String> lines(int width) {
         List<String> lines = new ArrayList<>();
         lines.add(cut(

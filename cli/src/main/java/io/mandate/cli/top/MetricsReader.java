@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads {@code /metrics} of nodes. That needs the client's certificate, but no login. Thread-safe. */
 public final class MetricsReader {
-    /** Several times the page of a node with the most groups. */
+    /** The largest response that is read: several times the metrics of a node with the maximum number of groups. */
     private static final int PAGE_BYTES_MAX = 16 << 20;
 
     private final EtcdSecurity security;

@@ -8,7 +8,7 @@ record NodeFigures(String name, Scrape before, Scrape now) {
     private static final String START = "process_start_time_seconds";
     private static final String HAS_LEADER = "etcd_server_has_leader";
 
-    /** Whether it answers, and knows a leader of each group. */
+    /** Whether the node answers, and knows a leader of each group. */
     boolean isWell() {
         return now.sum(HAS_LEADER) == groups();
     }
@@ -31,7 +31,7 @@ record NodeFigures(String name, Scrape before, Scrape now) {
         return now.sum("etcd_server_is_learner") > 0 ? "learner" : "follower";
     }
 
-    /** Unknown after a restart, with which counters begin anew. */
+    /** Returns how much a counter grew between the scrapes; NaN if the node restarted, which resets its counters. */
     double increase(String counter) {
         double increase = now.sum(counter) - before.sum(counter);
         return increase >= 0 && now.series(START).equals(before.series(START)) ? increase : Double.NaN;
@@ -41,7 +41,10 @@ record NodeFigures(String name, Scrape before, Scrape now) {
         return increase(counter) * 1e9 / (now.nanos - before.nanos);
     }
 
-    /** Interpolated within its bucket, as Prometheus does; the last bound if it is above all. */
+    /**
+     * Returns a quantile of the observations between the scrapes. It is interpolated within its bucket, as Prometheus
+     * does, and is the largest finite bound if it lies above all buckets.
+     */
     double quantile(String histogram, double share) {
         double rank = share * increase(histogram + "_count");
         if (Double.isNaN(rank) || rank == 0) {
@@ -61,7 +64,7 @@ record NodeFigures(String name, Scrape before, Scrape now) {
         return lower;
     }
 
-    /** The entries of all groups that some node knows as committed, and that this one has not applied. */
+    /** Returns how many log entries some node knows as committed and this node has not applied, over all groups. */
     double lag(List<NodeFigures> all) {
         return now.series("etcd_server_proposals_applied_total").entrySet().stream()
                 .mapToDouble(applied -> all.stream()

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Reads all nodes at once, again and again. A node has at most one request under way, and so has the list of nodes:
- * what hangs takes one thread. Confined to one thread.
+ * Scrapes the metrics of all nodes concurrently and repeatedly. At most one request per node is in flight, and at most
+ * one for the list of nodes, so a node that hangs blocks only one thread. Confined to one thread.
  */
 public final class Sampler implements AutoCloseable {
     private static final Scrape SILENT = Scrape.failed("no answer in time");
@@ -31,7 +31,10 @@ public final class Sampler implements AutoCloseable {
     private CompletableFuture<List<Target>> listing;
     private List<Target> targets;
 
-    /** Lists the nodes, and throws what that throws. If a later listing fails, the nodes stay the same. */
+    /**
+     * Creates a sampler and lists the nodes; a failure of {@code list} is thrown. If a later listing fails, the nodes
+     * stay the same.
+     */
     public Sampler(Supplier<List<Target>> list, MetricsReader reader) {
         this.list = list;
         this.reader = reader;

@@ -43,12 +43,12 @@ final class Scrape {
         return series.getOrDefault(name, Map.of());
     }
 
-    /** Over all labels, and so over all groups. */
+    /** Returns the sum of a metric over all labels, and so over all groups; NaN if the metric is missing. */
     double sum(String name) {
         return series(name).values().stream().reduce(Double::sum).orElse(Double.NaN);
     }
 
-    /** The cumulative counts of a histogram by their finite bounds, over all other labels. */
+    /** Returns the cumulative counts of a histogram by their finite upper bounds, summed over all other labels. */
     SortedMap<Double, Double> buckets(String name) {
         SortedMap<Double, Double> buckets = new TreeMap<>();
         series(name + "_bucket")

@@ -17,8 +17,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The terminal while frames are drawn on it. Its size and its keys come by {@code stty}; without that program it has
- * the usual size, and only Ctrl-C ends the command. The last frame stays.
+ * The terminal on which {@code mandate top} draws its frames. It uses {@code stty} to read the terminal's size and to
+ * get single key presses. Without that program it assumes 80 by 24 characters, and only Ctrl-C ends the command. The
+ * last frame stays on the screen.
  */
 public final class Screen implements AutoCloseable {
     /** How long a node that hangs may delay a frame. */
@@ -49,7 +50,10 @@ public final class Screen implements AutoCloseable {
         });
     }
 
-    /** Also with each frame: a shell resets the modes when the command is suspended. */
+    /**
+     * Makes the terminal deliver each key at once, without an echo. This is repeated for each frame, because a shell
+     * resets the terminal's modes when the command is suspended.
+     */
     private synchronized void takeKeys() {
         if (savedModes.get() != null) {
             stty("-icanon", "-echo", "min", "1");
@@ -63,12 +67,12 @@ public final class Screen implements AutoCloseable {
                 key = keys.read();
             } while (key >= 0 && key != 'q');
         } catch (IOException hungUp) {
-            // nobody looks any more
+            // The terminal has hung up, so quit.
         }
         quit.countDown();
     }
 
-    /** Waits so long; returns true as soon as the person wants to end. */
+    /** Waits for the given pause. Returns true as soon as the user quits, and false when the pause is over. */
     public boolean awaitQuit(Duration pause) throws InterruptedException {
         return quit.await(pause.toNanos(), TimeUnit.NANOSECONDS);
     }

@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
         },
         mixinStandardHelpOptions = true)
 public final class TopCommand implements Callable<Integer> {
-    /** A scrape costs a node some milliseconds. */
+    /** The shortest interval. It is limited because each scrape costs a node some milliseconds. */
     private static final long INTERVAL_MILLIS_MIN = 100;
 
     @Spec
@@ -110,7 +110,10 @@ public final class TopCommand implements Callable<Integer> {
                 .toList();
     }
 
-    /** From one member's own copy: the figures matter most when there is no leader. */
+    /**
+     * Lists the members from one member's local copy, which needs no leader. The figures matter most when there is
+     * none.
+     */
     private static List<Target> members(StoreClient client) {
         return client
                 .readLocally(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())

@@ -71,7 +71,10 @@ final class CaConstraints {
         }
     }
 
-    /** A trusted certificate that is not a CA stays trusted when it is renewed with the same subject and key. */
+    /**
+     * Whether the peer's certificate is itself the trusted certificate {@code known}. A trusted certificate that is not
+     * a CA also matches a renewal with the same subject and key.
+     */
     private static boolean isTrustedAs(X509Certificate own, X509Certificate known) {
         return known.equals(own)
                 || (known.getBasicConstraints() < 0

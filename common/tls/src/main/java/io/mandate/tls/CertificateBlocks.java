@@ -23,7 +23,7 @@ final class CertificateBlocks {
 
     private CertificateBlocks() {}
 
-    /** The text may have comments and other blocks too, such as the private key. */
+    /** Returns the certificates in a text, which may also have comments and other blocks, such as the private key. */
     static List<X509Certificate> parse(String text) throws CertificateException {
         String blocks = COMMENT.matcher(text).replaceAll("");
         List<X509Certificate> found = new ArrayList<>();

@@ -29,7 +29,7 @@ final class NameConstraints {
     private static final byte ADDRESS = (byte) 0x87;
     private static final Pattern HOST_OF_URI = Pattern.compile("[^:/]++://(?:[^/?#@]*+@)?([\\w.-]++)(?:[:/?#].*)?");
 
-    /** Each character of the content is one byte. */
+    /** A name or a constraint, with the DER tag of its kind. Each character of the content is one byte. */
     private record Name(byte kind, String content) {
         static Name of(byte[] der) {
             String content = new String(Der.next(ByteBuffer.wrap(der)), ISO_8859_1);
@@ -77,7 +77,7 @@ final class NameConstraints {
                 }
             }
         } catch (BufferUnderflowException damaged) {
-            throw new CertificateException(label + ", or the names that they bound, cannot be read", damaged);
+            throw new CertificateException(label + ", or the names that they restrict, cannot be read", damaged);
         }
     }
 

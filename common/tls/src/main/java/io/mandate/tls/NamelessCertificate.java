@@ -46,7 +46,10 @@ final class NamelessCertificate extends ForwardingCertificate {
                 CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
     }
 
-    /** Of the fields that are signed, only issuer and subject can be empty sequences (RFC 5280 §4.1). */
+    /**
+     * Returns a copy of the certificate with a placeholder in place of each empty name. Every empty sequence among the
+     * signed fields is replaced, because only issuer and subject can be one (RFC 5280 §4.1).
+     */
     private static byte[] withNames(byte[] der) throws CertificateException {
         List<byte[]> parts = Der.fields(der);
         List<byte[]> signed = parts.isEmpty() ? List.of() : Der.fields(parts.get(0));

@@ -28,7 +28,7 @@ final class NamelessInHandshakes extends Provider {
     private static final String NAME = "MandateNamelessCertificates";
     private static final String X509 = "X.509";
 
-    /** Only the most recent certificates are kept, because daily renewals would otherwise accumulate. */
+    /** How many trusted certificates are kept. The oldest are dropped, because daily renewals would accumulate. */
     private static final int KNOWN_MAX = 256;
 
     private static volatile List<NamelessCertificate> known = List.of();

@@ -27,15 +27,16 @@ public final class Pem {
     }
 
     /**
-     * Presents a chain of certificates, the own one first.
+     * Returns the key managers that present a certificate chain, which begins with the certificate of the key.
      *
-     * @throws GeneralSecurityException also if the key is not that of the certificate
+     * @throws GeneralSecurityException if a text cannot be parsed, or the key does not belong to the first certificate
      */
     public static KeyManagerFactory keys(String chain, String key) throws GeneralSecurityException {
         List<X509Certificate> certificates = certificates(chain);
         PrivateKey parsed = PrivateKeys.parseFor(certificates.get(0).getPublicKey(), key);
         if (!arePair(parsed, certificates.get(0).getPublicKey())) {
-            throw new GeneralSecurityException("the private key is not that of the first certificate");
+            throw new GeneralSecurityException("the private key is not that of the first certificate:"
+                    + " use the matching key, and put its certificate first in the chain");
         }
         KeyStore store = emptyStore();
         store.setKeyEntry("own", parsed, NO_PASSWORD, certificates.toArray(Certificate[]::new));
@@ -74,7 +75,10 @@ public final class Pem {
         return new CaTrustManager(certificates(caCertificates), InstantSource.system());
     }
 
-    /** Stays in memory, so PKCS #12 would derive a key from the empty password for nothing, which takes long. */
+    /**
+     * Returns an empty key store for use in memory. It is JKS, because PKCS #12 would spend a long time deriving a key
+     * from the empty password, for no benefit.
+     */
     static KeyStore emptyStore() throws GeneralSecurityException {
         try {
             KeyStore store = KeyStore.getInstance("JKS");

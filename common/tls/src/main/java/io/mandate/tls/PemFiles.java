@@ -16,13 +16,13 @@ import javax.net.ssl.KeyManagerFactory;
  * Thread-safe.
  */
 public final class PemFiles {
-    /** A list of some hundred thousand revoked certificates. */
+    /** The largest file that is read. It is enough for a revocation list with some hundred thousand certificates. */
     private static final int BYTES_MAX = 16 << 20;
 
     /** What UTF-16 adds to a text in ASCII: zero bytes, and a byte order mark. */
     private static final String TRACES_OF_UTF_16 = "\\x00|\\xFF\\xFE|\\xFE\\xFF";
 
-    /** Makes something of a file's content. */
+    /** Parses the content of a file. */
     public interface Parser<T> {
         T parse(String content) throws GeneralSecurityException;
     }
@@ -47,7 +47,7 @@ public final class PemFiles {
         return parse(file, text(file, content(file)), parser);
     }
 
-    /** Reads and parses a file that is in PEM or in DER. Of DER, each character is one byte. */
+    /** Reads and parses a file in PEM or DER. For DER, the parser gets one character per byte. */
     public static <T> T readPemOrDer(Path file, Parser<T> parser) {
         String content = content(file);
         return parse(file, isDer(content) ? content : text(file, content), parser);
@@ -66,7 +66,10 @@ public final class PemFiles {
         }
     }
 
-    /** A sequence of 128 bytes or more; no text has such a second byte after a digit. */
+    /**
+     * Whether the content begins like a DER sequence of 128 bytes or more. The tag of a sequence is the digit 0 in
+     * ASCII, but no text continues with such a length byte.
+     */
     private static boolean isDer(String content) {
         return content.length() > 1
                 && content.charAt(0) == Der.SEQUENCE_TAG
@@ -79,9 +82,9 @@ public final class PemFiles {
             throw new IllegalArgumentException(file + " is binary (DER or PKCS #12), not PEM: convert it with"
                     + " 'openssl x509 -inform der', 'openssl pkey -inform der' or 'openssl pkcs12 -noenc'");
         }
-        // PEM is read as UTF-8, without the traces of UTF-16. A bundle may be joined from files in both encodings, or
-        // by
-        // a single byte, which shifts all later pairs.
+        // Read PEM as UTF-8, after removing the zero bytes and byte order marks of UTF-16. Decoding it as UTF-16 could
+        // fail: a bundle may join files in both encodings, or have a single byte between them that shifts all later
+        // pairs.
         String narrow = content.replaceAll(TRACES_OF_UTF_16, "");
         if (narrow.contains("-----BEGIN ") || content.indexOf('\0') < 0) {
             return decoded(narrow, StandardCharsets.UTF_8);
@@ -94,7 +97,7 @@ public final class PemFiles {
         return new String(content.getBytes(StandardCharsets.ISO_8859_1), charset).replace("\uFEFF", "");
     }
 
-    /** Each character is one byte. */
+    /** Reads a file into a string with one character per byte. */
     static String content(Path file) {
         String content;
         try (InputStream in = Files.newInputStream(file)) {
@@ -109,7 +112,9 @@ public final class PemFiles {
         return content;
     }
 
-    /** The JDK's message for the two most common failures is only the file's name. */
+    /**
+     * Describes a failure to read a file. For the two most common failures, the JDK's message is only the file's name.
+     */
     private static String reason(IOException failed) {
         if (failed instanceof NoSuchFileException) {
             return "there is no such file";

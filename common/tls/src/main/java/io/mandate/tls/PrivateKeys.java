@@ -37,17 +37,17 @@ public final class PrivateKeys {
 
     private static final byte OID_TAG = 0x06;
 
-    /** The place of the order among explicit parameters (SEC 1, section C.2). */
+    /** The index of the curve's order among the explicit parameters of an EC key (SEC 1, section C.2). */
     private static final int ORDER_FIELD = 4;
 
     private PrivateKeys() {}
 
-    /** The first private key in a text, which has no password. */
+    /** Parses the first unencrypted private key in a text. */
     public static PrivateKey parse(String pem) throws GeneralSecurityException {
         return parse(pem, null);
     }
 
-    /** As {@link #parse(String)}, with the curve of the public key for a key that names none. */
+    /** As {@link #parse(String)}, but an EC key that names no curve gets the curve of the given public key. */
     public static PrivateKey parseFor(PublicKey known, String pem) throws GeneralSecurityException {
         return parse(pem, known instanceof ECPublicKey point ? point.getParams() : null);
     }
@@ -70,7 +70,7 @@ public final class PrivateKeys {
                 default -> pkcs8(der);
             };
         } catch (BufferUnderflowException cut) {
-            throw new GeneralSecurityException("the private key is incomplete", cut);
+            throw new GeneralSecurityException("the private key is incomplete: copy it again", cut);
         } catch (IllegalArgumentException | ArithmeticException damaged) {
             throw new GeneralSecurityException("the private key is damaged: " + damaged.getMessage(), damaged);
         }
@@ -81,7 +81,7 @@ public final class PrivateKeys {
             try {
                 return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(der));
             } catch (GeneralSecurityException otherAlgorithm) {
-                // Only a try shows which one it is.
+                // Try the next algorithm: the JVM offers no other way to find out which one the key has.
             }
         }
         throw new GeneralSecurityException("the private key is damaged, or not for RSA, EdDSA, or EC on a named curve");
@@ -111,7 +111,10 @@ public final class PrivateKeys {
                 .generatePrivate(new ECPrivateKeySpec(new BigInteger(1, secret), curve(key, certified)));
     }
 
-    /** The curve that follows the secret, as an OID or spelled out. Only a key without one depends on anything else. */
+    /**
+     * Reads the curve that follows the secret in an EC key, as an OID or as explicit parameters. If the key has none,
+     * returns {@code certified}, the curve of the public key.
+     */
     private static ECParameterSpec curve(ByteBuffer key, @Nullable ECParameterSpec certified)
             throws GeneralSecurityException {
         byte[] parameters = key.hasRemaining() && key.get(key.position()) == CURVE_TAG ? next(key) : new byte[0];
@@ -136,7 +139,10 @@ public final class PrivateKeys {
         }
     }
 
-    /** The JDK cannot read explicit parameters, but their order tells the curves apart. */
+    /**
+     * Finds the named curve that explicit parameters describe. The JDK cannot read such parameters, but the curve's
+     * order, which is one of them, identifies the curve.
+     */
     private static ECParameterSpec spelledOut(List<byte[]> parameters) throws GeneralSecurityException {
         for (String name : List.of("secp256r1", "secp384r1", "secp521r1")) {
             ECParameterSpec curve = named(name);

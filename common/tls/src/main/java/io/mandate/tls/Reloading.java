@@ -17,7 +17,7 @@ public final class Reloading<T> {
     private volatile T value;
 
     /**
-     * Makes the first value.
+     * Loads the first value.
      *
      * @param loader throws {@link IllegalArgumentException} if the files cannot be used; so does this constructor
      */

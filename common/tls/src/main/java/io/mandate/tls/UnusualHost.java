@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  * underscore, such as {@code stack_etcd}, and a certificate with a DNS name that ends with a dot.
  */
 record UnusualHost(String name) {
-    /** The kind of an alternative name, RFC 5280 §4.2.1.6. */
+    /** The type number of a DNS name among the subject alternative names (RFC 5280 §4.2.1.6). */
     private static final int DNS_NAME = 2;
 
-    /** gRPC leaves the port on a name that {@link java.net.URI} does not know. */
+    /** Matches a host with an optional port. gRPC leaves the port on a name that {@link java.net.URI} cannot parse. */
     private static final Pattern HOST = Pattern.compile("([\\w.-]+?)\\.?(:\\d+)?");
 
-    /** The host to which a handshake goes, if it or the server's certificate is unusual. */
+    /** Returns the handshake's host if this class must verify it; empty if the JVM can verify it. */
     static Optional<UnusualHost> of(@Nullable SSLSession handshake, X509Certificate certificate)
             throws CertificateException {
         String peer = handshake == null ? null : handshake.getPeerHost();
@@ -46,7 +46,10 @@ record UnusualHost(String name) {
                         .toList();
     }
 
-    /** Only alternative names count, and a wildcard stands for exactly the first label (RFC 9525 §6.3). */
+    /**
+     * Throws unless the certificate is valid for this host. Only alternative names count, and a wildcard matches
+     * exactly the first label (RFC 9525 §6.3).
+     */
     void requireIn(X509Certificate certificate) throws CertificateException {
         List<String> names = namesIn(certificate);
         int dot = name.indexOf('.');

@@ -111,7 +111,11 @@ public final class DistributedLock implements AutoCloseable {
         return acquire(false, WAIT_MAX);
     }
 
-    /** @param waits false to give up if another holds the lock or waits for it */
+    /**
+     * Acquires the lock within the timeout; empty if it was not acquired.
+     *
+     * @param waits false to give up if another caller holds the lock or waits for it
+     */
     private Optional<LockHandle> acquire(boolean waits, Duration timeout) throws InterruptedException {
         Optional<LockHandle> again = acquireAgain();
         if (again.isPresent()) {
@@ -139,7 +143,10 @@ public final class DistributedLock implements AutoCloseable {
         }
     }
 
-    /** Refuses a closed lock and an interrupted thread, and returns another handle to a reentrant lock's holder. */
+    /**
+     * Returns another handle if the calling thread already holds this reentrant lock, and otherwise empty. Throws if
+     * the lock is closed or the thread is interrupted.
+     */
     private Optional<LockHandle> acquireAgain() throws InterruptedException {
         driver.requireOpen();
         if (Thread.interrupted()) {

@@ -98,7 +98,8 @@ public final class Jobs {
      * are kept for each day are left out last. An instance of 0.0.4 or earlier keeps only the latest run when it writes
      * the job.
      *
-     * @throws IllegalArgumentException if no schedule can have this name @since 0.1
+     * @throws IllegalArgumentException if no schedule can have this name
+     * @since 0.1
      */
     public CompletableFuture<List<NumberedRun>> history(String job) {
         return admin.history(job);

@@ -65,9 +65,9 @@ public final class ConsoleFiles {
     }
 
     /**
-     * Reads the page for an application.
+     * Reads the HTML page for a console that an application serves.
      *
-     * @param base the URL below which it serves the {@linkplain #part parts}, escaped for HTML
+     * @param base the URL below which the application serves the page's {@linkplain #part parts}, escaped for HTML
      */
     public static Content page(String base) {
         return read(INDEX, Host.APPLICATION, base);

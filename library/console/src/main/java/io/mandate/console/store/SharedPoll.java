@@ -44,10 +44,10 @@ final class SharedPoll implements AutoCloseable {
     private final LongSupplier clock;
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, SharedPoll::daemon);
 
-    /** Confined to the thread. */
+    /** The leases that earlier polls saw. Confined to the polling thread. */
     private final RecordSurvey.Memory memory = new RecordSurvey.Memory();
 
-    /** Confined to the thread. */
+    /** The connection to the store; null while there is none. Confined to the polling thread. */
     private @Nullable Connected connected;
 
     private @Nullable CompletableFuture<Reading> latest;

@@ -131,7 +131,7 @@ public final class Snapshot implements KeySource {
                         .withPresent("remaining_millis", Math.max(0, lease.remainingMillis - ageMillis)));
     }
 
-    /** Drops the keys whose leases were not {@linkplain #addLease added}. */
+    /** Drops the leased keys whose leases were not {@linkplain #addLease added}. */
     void dropKeysOfOtherLeases() {
         keys.values().removeIf(entry -> entry.leaseId() != 0 && !leases.containsKey(entry.leaseId()));
     }

@@ -14,7 +14,7 @@ public interface Survey extends AutoCloseable {
     /**
      * Adds the keys as they are now, and the times of their leases where those are known.
      *
-     * @param names of the elections and workloads to read; none for all that the store can list
+     * @param names the elections and workloads to read; an empty list means all that the store can list
      */
     void read(List<String> names, Snapshot into);
 

@@ -84,7 +84,10 @@ public final class ElectionIndex {
         }
     }
 
-    /** Also lists an election that has a history but no candidates, because operators most need to see those. */
+    /**
+     * Indexes the key of a history or a job. An election that has a history but no candidates is listed too, because
+     * operators most need to see such elections.
+     */
     private void addHistoryOrJob(StoredKey found) {
         String key = text(found.key());
         KeyLayout.electionOfHistory(key).ifPresent(election -> queues.putIfAbsent(election, List.of()));
@@ -111,7 +114,7 @@ public final class ElectionIndex {
         return viewer.mayReadPrefix(name + "/");
     }
 
-    /** The names that begin as the request says, and that the user may see. */
+    /** Returns the names that begin with the request's prefix, and that the user may see. */
     static List<String> among(Set<String> names, Query request, Viewer viewer) {
         return names.stream()
                 .filter(name -> name.startsWith(request.prefix()) && isVisible(name, viewer))

@@ -19,7 +19,7 @@ public interface KeySource {
         return false;
     }
 
-    /** Whether the store has keys that this lacks. */
+    /** Whether the store has keys that this source lacks. */
     default boolean isIncomplete() {
         return false;
     }

@@ -13,8 +13,9 @@ public enum RunState {
     CUT_OFF;
 
     /**
-     * Derives a run's state from the token of the election's leader. A smaller token does not prove that the run has
-     * ended: the leader may have been read before the job, or without the moves that raise its token.
+     * Derives a run's state from the token of the election's leader. A leader's token that is smaller than the run's
+     * does not prove that the run has ended: the leader may have been read before the job, or without the moves that
+     * raise its token.
      *
      * @param leaderToken 0 if the election has no leader
      * @param isConfirmed whether the leader, or the lack of one, is known

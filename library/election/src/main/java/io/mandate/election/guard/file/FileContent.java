@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** The bytes of a file. Immutable; equal to another one with the same bytes. */
+/** The bytes of a file. Immutable; two instances are equal if their bytes are. */
 final class FileContent {
     static final FileContent EMPTY = new FileContent(new byte[0]);
 

@@ -21,7 +21,7 @@ public final class FileEffect {
         return new FileEffect(FileContent.of(content), result);
     }
 
-    /** Returns the result. */
+    /** Writes the content to the draft, and returns the result of the operation. */
     String applyTo(FileDraft draft) {
         draft.write(content.bytes());
         return result;

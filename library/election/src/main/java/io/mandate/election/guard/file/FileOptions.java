@@ -30,7 +30,7 @@ record FileOptions(
     /** This many operations are kept whatever their age. It is more than a leader has in progress at once. */
     static final int RETENTION_COUNT_MIN = 16;
 
-    /** A decade. */
+    /** The longest time for which operations can be remembered: ten years. */
     static final Duration RETENTION_AGE_MAX = Duration.ofDays(3_653);
 
     /**

@@ -52,7 +52,7 @@ final class PlainFile {
         }
     }
 
-    /** Whether readers find this content already. A missing file counts as empty. */
+    /** Whether the plain file already has this content. A missing file counts as empty. */
     boolean shows(FileContent content) throws IOException {
         try {
             return Files.size(path) == content.size() && Arrays.equals(Files.readAllBytes(path), content.bytes());

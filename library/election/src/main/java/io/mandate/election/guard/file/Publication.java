@@ -40,12 +40,12 @@ final class Publication {
     }
 
     /**
-     * Writes a version, if the one before it is still the newest.
+     * Writes a version, if the version before it is still the newest.
      *
-     * @return false if it is not; nothing was written
+     * @return true if the version was written; false if another writer was faster, in which case nothing was written
      * @throws io.mandate.election.TermEndedException if the term is over by its own deadline; nothing was written
-     * @throws OutcomeUnknownException if the version was written, and may not survive a loss of power; or if the disk
-     *     failed so that it may have been
+     * @throws OutcomeUnknownException if the version was written but may not survive a loss of power, or if the disk
+     *     failed and it is unknown whether the version was written
      * @throws IOException if nothing was written
      */
     boolean publish(Term term, Revision next) throws IOException {
