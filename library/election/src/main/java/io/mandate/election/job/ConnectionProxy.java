@@ -66,7 +66,10 @@ final class ConnectionProxy {
                 : result;
     }
 
-    /** Checks each text when it is executed, because a statement can outlive the transaction that has prepared it. */
+    /**
+     * Returns the handler for a statement's proxy. It checks the SQL when it is executed, and not when it is prepared,
+     * because a statement can outlive the transaction that has prepared it.
+     */
     private Proxies.Calls ofStatement(Statement statement, String prepared, boolean updates) {
         List<String> batch = new ArrayList<>();
         return (method, arguments) -> {
@@ -76,7 +79,7 @@ final class ConnectionProxy {
             if (name.equals("getConnection")) {
                 return proxy;
             } else if (name.equals("addBatch")) {
-                // The batch may be sent under another tenant than it was made for.
+                // Check the tenant already here, because the current tenant may have changed when the batch is sent.
                 statements.requireTenant(sql);
                 batch.addAll(arguments.length > 0 ? List.of(sql) : List.of());
             } else if (name.equals("clearBatch")) {
@@ -94,7 +97,10 @@ final class ConnectionProxy {
         };
     }
 
-    /** A result set that can be updated sends statements of its own. */
+    /**
+     * Wraps an updatable result set so that its row changes are checked too, because it sends statements of its own.
+     * Any other result is returned unchanged.
+     */
     private @Nullable Object watched(@Nullable Object result, Statement statement) {
         if (!(result instanceof ResultSet rows)) {
             return result;

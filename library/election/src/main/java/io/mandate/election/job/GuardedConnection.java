@@ -13,14 +13,15 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The proxy around a connection that a job borrows under a {@link SessionGuard}. It has the session marked before the
- * first call that can lead to a statement, and released at the close. It wraps no statement.
+ * The proxy around a connection that a job borrows under a {@link SessionGuard}. It marks the database session before
+ * the first call that can lead to a statement, and removes the mark when the connection is closed. It does not wrap
+ * statements.
  *
  * <p>The mark waits for that call, because a framework may first choose the tenant's schema, and a lazy proxy chooses
  * its server only then. Thread-safe.
  */
 final class GuardedConnection {
-    /** Calls that give no way to run a statement. */
+    /** The methods of a connection through which no statement can be run, so that they need no mark. */
     private static final Set<String> PASSIVE = Set.of("""
             abort beginRequest clearWarnings commit endRequest getAutoCommit getCatalog getClientInfo getHoldability
             getNetworkTimeout getSchema getTransactionIsolation getWarnings isClosed isReadOnly isValid isWrapperFor
@@ -35,12 +36,15 @@ final class GuardedConnection {
     private final SessionFence.Connections more;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** Whether calls just pass: the session has its mark or needs none, or the connection is closed. */
+    /** Whether calls are simply forwarded: the session has its mark or needs none, or the connection is closed. */
     private volatile boolean isSettled;
 
     private volatile boolean hasChosenSchema;
 
-    /** Whether the job has turned auto-commit off. The call is deferred, because marking needs auto-commit on. */
+    /**
+     * Whether the job has called {@code setAutoCommit(false)}, and that call has not been forwarded yet. It is
+     * deferred, because marking needs auto-commit on.
+     */
     private boolean beginsTransaction;
 
     private boolean hasFailed;
@@ -59,7 +63,8 @@ final class GuardedConnection {
         if (name.equals("setSchema") || name.equals("setCatalog")) {
             hasChosenSchema = true;
         } else if (name.equals("setReadOnly") && session == null) {
-            // MySQL's driver may leave a replica, which needed no mark, for the primary.
+            // Check again whether the session needs a mark, because on this call MySQL's driver may switch from a
+            // replica, which needed no mark, to the primary.
             isSettled = false;
         }
         // An abort comes from another thread, and must not wait for the mark.

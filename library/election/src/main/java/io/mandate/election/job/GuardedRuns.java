@@ -29,13 +29,14 @@ import org.jspecify.annotations.Nullable;
  * Guards the runs of one job within a framework's transactions. This class is for integrations; applications use
  * {@link JdbcJob} or their framework's annotation.
  *
- * <p>The framework opens the connections of all its data sources through {@link #connect}. A write that would commit
- * apart from an open slot or piece then throws an {@link UnguardedWriteException}, and the run's other transactions are
- * fenced. This class is thread-safe.
+ * <p>The framework opens the connections of all its data sources through {@link #connect}. While a slot's or piece's
+ * transaction is open, a write that would commit outside that transaction then throws an
+ * {@link UnguardedWriteException}, and the run's other transactions are fenced. This class is thread-safe.
  */
 public final class GuardedRuns {
     /**
-     * Long enough that only their count limits the guard's records: a slot is repeated after an outage of any length.
+     * How long the guard keeps the records of slots and pieces. It is so long that only the count limit applies in
+     * practice, because a slot may be repeated after an outage of any length.
      */
     private static final Duration RETENTION_AGE = Duration.ofDays(3_650);
 
@@ -48,8 +49,8 @@ public final class GuardedRuns {
         void inNew(GuardedAction<Connection> work) throws Exception;
 
         /**
-         * Called within that work. Returns null unless the application has chosen another tenant since the transaction
-         * began, and otherwise names both tenants.
+         * Returns null unless the application has chosen another tenant since the transaction began, and otherwise a
+         * text that names both tenants. Called within the work of {@link #inNew}.
          */
         default @Nullable String otherTenant() {
             return null;
@@ -156,7 +157,10 @@ public final class GuardedRuns {
         }
     }
 
-    /** Returns what a framework should run in place of a task that this thread gives to another one. */
+    /**
+     * Wraps a task that the current thread is about to give to another thread, so that the task stays under the current
+     * run or {@link SessionGuard}. A framework should run the returned task in place of the given one.
+     */
     public static <T> Callable<T> handOver(Callable<T> task) {
         return RunThread.handOver(TermSessions.handOver(task));
     }
@@ -172,9 +176,10 @@ public final class GuardedRuns {
     }
 
     /**
-     * Refuses a write that a framework would send later, on behalf of the run of this thread.
+     * Refuses a write that a framework would send later for the current thread's run, because the write is meant for
+     * another tenant than the transaction's. Returns the exception to throw.
      *
-     * @param tenants as {@link Transactions#otherTenant} has named them
+     * @param tenants the text from {@link Transactions#otherTenant}
      * @since 0.1
      */
     public static UnguardedWriteException refuseForTenant(String write, String tenants) {
@@ -206,7 +211,9 @@ public final class GuardedRuns {
         });
     }
 
-    /** Each partition has an election, and so a fence, of its own. */
+    /**
+     * Returns the {@code JobDatabase} for a run. Each partition has its own, because it has its own election and fence.
+     */
     private JobDatabase databaseOf(Run run) {
         String resource = RESOURCE + run.job();
         return JobPartition.of(run).count() == 1 || resource.equals(guard.resource())
@@ -222,7 +229,8 @@ public final class GuardedRuns {
                 return fence;
             });
         } catch (Exception failure) {
-            // Frameworks wrap a refusal, and report a session that a successor has ended as a failed rollback.
+            // Look for the real cause first: frameworks wrap a refusal in their own exceptions, and report a session
+            // that a successor has ended as a failed rollback.
             fence.requireNoRefusal();
             requireTerm(fence.run, failure);
             GuardedTransaction lost = fence.lost;

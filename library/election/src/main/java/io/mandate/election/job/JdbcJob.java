@@ -32,7 +32,7 @@ public final class JdbcJob {
         /**
          * Does the work in the transaction of the given connection.
          *
-         * @param connection which the job commits and closes
+         * @param connection the transaction's connection, which the library commits and closes
          * @param slot when the run was due
          * @throws Exception if the run fails; its transaction is rolled back
          */
@@ -114,9 +114,10 @@ public final class JdbcJob {
     }
 
     /**
-     * Sets how many runs of guarded jobs may have connections of this data source at once. The others wait in order,
-     * which counts towards no time limit; a job in pieces queues again for each piece. The default is the largest
-     * number below half of the pool, but at least 1. A pool that does not tell its size counts as one of 10.
+     * Sets how many runs of guarded jobs may have connections of this data source at once. Further runs wait in order,
+     * and the wait does not count towards their time limit; a job in pieces queues again for each piece. The default is
+     * the largest number below half of the pool, but at least 1. A pool that does not report its size is assumed to
+     * have 10 connections.
      *
      * @throws IllegalArgumentException if the number is below 1
      * @since 0.1

@@ -16,7 +16,10 @@ final class JobDatabase {
 
     final WatchedDataSource dataSource;
 
-    /** Gives null unless the open slot or piece has chosen another tenant, and then names both. */
+    /**
+     * Returns null unless the application has chosen another tenant within the open slot or piece, and otherwise a text
+     * that names both tenants.
+     */
     final Supplier<@Nullable String> otherTenant;
 
     /** The framework's limit for the {@link PoolShare}; 0 if it has none. */
@@ -38,7 +41,10 @@ final class JobDatabase {
         return new JobDatabase(dataSource, lanes.of(resource), otherTenant, transactionsMax);
     }
 
-    /** Asks for the target each time, because the target of a data source changes when its scope is refreshed. */
+    /**
+     * Whether a data source is the job's own. It asks the watched data source for its target each time, because that
+     * target changes when the data source's scope is refreshed.
+     */
     boolean isOwn(DataSource source) {
         return source == dataSource.unwatched();
     }

@@ -37,7 +37,7 @@ public final class JobOwner {
 
     /**
      * Checks that the job may start in an election. It may if the owner is unknown, or is that election, or may have
-     * been renamed to it. For another owner, this method waits up to 10 s for the store.
+     * been renamed to it. If the owner is another election, this method waits up to 10 s for the store.
      *
      * @param joined all elections in which the application takes part
      * @throws IllegalStateException if the guard would refuse every run; the message has the remedies

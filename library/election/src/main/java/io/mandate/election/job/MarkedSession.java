@@ -83,14 +83,15 @@ final class MarkedSession {
     }
 
     /**
-     * Removes the mark, or breaks the session. Returns false if the mark has to stay: a pool does not know a
-     * transaction that SQL has begun, and the job may commit it through its next borrowing.
+     * Removes the mark, or aborts the session if that is not safely possible. Returns false if the mark has to stay, as
+     * it must if the job has begun a transaction by an SQL statement. The pool does not know that transaction, and the
+     * job may commit it when it next borrows the session.
      */
     boolean release(boolean hasChosenSchema) {
         Connection connection = borrowing().connection;
         try {
             if (connection.isClosed()) {
-                // The pool has taken it back already, and may have lent it again.
+                // The pool has already taken the session back, and may have lent it again, so do not use it.
                 return physical.isClosed();
             }
             if (!connection.getAutoCommit()) {
@@ -100,7 +101,8 @@ final class MarkedSession {
                 return false;
             }
             report(fence.unmark(connection, mark), hasChosenSchema);
-            // A successor that has seen the mark may be about to end the session.
+            // If the term is over and the fence has changed, discard the session, because a successor that has seen the
+            // mark may be about to end it.
             if (term.remaining().isZero() && !fence.isCurrent(connection, mark)) {
                 discard(connection, physical, source);
             }
@@ -128,8 +130,9 @@ final class MarkedSession {
     }
 
     /**
-     * Cleans the session if this thread has returned it to its pool with the mark still set, and returns whether it
-     * had. One cause is a job that closes the connection it got from a statement.
+     * Removes the mark if this thread has returned the session to its pool with the mark still set. Returns true in
+     * that case, and otherwise false. It happens, for example, if a job closes the connection that
+     * {@code Statement.getConnection} returns.
      */
     boolean cleanIfLeftByThisThread() {
         Borrowing last = borrowing();
@@ -138,7 +141,7 @@ final class MarkedSession {
                 return false;
             }
             if (last.hasLeftTransaction && SessionFence.isInTransaction(physical)) {
-                // The next user would commit the job's work without the guard.
+                // Discard the session, because its next user would commit the job's open transaction without the guard.
                 discard(physical, physical, source);
             } else if (!physical.isClosed()) {
                 fence.unmarkInPool(physical, mark);
@@ -163,17 +166,18 @@ final class MarkedSession {
         }
     }
 
-    /** Ends a session, and lets its pool find that out. */
+    /** Aborts a session, and then makes a statement fail on it, so that its pool notices and evicts the connection. */
     static void discard(Connection borrowed, Connection physical, DataSource source) {
         try {
             physical.abort(Runnable::run);
-            // H2 ignores the abort.
+            // Close it too, because H2 ignores the abort.
             physical.close();
             try (Statement failing = borrowed.createStatement()) {
                 failing.execute("SELECT 1");
             }
         } catch (SQLException expected) {
-            // HikariCP evicts a connection for this class of states, which H2 does not use.
+            // HikariCP evicts a connection by itself only if it sees an SQLState of class 08, which H2 does not use.
+            // Otherwise ask the pool to replace its connections.
             if (!String.valueOf(expected.getSQLState()).startsWith("08") || borrowed == physical) {
                 renew(source);
             }

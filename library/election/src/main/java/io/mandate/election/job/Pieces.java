@@ -8,7 +8,7 @@ import java.util.function.Consumer;
  */
 @FunctionalInterface
 public interface Pieces {
-    /** The most pieces of one run. The guard remembers no more. */
+    /** The most pieces of one run. It equals the number of pieces that the guard remembers. */
     int PIECES_MAX = 100_000;
 
     /** The longest name of a piece. With the slot, it fits into an operation id. */
@@ -19,8 +19,9 @@ public interface Pieces {
      * transaction is in the database or schema of the tenant that is current at this call. If the piece fails, the run
      * may catch the exception and go on. The run then fails at its end, unless it has repeated the piece.
      *
-     * @param name stands for the same work in each attempt, as a customer's id does and a position in a changing list
-     *     does not. It has 1 to {@value #NAME_CHARS_MAX} characters, no control character, and no space at its ends
+     * @param name must identify the same work in each attempt. A customer's id does that, and a position in a changing
+     *     list does not. It has 1 to {@value #NAME_CHARS_MAX} characters, no control character, and no space at its
+     *     ends
      * @throws IllegalArgumentException if the name is invalid, or this run has used it before
      * @throws IllegalStateException within a piece, and after {@value #PIECES_MAX} pieces
      */
@@ -31,10 +32,10 @@ public interface Pieces {
      * call that the receiver deduplicates by a key, as with an {@code Idempotency-Key} header.
      *
      * <p>A crash repeats at most the piece that was under way. A leader that is paused may make that one call at any
-     * later time, also beside its successor's call, and then begins no other piece. If the work throws, the piece has
-     * failed as in {@link #once}, and a retry repeats it.
+     * later time, even while its successor makes the same call, and then begins no other piece. If the work throws, the
+     * piece has failed as in {@link #once}, and a retry repeats it.
      *
-     * @param name as in {@link #once}, and unlike the names of all other pieces of the run
+     * @param name as in {@link #once}, and different from the names of all other pieces of the run
      * @param work gets the key: a UUID that depends only on the job's name, the partition, the slot and the piece's
      *     name
      * @since 0.1
@@ -44,16 +45,16 @@ public interface Pieces {
     }
 
     /**
-     * Records the piece behind the fence and then runs work outside any transaction, unless the piece is recorded for
-     * this slot. Use this for an effect that is better lost than duplicated, such as a mail.
+     * Records the piece in a fenced transaction and then runs work outside any transaction, unless the piece is
+     * recorded for this slot. Use this for an effect that is better lost than duplicated, such as a mail.
      *
      * <p>A crash loses at most the piece that was under way. The next attempt logs {@code piece-may-be-lost} with that
      * piece's name when it reaches the piece, and does not run it. A leader that is paused may do that one piece at any
      * later time, and then begins no other. If the work throws, this method logs the name and throws too. The piece is
      * not repeated, so a run that catches the exception can succeed.
      *
-     * @param name as in {@link #once}, and unlike the names of all other pieces of the run. The piece counts twice
-     *     towards {@link #PIECES_MAX}
+     * @param name as in {@link #once}, and different from the names of all other pieces of the run. The piece counts
+     *     twice towards {@link #PIECES_MAX}
      * @since 0.1
      */
     default void atMostOnce(String name, Runnable work) {

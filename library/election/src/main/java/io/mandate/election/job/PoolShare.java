@@ -15,13 +15,14 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 
 /**
- * The part of one connection pool that guarded jobs may use. A run needs a <em>turn</em> while it has a connection, and
- * gets one in the order of asking. Further connections of the run need none, so runs cannot wait for each other's
- * second connection. Thread-safe.
+ * The part of one connection pool that guarded jobs may use. A run needs a permit, called a <em>turn</em>, while it has
+ * a connection, and turns are granted first come, first served. Further connections of the same run need no further
+ * turn, so runs cannot deadlock while each waits for a second turn. Thread-safe.
  */
 final class PoolShare {
     /**
-     * Waiting runs poll, because no event tells them that a holder's term has expired or that the holder is blocked.
+     * How often a waiting run checks for a turn. It has to poll, because no event tells it that a holder's term has
+     * expired or that the holder is blocked.
      */
     private static final long POLL_NANOS = 250_000_000;
 
@@ -33,7 +34,7 @@ final class PoolShare {
     private final List<Turn> holders = new ArrayList<>();
     private final Deque<Turn> waiting = new ArrayDeque<>();
 
-    /** The limit that the application has set, or 0. */
+    /** The limit that the application has set; 0 if it has set none. */
     private volatile int chosenLimit;
 
     private PoolShare() {}
@@ -49,9 +50,9 @@ final class PoolShare {
     }
 
     /**
-     * Waits for a turn at the pool to which a data source leads now.
+     * Waits for a turn at the pool that is currently behind a data source.
      *
-     * @param limit 0 unless the job's framework has a setting
+     * @param limit the limit of turns that the job's framework has set; 0 if it has set none
      * @param beforeWork as in {@link RunSignals#waits}
      */
     static Turn await(DataSource source, int limit, Term term, RunSignals signals, boolean beforeWork)
@@ -124,7 +125,10 @@ final class PoolShare {
             return !term.remaining().isZero();
         }
 
-        /** Whether a holder waits for a Java lock that this run has. Both would otherwise wait for ever. */
+        /**
+         * Whether a holder of a turn waits for a Java lock that this run holds. This run then gets a turn in spite of
+         * the limit, because both would otherwise wait for ever.
+         */
         @SuppressWarnings("deprecation") // Thread.threadId needs Java 19.
         private boolean blocks(Turn holder) {
             if (!KNOWS_LOCK_OWNERS || holder.thread.getState() == Thread.State.RUNNABLE) {

@@ -20,8 +20,9 @@ final class Counters {
     private static final long GAP = 1L << 20;
 
     /**
-     * The head start in tokens that the selected kind of election gets when a move turns spreading on or off. It
-     * exceeds the revisions of a busy store during a deployment.
+     * The head start in tokens for the elections that should run the jobs after the move: the jobs' own elections if
+     * the move turns spreading on, and otherwise the shared election. It exceeds the number of revisions that a busy
+     * store makes during a deployment.
      */
     private static final long LEAD = 1L << 22;
 
@@ -33,7 +34,10 @@ final class Counters {
 
     private static final Instant CLOCK_BEGIN = Instant.parse("2025-01-01T00:00:00Z");
 
-    /** Only Kubernetes has creation versions this large. Adding a token floor to such a version is not possible. */
+    /**
+     * The smallest creation version that counts as large; only Kubernetes has such versions. A token floor cannot be
+     * added to them without overflow, so the offset subtracts the current creation version.
+     */
     private static final long LARGE_CREATION = 1L << 60;
 
     private Counters() {}

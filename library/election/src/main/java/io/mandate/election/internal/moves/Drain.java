@@ -102,8 +102,8 @@ final class Drain {
     }
 
     /**
-     * Stops the workloads below the moved names, which only the search of the source finds. Workloads that have moved
-     * back during the search keep running.
+     * Stops the workloads whose names are below the moved names. Only the search of the source finds these workloads.
+     * Workloads that have moved back during the search keep running.
      */
     private CompletionStage<Void> stopWorkloadsBelow(List<String> names) {
         Workloads workloads = new Workloads(source);
@@ -165,8 +165,9 @@ final class Drain {
     }
 
     /**
-     * Copies a timed lock to the target as a newly created key. An expired key there is deleted and not overwritten,
-     * because a caller that has tried the lock deletes its own key, whatever value the key has by then.
+     * Copies a timed lock to the target as a newly created key. If the target has an expired key, it is deleted, and a
+     * later round makes the copy. Overwriting it would be unsafe, because the caller that created that key may still
+     * delete it, whatever value the key has by then.
      */
     private CompletionStage<Void> copy(String lock, String key, String value) {
         return target.read(key).thenCompose(present -> {
@@ -183,7 +184,7 @@ final class Drain {
         return TimedKeys.isHeld(timedLock, clocks.now().wallTime());
     }
 
-    /** Whether there was anything to drain, and its holders are known. */
+    /** True once all holders in the source are known; false until then, and also if there was nothing to drain. */
     boolean hasSearched() {
         return allKnown;
     }

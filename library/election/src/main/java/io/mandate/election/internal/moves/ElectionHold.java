@@ -17,7 +17,7 @@ final class ElectionHold extends Campaign {
     private final ElectionDriver election;
     private final Candidate candidate;
     private final CompletableFuture<HeldTerm> first = new CompletableFuture<>();
-    /** Confined to the loop. */
+    /** The move's term; null until it begins. Confined to the loop. */
     private @Nullable HeldTerm term;
 
     private ElectionHold(ElectionDriver election) {
@@ -34,7 +34,7 @@ final class ElectionHold extends Campaign {
         return hold;
     }
 
-    /** Completes on the loop with the first term. */
+    /** Returns a future that completes on the loop with the first term. */
     CompletableFuture<HeldTerm> term() {
         return first;
     }
@@ -78,7 +78,7 @@ final class ElectionHold extends Campaign {
 
     @Override
     protected void drainOverdue() {
-        // No work runs.
+        // Nothing to interrupt: the hold runs no work.
     }
 
     @Override

@@ -42,7 +42,10 @@ public final class FollowerDriver {
      */
     private static final int POLLS_UNTIL_HELP = 3;
 
-    /** Draining scans the source, which is expensive and not urgent, so a follower waits longer before it helps. */
+    /**
+     * The polls without a change after which the follower helps to drain. It is more than {@link #POLLS_UNTIL_HELP},
+     * because draining scans the source, which is expensive and not urgent.
+     */
     private static final int POLLS_UNTIL_DRAIN = 60;
 
     private record Seen(Origins source, Origins target) {}
@@ -101,7 +104,7 @@ public final class FollowerDriver {
             close(StorePair::closeNow);
             return;
         }
-        // The target alone says that the move is complete, because the source may be gone by then.
+        // Decide from the target alone whether the move is complete, because the source may be gone by then.
         CompletionStage<Origins> ofTarget = pair.read(target);
         ofTarget.thenAccept(found -> loop.execute(() -> sawComplete(move.isCompleteIn(found))));
         pair.read(source)
@@ -197,7 +200,10 @@ public final class FollowerDriver {
         callbacks.execute(listener);
     }
 
-    /** Completes when no lock and no mover uses a store through this follower. From any thread. */
+    /**
+     * Stops following. The future completes when no lock and no mover uses a store through this follower. Any thread
+     * may call this.
+     */
     public CompletableFuture<Void> closeAsync() {
         return close(StorePair::close);
     }

@@ -35,9 +35,9 @@ import java.util.stream.Stream;
  *   <li>Open the target, by recording the arrival there.
  * </ol>
  *
- * <p>The move does not keep the application's locks, so their callers do not wait: where {@link SourceHolders} queues
- * for a lock, it releases the lock as soon as it is acquired. {@link Clearance} keeps their holders in the two stores
- * apart, until a {@link Drain} has seen the last holder in the source finish.
+ * <p>The move does not hold the application's locks, so their callers do not wait for it. If {@link SourceHolders}
+ * queues for a lock, it releases the lock as soon as it is acquired. {@link Clearance} keeps a lock from being held in
+ * both stores at once, until a {@link Drain} has seen the last holder in the source finish.
  */
 final class MoveAttempt {
     /**
@@ -150,16 +150,16 @@ final class MoveAttempt {
                                 .ifPresent(earlier -> {
                                     throw new StoreException("the earlier move '" + earlier.move() + "' of "
                                             + earlier.election()
-                                            + " is not complete: make it again first, or a move in place if its"
-                                            + " former store is lost");
+                                            + " is not complete: run that move again first, or, if its former store"
+                                            + " is lost, run a move that names no former store");
                                 }));
     }
 
     /**
      * Waits until the present holders of locks in the source have finished, unless this process follows the move. A
-     * process that does not follow the move has to wait for the source to drain anyway, and at this point a timeout is
-     * still harmless and the jobs still run. Elections are skipped because the attempt leads them later, and workloads
-     * because a workload drains as a whole.
+     * process that does not follow the move has to wait for the source to drain anyway. Waiting before the source is
+     * closed is better, because the jobs still run, and a timeout is still harmless. Elections are skipped because the
+     * attempt leads them later, and workloads because a workload drains as a whole.
      */
     private CompletionStage<Void> awaitLongHolders(List<Sides> all) {
         List<Side> sources = all.stream()
@@ -248,7 +248,10 @@ final class MoveAttempt {
         return new NameMove(source, held.from, target, held.to, transit, arrival);
     }
 
-    /** Returns as many elections as fit into a {@link TransitRecord}. The remaining elections wait for the drain. */
+    /**
+     * Returns as many of the handed-over elections as fit into a {@link TransitRecord}. The elections that are left out
+     * cannot begin a term in the target until the drain has found them free.
+     */
     private static List<String> listable(List<String> elections) {
         int longest = elections.stream()
                 .mapToInt(name -> name.getBytes(StandardCharsets.UTF_8).length)
@@ -265,7 +268,7 @@ final class MoveAttempt {
                 .thenCompose(prepared -> Steps.forAll(names, NameMove::closeSource))
                 .thenCompose(closed ->
                         Steps.forAll(names, NameMove::clearSource).runAfterBoth(outwaitRecentOrigins(), () -> {}))
-                // The second copy has what an operator has changed meanwhile, such as a pause.
+                // Copy the jobs again, to include what an operator has changed meanwhile, such as a pause.
                 .thenCompose(waited ->
                         Steps.forAll(names, name -> name.requireNoNewJob().thenCompose(none -> name.copy())))
                 .thenCompose(copied -> Steps.forAll(names, NameMove::openTarget));

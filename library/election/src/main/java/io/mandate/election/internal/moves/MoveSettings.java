@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * @param target the target store, and the candidate settings with which the move campaigns
  * @param formerStore empty if the names stay in the target's store
  * @param formerNames the name before the move, for each name after it
- * @param aboveToken all new tokens are larger
+ * @param aboveToken a token that all tokens after the move must exceed
  */
 public record MoveSettings(
         String name,
@@ -55,7 +55,7 @@ public record MoveSettings(
         }
         if (timeout.compareTo(Duration.ofSeconds(1)) < 0 || timeout.compareTo(TIMEOUT_MAX) > 0) {
             throw new IllegalArgumentException("a timeout of " + timeout + " for a move is not between a second and "
-                    + TIMEOUT_MAX + ": choose more than the longest run of a job takes");
+                    + TIMEOUT_MAX + ": choose a timeout that exceeds the longest run of a job");
         }
     }
 
@@ -80,7 +80,10 @@ public record MoveSettings(
                         .isPresent();
     }
 
-    /** Returns this move's unfinished {@link TransitRecord}s that share their id with a name that has arrived. */
+    /**
+     * Returns this move's unfinished {@link TransitRecord}s in a target with these origins. A record counts only if it
+     * has the same id as the record of one of this move's names that has arrived.
+     */
     List<TransitRecord> unfinishedIn(Origins there) {
         Set<Long> ids = formerNames.keySet().stream()
                 .filter(election -> there.wasMade(election, name))
@@ -93,7 +96,10 @@ public record MoveSettings(
                 .toList();
     }
 
-    /** Returns the part of {@link #formerNames} that has yet to arrive, with the names that another mover has begun. */
+    /**
+     * Returns the entries of {@link #formerNames} that have not arrived in a target with these origins. It adds the
+     * names that another mover has begun to move under the same id, unless they have arrived.
+     */
     NavigableMap<String, String> dueIn(Origins there) {
         NavigableMap<String, String> due = new TreeMap<>(formerNames);
         unfinishedIn(there).forEach(transit -> due.put(transit.election(), transit.formerName()));

@@ -102,7 +102,7 @@ public final class Mover {
         return ended.isDone();
     }
 
-    /** Completes when the mover has left both stores. */
+    /** Stops the move. The future completes when the mover has released its elections in both stores. */
     CompletableFuture<Void> stop() {
         loop.execute(() -> end(new CancellationException()));
         return ended;
@@ -228,7 +228,7 @@ public final class Mover {
         }
     }
 
-    /** Says what the move is waiting for, unless that is only the answer of a store. */
+    /** Says what the move is waiting for; empty if it only waits for a store to answer. */
     private Optional<String> awaited() {
         if (longHolders.isSearching() || drain.isSearching()) {
             return Optional.of(

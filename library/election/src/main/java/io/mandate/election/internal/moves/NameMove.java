@@ -19,8 +19,9 @@ import java.util.function.UnaryOperator;
  * {@link MoveAttempt} calls them while it holds the elections in both stores. Each write is idempotent.
  *
  * <p>A deployment may also turn {@code spread} on or off, which gives each job an election of its own. The shared
- * election and the jobs' own elections then have leaders at the same time. The kind that the move selects gets the
- * larger fencing tokens, so it wins the guarded resources whichever writes first.
+ * election and the jobs' own elections then have leaders at the same time. The move's {@code spread} setting selects
+ * which of the two gets the larger fencing tokens, so the selected election wins the guarded resources whichever leader
+ * writes first.
  *
  * @param source equal to the target if the election keeps its store and name
  */
@@ -101,8 +102,8 @@ record NameMove(Side source, Side.State from, Side target, Side.State to, Transi
     private CompletionStage<Void> copyJob(String job) {
         JobKeys there = new JobKeys(source.name(), job);
         JobKeys here = new JobKeys(target.name(), job);
-        // The copy drops the token that marks a departed job, because a delayed last write of an earlier attempt may
-        // open the target at any time.
+        // The copy resets the token that marks a departed job. This cannot wait until the target is opened, because a
+        // delayed last write of an earlier attempt may open the target at any time.
         return copyKey(there.slot(), here.slot(), UnaryOperator.identity())
                 .thenCompose(copied -> target.put(here.listing(), ""))
                 .thenCompose(listed -> copyKey(

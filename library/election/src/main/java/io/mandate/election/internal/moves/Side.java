@@ -103,8 +103,8 @@ record Side(LeaseStore store, String name, ElectionHolds holds) {
     }
 
     /**
-     * Finds out how far a lock's tokens have counted. It creates a temporary key beside the lock's queue, on the
-     * mover's lease, and returns the key's creation version.
+     * Returns the store's current creation version, from which a lock's largest token follows. It gets the version by
+     * creating and deleting a temporary key beside the lock's queue, on the mover's lease.
      */
     private CompletionStage<Long> probe() {
         return ElectionQueue.first(store, movers()).thenCompose(mover -> {

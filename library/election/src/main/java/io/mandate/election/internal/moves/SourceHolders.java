@@ -63,7 +63,10 @@ final class SourceHolders {
         this.loop = loop;
     }
 
-    /** Adds all queues with these names or below them. */
+    /**
+     * Searches the source for the queues of candidates with these names or below them, and adds them to the queues that
+     * are polled.
+     */
     CompletionStage<Found> find(List<String> names) {
         List<String> prefixes = Stream.concat(
                         names.stream().map(CandidateKeys::prefix),

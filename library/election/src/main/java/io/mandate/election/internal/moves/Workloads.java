@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Finds and stops the partitioned workloads that a move covers. A move does not ask for their partitions one by one:
- * they can be thousands, and an owner notices such a request only at its next poll. Thread-safe.
+ * Finds and stops the partitioned workloads that a move covers. A move does not request a hand-over for each partition,
+ * because there can be thousands, and an owner notices such a request only at its next poll. Thread-safe.
  */
 record Workloads(LeaseStore store) {
     /** Returns the workloads, with these names or below them, that have a partition among the queues. */

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 public final class FutureAfterWork<V> extends CompletableFuture<V> {
     private final Consumer<String> requireOtherThread;
 
-    /** @param requireOtherThread fails on a thread of the work; gets the name of the waiting call */
+    /** @param requireOtherThread throws if it is called on a thread of the work; it gets the blocking call's name */
     public FutureAfterWork(Consumer<String> requireOtherThread) {
         this.requireOtherThread = requireOtherThread;
     }

@@ -30,10 +30,10 @@ public final class InterruptibleRun implements Runnable {
     private boolean noticed;
     private boolean wentOn;
 
-    /** The run on another thread that continues the work while this run's thread only waits. */
+    /** The run that continues the work on another thread while this run's thread only waits; null if there is none. */
     private @Nullable InterruptibleRun continuation;
 
-    /** @param returned gets what the work threw, on the thread that ran it */
+    /** @param returned is called on the work's thread with the work's exception, or with null if it threw none */
     public InterruptibleRun(WorkThreads threads, Work work, Consumer<@Nullable Throwable> returned) {
         this.threads = threads;
         this.work = work;
@@ -87,7 +87,7 @@ public final class InterruptibleRun implements Runnable {
         returned.accept(thrown);
     }
 
-    /** Interrupts the work if it runs, or when it begins. */
+    /** Interrupts the work now if it is running, or else as soon as it begins. */
     public synchronized void interrupt() {
         interrupted = true;
         if (continuation != null && !continuation.ended) {
@@ -99,7 +99,10 @@ public final class InterruptibleRun implements Runnable {
         }
     }
 
-    /** Notes that this thread has checked a term, as a guard does before a write and before its commit. */
+    /**
+     * Notes that the work on this thread has checked its term, as a guard does before a write and before its commit. If
+     * the work has noticed an interruption before, this shows that it continues regardless.
+     */
     public static void workGoesOn() {
         InterruptibleRun run = CURRENT.get();
         if (run != null && run.interrupted) {

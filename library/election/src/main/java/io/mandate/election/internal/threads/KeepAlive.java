@@ -3,7 +3,7 @@ package io.mandate.election.internal.threads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 
-/** Keeps the JVM from ending while anybody needs it, by one thread that is no daemon. Thread-safe. */
+/** Keeps the JVM running while any registered future is incomplete, by means of one non-daemon thread. Thread-safe. */
 public final class KeepAlive {
     private final ThreadFactory threads;
     private CompletableFuture<Boolean> unneeded = CompletableFuture.completedFuture(true);

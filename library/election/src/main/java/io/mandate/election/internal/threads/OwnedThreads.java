@@ -20,12 +20,12 @@ public final class OwnedThreads {
 
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
 
-    /** Whether the library has created this thread, and not an executor of the application. */
+    /** Whether the library has created the current thread; false for a thread of the application's executor. */
     public static boolean includeThisThread() {
         return Thread.currentThread() instanceof Owned;
     }
 
-    /** Creates threads of this name and a number. */
+    /** Returns a factory whose threads have this name, followed by a number. */
     public ThreadFactory numbered(String name) {
         AtomicLong created = new AtomicLong();
         return task -> create(task, name + created.incrementAndGet());

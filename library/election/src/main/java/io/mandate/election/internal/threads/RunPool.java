@@ -12,7 +12,8 @@ import org.slf4j.MDC;
 
 /**
  * A fork-join pool that serves one run of a job. A parallel stream uses the pool of the thread that evaluates it. So if
- * the run is on a thread of this pool, exactly the threads of its streams are the pool's other threads. Thread-safe.
+ * the run is on a thread of this pool, the pool's other threads are exactly the threads that work for the run's
+ * streams. Thread-safe.
  */
 public final class RunPool extends ForkJoinPool {
     /** Marks the work of a job that should get a pool. */
@@ -43,8 +44,8 @@ public final class RunPool extends ForkJoinPool {
     }
 
     /**
-     * Sets the object that the other threads of this thread's pool work for from now on. Does nothing outside a
-     * {@code RunPool}.
+     * Sets the owner of the current thread's pool, which is the object that the pool's stream threads work for from now
+     * on. Does nothing outside a {@code RunPool}.
      */
     public static void setOwner(Object owner) {
         if (ForkJoinTask.getPool() instanceof RunPool pool) {
@@ -52,7 +53,10 @@ public final class RunPool extends ForkJoinPool {
         }
     }
 
-    /** Returns what this thread works for, if it is one of a pool's other threads. */
+    /**
+     * Returns the owner of the current thread's pool. Null outside a {@code RunPool}, and on the pool thread that runs
+     * the work itself.
+     */
     public static @Nullable Object ownerOfThisThread() {
         return ForkJoinTask.getPool() instanceof RunPool pool && pool.first != Thread.currentThread()
                 ? pool.owner
@@ -64,8 +68,9 @@ public final class RunPool extends ForkJoinPool {
     }
 
     /**
-     * Runs work on a thread of a new pool, unless this is such a thread, and waits for it. The work gets this thread's
-     * name, class loader, logging context and interruptions, but no other thread-local.
+     * Runs work on a thread of a new pool, and waits for it. If the current thread already belongs to a
+     * {@code RunPool}, the work runs on it directly. The work gets this thread's name, class loader, logging context
+     * and interruptions, but no other thread-local.
      */
     public static void run(InterruptibleRun.Work work) throws Exception {
         if (ofThisThread() != null) {

@@ -43,7 +43,10 @@ public final class WorkThreads {
         }
     }
 
-    /** A future that completes only when the work has returned, and that the work cannot wait for. */
+    /**
+     * Returns a future for the caller to complete after the work has returned. It throws if the work itself waits for
+     * it.
+     */
     public <V> CompletableFuture<V> afterWork() {
         return new FutureAfterWork<>(this::requireOtherThread);
     }

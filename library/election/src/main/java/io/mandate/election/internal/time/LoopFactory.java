@@ -6,9 +6,9 @@ package io.mandate.election.internal.time;
 @FunctionalInterface
 public interface LoopFactory {
     /**
-     * A loop that is closed by its user.
+     * Opens a loop, which the caller must close.
      *
-     * @param name of its thread, for thread dumps
+     * @param name the name of the loop's thread, for thread dumps
      */
     Scheduler open(String name);
 }

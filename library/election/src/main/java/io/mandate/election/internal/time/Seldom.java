@@ -8,7 +8,7 @@ public final class Seldom {
 
     private @Nullable Moment last;
 
-    /** A warning that has not been given yet. */
+    /** Creates a limiter that allows the first warning at once. */
     public Seldom() {}
 
     /** Whether to warn now. */

@@ -42,7 +42,10 @@ public final class SystemScheduler implements Scheduler {
         }
     }
 
-    /** Reports a defect, which would otherwise stay in a future that is never read. */
+    /**
+     * Runs a task, and passes its exception to the thread's uncaught-exception handler. The exception would otherwise
+     * stay in a future that is never read.
+     */
     private static void run(Runnable task) {
         try {
             task.run();

@@ -33,7 +33,7 @@ public final class Continuity {
         this.connection = connection;
     }
 
-    /** To be called before the work sets a savepoint. */
+    /** Sets this class's savepoint, unless it is set already. Call it before the work sets a savepoint. */
     synchronized void anchor() throws SQLException {
         if (anchored) {
             return;
@@ -43,7 +43,8 @@ public final class Continuity {
             // Use SQL, because outside of a transaction MariaDB's driver silently skips a rollback to a JDBC savepoint.
             execute("SAVEPOINT " + SAVEPOINT);
         } else if (dialect == Dialect.SQL_SERVER) {
-            // Microsoft's driver skips that rollback too: it sends IF @@TRANCOUNT > 0 ROLLBACK TRAN.
+            // Microsoft's driver also skips a rollback to a JDBC savepoint outside of a transaction: it sends IF
+            // @@TRANCOUNT > 0 ROLLBACK TRAN.
             execute("SAVE TRAN " + SAVEPOINT);
         } else if (connection.getMetaData().supportsSavepoints()) {
             savepoint = connection.setSavepoint();
@@ -51,7 +52,7 @@ public final class Continuity {
         anchored = true;
     }
 
-    /** To be called before a statement that could end the transaction. */
+    /** Sets the savepoint and reads the transaction id. Call it before a statement that could end the transaction. */
     synchronized void beforePossibleCommit() throws SQLException {
         if (!inDoubt) {
             anchor();
@@ -86,7 +87,8 @@ public final class Continuity {
             try {
                 connection.releaseSavepoint(savepoint);
             } catch (SQLException failure) {
-                // A release that fails this way has removed the savepoint, so no later proof is possible.
+                // If the release has found the savepoint and then failed, nothing was committed. Note that now, because
+                // the failed release has removed the savepoint, so it cannot be proved later.
                 inDoubt = !hasFoundSavepoint(failure);
                 throw failure;
             }
@@ -94,7 +96,10 @@ public final class Continuity {
         }
     }
 
-    /** After a failure: whether it is certain that nothing was committed. May undo a part of the work. */
+    /**
+     * Returns whether it is certain that the failed work has committed nothing. It may roll back to the savepoint,
+     * which undoes a part of the work.
+     */
     public synchronized boolean provesNothingCommitted() {
         if (!inDoubt) {
             return true;
@@ -117,8 +122,9 @@ public final class Continuity {
     }
 
     /**
-     * CockroachDB refuses a savepoint that is older than a restart of the transaction, with another restart error. It
-     * looks the savepoint up first, and answers 3B001 if there is none (pkg/sql/conn_executor_savepoints.go).
+     * Whether a failed release or rollback still proves that the savepoint existed. CockroachDB answers with a
+     * serialization failure if the savepoint is older than a restart of the transaction. It looks the savepoint up
+     * first, and answers 3B001 if there is none (pkg/sql/conn_executor_savepoints.go).
      */
     private boolean hasFoundSavepoint(SQLException refusal) {
         return dialect == Dialect.COCKROACHDB && SqlFailures.SERIALIZATION_FAILURE.equals(refusal.getSQLState());

@@ -38,7 +38,10 @@ public final class HiddenCommits {
         }
     }
 
-    /** If the transaction has ended since, returns the last statement that could have ended it. */
+    /**
+     * Returns the beginning of the last statement that could have ended the transaction, if the transaction has indeed
+     * ended. Otherwise returns empty.
+     */
     public Optional<String> find() throws SQLException {
         try {
             continuity.settle();

@@ -64,7 +64,7 @@ public final class LentObject implements InvocationHandler {
 
     private final Loan loan;
     private final Object target;
-    /** The lent object that returned this one: null for the connection. */
+    /** The proxy whose method has returned this object; null for the connection. */
     private final @Nullable Object origin;
 
     private LentObject(Loan loan, Object target, @Nullable Object origin) {
@@ -169,7 +169,7 @@ public final class LentObject implements InvocationHandler {
                 return proxy;
             }
             case "cancel" -> {
-                // It must not wait for the call that it cancels.
+                // Skip the loan's lock, because cancel() must not wait for the call that it cancels.
                 return method.invoke(target, arguments);
             }
             default -> {

@@ -137,7 +137,10 @@ final class LentStreams {
             }
         }
 
-        /** Also writes the buffered rest; fails after the work has returned, because the rest is lost then. */
+        /**
+         * Closes the stream, which writes any buffered data. Fails after the work has returned, because that data is
+         * then lost.
+         */
         @Override
         public void close() throws IOException {
             Lock call = beginCall(loan);
@@ -216,7 +219,10 @@ final class LentStreams {
             }
         }
 
-        /** Also writes the buffered rest; fails after the work has returned, because the rest is lost then. */
+        /**
+         * Closes the writer, which writes any buffered data. Fails after the work has returned, because that data is
+         * then lost.
+         */
         @Override
         public void close() throws IOException {
             Lock call = beginCall(loan);

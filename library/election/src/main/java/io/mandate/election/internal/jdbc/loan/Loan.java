@@ -41,7 +41,7 @@ public final class Loan {
         return connection;
     }
 
-    /** Ends the loan, after the calls that are under way. */
+    /** Ends the loan. It first waits for the calls that are in progress. */
     public void end() {
         Lock end = calls.writeLock();
         end.lock();
@@ -56,7 +56,7 @@ public final class Loan {
         return over;
     }
 
-    /** Begins a call, which the caller ends by unlocking. */
+    /** Begins a call, and returns the lock that the caller must unlock afterwards. Throws if the loan has ended. */
     Lock beginCall() throws SQLException {
         Lock call = calls.readLock();
         call.lock();
@@ -94,7 +94,7 @@ public final class Loan {
         return continuity;
     }
 
-    /** Notes a failure of the driver that the work gets, and may catch. */
+    /** Remembers an exception that the driver has thrown to the work, because the work may catch and hide it. */
     synchronized void failed(SQLException thrown) {
         if (!hasLostAConflict() && !SqlFailures.isOfAbortedTransaction(thrown)) {
             failure = thrown;

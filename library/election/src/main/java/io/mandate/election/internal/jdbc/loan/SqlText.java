@@ -27,8 +27,8 @@ public record SqlText(Effect effect, String name) {
     }
 
     /**
-     * A word or another character, after white space, comments and empty statements. Possessive, so that a long text is
-     * read once.
+     * Matches the next word or other character, after white space, comments and empty statements. The quantifiers are
+     * possessive, so that a long text is scanned only once.
      */
     private static final Pattern WORD =
             Pattern.compile("(?s)(?:[\\s;(]++|--[^\\n]*+|/\\*.*?\\*/)*+([\\p{L}_][\\p{L}\\w$]*+|.)");
@@ -44,7 +44,7 @@ public record SqlText(Effect effect, String name) {
     private static final Set<String> DEFINITIONS = setOf("CREATE ALTER DROP TRUNCATE RENAME GRANT REVOKE COMMENT");
     private static final Set<String> TEMPORARY = setOf("TEMPORARY TEMP LOCAL GLOBAL PRIVATE");
 
-    /** What follows BEGIN where it begins a transaction, and not a block of statements. */
+    /** The words after BEGIN which show that it begins a transaction, and not a block of statements. */
     private static final Set<String> OF_TRANSACTION =
             Set.of("", "TRANSACTION", "TRAN", "WORK", "ISOLATION", "READ", "NOT", "DEFERRED", "IMMEDIATE", "EXCLUSIVE");
 
@@ -79,14 +79,17 @@ public record SqlText(Effect effect, String name) {
     /** MariaDB's prefix, which sets variables for the statement after it. */
     private static final String SET_STATEMENT = "SET STATEMENT\\b.*?\\bFOR\\b ?";
 
-    /** What precedes a statement on MariaDB: a label, or the head of a block, a branch, a loop or a handler. */
+    /** Matches what may precede a statement on MariaDB: a label, or the head of a block, branch, loop or handler. */
     private static final String HEADS = "(?:" + SET_STATEMENT + "|\\w*+ ?: ?|(?:BEGIN(?!$| WORK$)(?: NOT ATOMIC)?"
             + "|(?:IF|ELSEIF|CASE|WHEN)\\b.*?\\bTHEN|ELSE|(?:WHILE|FOR)\\b.*?\\bDO|LOOP|REPEAT"
             + "|DECLARE \\w++ HANDLER FOR(?:(?: ?, ?|(?<=FOR) )(?:NOT FOUND|SQLSTATE VALUE|\\w++))++)\\b ?)*+";
 
     private static final String COMMIT_OR_ROLLBACK = "COMMIT|ROLLBACK(?!(?: WORK| TRANSACTION)? TO\\b)";
 
-    /** What causes an implicit commit on MySQL or on MariaDB. EndingStatementsTest compares it with both servers. */
+    /**
+     * Matches the statements that end a transaction on MySQL or MariaDB, explicitly or by an implicit commit.
+     * EndingStatementsTest compares it with both servers.
+     */
     private static final Pattern ENDING_ON_MYSQL = Pattern.compile(HEADS + "(?:" + COMMIT_OR_ROLLBACK
             + "|BEGIN|START|STOP|CHANGE|RESET(?! PERSIST)|SHUTDOWN|BACKUP|LOCK TABLES?|FLUSH|CACHE|LOAD INDEX"
             + "|CREATE(?!(?: OR REPLACE)? TEMPORARY TABLE)|DROP(?! TEMPORARY| PREPARE)|ALTER|RENAME|TRUNCATE|IMPORT"
@@ -99,13 +102,16 @@ public record SqlText(Effect effect, String name) {
             Pattern.compile("(?:" + COMMIT_OR_ROLLBACK + "|END|ABORT|PREPARE TRANSACTION$)\\b(?! PREPARED)");
 
     /**
-     * What ends a transaction on other databases. END and a ROLLBACK with a name are left out, because END may close a
-     * block, and the name may be a savepoint.
+     * Matches the statements that end a transaction on databases other than MySQL and PostgreSQL. END and a ROLLBACK
+     * with a name are left out, because END may close a block, and the name may be a savepoint.
      */
     private static final Pattern ENDING_ELSEWHERE =
             Pattern.compile("COMMIT\\b|ROLLBACK(?: WORK| TRAN| TRANSACTION)?$|SET AUTOCOMMIT[ =]++(?:TRUE|ON|1)$");
 
-    /** The body of a routine on PostgreSQL. None of its statements begins with END. */
+    /**
+     * Matches the BEGIN ATOMIC body of a routine on PostgreSQL. The first statement that begins with END closes the
+     * body, because no statement within it can begin so.
+     */
     private static final Pattern ATOMIC_BODY = Pattern.compile("\\bBEGIN ATOMIC(?: END\\b|\\b.*?(?:; ?END\\b|$))");
 
     /** A write within a query, as in a common table expression. FOR UPDATE and the function INSERT do not match. */
@@ -132,14 +138,17 @@ public record SqlText(Effect effect, String name) {
         return !isScript(sql) && codeOf(sql, QUOTED).matches("(?!" + SET_STATEMENT + ")(?:SET|RESET|USE)\\b.*");
     }
 
-    /** Whether a text begins with one of these phrases, which are in upper case. Comments are passed over. */
+    /** Whether a text begins with one of these phrases, which are in upper case. Comments are skipped. */
     public static boolean begins(String sql, String... phrases) {
         Words words = new Words(sql);
         String start = words.next() + " " + words.next() + " ";
         return Stream.of(phrases).anyMatch(phrase -> start.startsWith(phrase + " "));
     }
 
-    /** Whether a text of SQL Server, whose statements need no semicolon between them, may end the transaction. */
+    /**
+     * Whether a batch for SQL Server may end the transaction. The whole text is searched, because its statements need
+     * no semicolon between them.
+     */
     static boolean mayEndBatch(String sql) {
         return OF_BATCH.matcher(sql).find();
     }
@@ -173,7 +182,8 @@ public record SqlText(Effect effect, String name) {
     /** Whether one of the statements in a text is known to end the transaction on this database. */
     public static boolean endsTransaction(String sql, Connection connection) throws SQLException {
         Effect ofFirst = of(sql).effect;
-        // Where a comment ends, and whether it is executed, depends on the database.
+        // Do not trust the classification of a text with a block comment, because it depends on the database where such
+        // a comment ends, and whether it is executed.
         if (ofFirst == Effect.NONE && !sql.contains("/*")) {
             return false;
         }
@@ -200,12 +210,15 @@ public record SqlText(Effect effect, String name) {
         return Stream.of(code.split(";")).map(String::strip);
     }
 
-    /** In upper case, with single spaces, and without the marks around executable comments. */
+    /** Returns the code in upper case, with single spaces, and without the delimiters of executable comments. */
     private static String plain(String code) {
         return code.replaceAll("(?:\\s|/\\*M?!\\d*+|\\*/)++", " ").strip().toUpperCase(Locale.ROOT);
     }
 
-    /** Removes comments and what is quoted, except for an executed literal and the words of SET autocommit. */
+    /**
+     * Removes comments, literals and quoted names. It keeps the content of a literal that EXECUTE IMMEDIATE runs, and
+     * the quoted words AUTOCOMMIT and OFF, which may belong to a SET statement.
+     */
     private static String codeOnMySql(String sql) {
         return QUOTED_OR_EXECUTED_ON_MYSQL.matcher(sql).replaceAll(found -> {
             String quoted = found.group(2);
@@ -217,7 +230,7 @@ public record SqlText(Effect effect, String name) {
         });
     }
 
-    /** Removes comments and what is quoted. */
+    /** Removes comments, literals and quoted names, and normalises the rest by {@link #plain}. */
     private static String codeOf(String sql, Pattern quoted) {
         StringBuilder code = new StringBuilder();
         int at = 0;
@@ -285,7 +298,7 @@ public record SqlText(Effect effect, String name) {
         return text.startsWith("/*!") || text.startsWith("/*M!") || isScript(text) ? Effect.UNKNOWN : Effect.NONE;
     }
 
-    /** The words that a text begins with. */
+    /** Reads the words of a text one by one, from its beginning. */
     private static final class Words {
         private final String sql;
         private final Matcher matcher;
@@ -296,7 +309,7 @@ public record SqlText(Effect effect, String name) {
             this.matcher = WORD.matcher(sql);
         }
 
-        /** In upper case; empty at the end of the text. */
+        /** Returns the next word in upper case, or the empty string at the end of the text. */
         String next() {
             matcher.region(position, matcher.regionEnd());
             if (!matcher.lookingAt()) {

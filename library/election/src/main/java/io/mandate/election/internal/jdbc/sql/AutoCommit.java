@@ -5,7 +5,7 @@ import java.sql.SQLException;
 
 /**
  * Turns auto-commit on for the statements of a block, so that they leave no transaction, snapshot or row lock behind.
- * That commits a transaction which is open. Confined to its thread.
+ * Turning it on commits any open transaction. Confined to its thread.
  */
 public final class AutoCommit implements AutoCloseable {
     private final Connection connection;

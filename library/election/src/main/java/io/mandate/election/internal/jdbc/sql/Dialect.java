@@ -15,10 +15,10 @@ import java.util.TimeZone;
  */
 public enum Dialect {
     POSTGRESQL,
-    /** Only {@link #exactlyOf} tells it from PostgreSQL. */
+    /** Only {@link #exactlyOf} returns this; {@link #of} reports CockroachDB as PostgreSQL. */
     COCKROACHDB,
     H2,
-    /** MariaDB too. */
+    /** MySQL or MariaDB. */
     MYSQL,
     SQL_SERVER,
     ORACLE,
@@ -28,7 +28,7 @@ public enum Dialect {
     SPANNER_POSTGRESQL,
     OTHER;
 
-    /** By the name that the driver reports, without a request. */
+    /** Returns the dialect for the product name that the driver reports. It sends no request. */
     public static Dialect of(Connection connection) throws SQLException {
         String product = String.valueOf(connection.getMetaData().getDatabaseProductName());
         return switch (product) {
@@ -44,7 +44,7 @@ public enum Dialect {
         };
     }
 
-    /** As {@link #of}, but asks a server that calls itself PostgreSQL. */
+    /** As {@link #of}, but queries a server that calls itself PostgreSQL, in order to detect CockroachDB. */
     public static Dialect exactlyOf(Connection connection) throws SQLException {
         Dialect named = of(connection);
         if (named != POSTGRESQL) {
@@ -56,7 +56,7 @@ public enum Dialect {
         }
     }
 
-    /** The column of the resource's name, which is a reserved word in Oracle. */
+    /** Returns the name of the column {@code resource} for SQL. It is quoted on Oracle, where it is a reserved word. */
     public String resource() {
         return this == ORACLE ? "\"RESOURCE\"" : "resource";
     }
@@ -69,8 +69,8 @@ public enum Dialect {
     }
 
     /**
-     * The expression for the time. Some databases need their own expression, because their CURRENT_TIMESTAMP has no
-     * time zone, and would be read in the JVM's time zone.
+     * Returns the SQL expression for the current time. Some databases need their own expression, because their
+     * CURRENT_TIMESTAMP has no time zone, and would be read in the JVM's time zone.
      */
     public String now() {
         return switch (this) {
@@ -82,7 +82,7 @@ public enum Dialect {
         };
     }
 
-    /** Reads {@link #now}. */
+    /** Reads a column with the value of {@link #now}, as milliseconds since 1970. */
     public long millis(ResultSet row, int column) throws SQLException {
         return switch (this) {
             case MYSQL, SQLITE -> row.getLong(column);
@@ -94,9 +94,9 @@ public enum Dialect {
     }
 
     /**
-     * The end of a query of which only the first rows are read; empty where {@link Statement#setMaxRows} is to be used
-     * instead. Never use both: PostgreSQL's driver then leaves a portal open, beside which CockroachDB runs no
-     * statement.
+     * Returns the clause that limits a query to its first rows; empty where {@link Statement#setMaxRows} must be used
+     * instead. Never use both: PostgreSQL's driver then leaves a portal open, and CockroachDB runs no other statement
+     * while a portal is open.
      */
     public String limit(int rows) {
         return switch (this) {
@@ -114,7 +114,7 @@ public enum Dialect {
         };
     }
 
-    /** Whether DDL may commit the transaction, by a setting of which the driver's metadata knows nothing. */
+    /** Whether DDL may commit the transaction because of a setting that the driver's metadata does not reflect. */
     public boolean mayCommitAtDefinitions() {
         return this == COCKROACHDB || this == SPANNER || this == SPANNER_POSTGRESQL;
     }

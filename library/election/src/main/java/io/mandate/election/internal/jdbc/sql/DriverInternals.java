@@ -60,7 +60,10 @@ public final class DriverInternals {
         }
     }
 
-    /** Returns the first value of a query that is sent in PostgreSQL's simple protocol, where proxies answer SHOW. */
+    /**
+     * Sends a query in PostgreSQL's simple protocol, and returns its first value. Proxies answer a SHOW themselves only
+     * in that protocol.
+     */
     public static @Nullable String simpleQuery(Connection connection, String sql) throws SQLException {
         if (!(unwrapped(connection, "org.postgresql.PGConnection") instanceof Connection own)) {
             return null;
@@ -83,7 +86,10 @@ public final class DriverInternals {
         }
     }
 
-    /** A method that exists and throws, as on a closed connection, says nothing about the driver's version. */
+    /**
+     * Warns once for each question that the driver lacks an expected method. It does not warn if the method exists and
+     * has thrown, as on a closed connection, because that says nothing about the driver's version.
+     */
     private static void warnOnce(String question, Exception cause) {
         if (!(cause instanceof InvocationTargetException) && UNANSWERED.add(question)) {
             LoggerFactory.getLogger(DriverInternals.class)
@@ -109,7 +115,10 @@ public final class DriverInternals {
         return unwrapped(connection, type) instanceof Connection own ? own : innermost(connection);
     }
 
-    /** Returns the id that the driver was given for its session at the login. A proxy gives an id of its own. */
+    /**
+     * Returns the session id that the driver received at login. Behind a proxy this is the proxy's own id, and not the
+     * server's.
+     */
     public static @Nullable Long idAtLogin(Connection connection) throws SQLException {
         Object own = physical(connection);
         String getter = switch (own.getClass().getPackageName()) {

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Identifiers {
     /**
-     * Longer names are always looked up in the catalogue, because PostgreSQL silently truncates them, and could then
-     * find another table.
+     * The longest name that PostgreSQL never truncates. Longer names are always looked up in the catalogue, because
+     * PostgreSQL silently truncates them, and could then find another table.
      */
     private static final int BYTES_NEVER_CUT_MAX = 63;
 
@@ -89,7 +89,7 @@ public final class Identifiers {
                         && name.text().getBytes(StandardCharsets.UTF_8).length <= BYTES_NEVER_CUT_MAX);
     }
 
-    /** What a name may stand for, in the order of preference. */
+    /** Returns the identifiers that a name may stand for, in the order of preference. */
     private List<String> spellings(SqlName name) {
         String folded = name.quoted() ? name.text() : folded(name.text());
         return folded.equals(name.text()) ? List.of(folded) : List.of(name.text(), folded);
@@ -170,7 +170,7 @@ public final class Identifiers {
         String present = connection.getSchema();
         Table found = find(connection.getCatalog(), present, null, name);
         if (found == null && present != null) {
-            // A search path can have more schemas than the one for new tables.
+            // Search all schemas, because the search path can have further schemas besides the current one.
             found = find(connection.getCatalog(), null, null, name);
         }
         if (found == null) {

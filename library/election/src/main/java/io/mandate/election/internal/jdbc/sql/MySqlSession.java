@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record MySqlSession(boolean isWritable, @Nullable Boolean isInTransaction) {
     /**
-     * {@link #isWritable} as an SQL condition. Where the server {@link #logsStatements}, a replica tests its own
-     * setting, and skips the write in silence. So only a write whose loss is harmless may have this condition.
+     * {@link #isWritable} as an SQL condition. If the server {@linkplain #logsStatements logs statements}, a replica
+     * evaluates the condition with its own {@code read_only}, and silently skips the write. So use this condition only
+     * in a write whose loss is harmless.
      */
     public static final String IS_WRITABLE = "CONCAT(@@read_only) IN ('0', 'OFF')";
 
@@ -29,16 +30,16 @@ public record MySqlSession(boolean isWritable, @Nullable Boolean isInTransaction
     private static final Map<Connection, String> URLS = Collections.synchronizedMap(new WeakHashMap<>());
     private static final Recent<String, Boolean> LOGS_STATEMENTS = new Recent<>(256);
 
-    /** FOR UPDATE makes a proxy ask the primary. */
+    /** The query for MySQL. FOR UPDATE makes a proxy send it to the primary. */
     private static final Sql QUESTION = Sql.of("SELECT @@read_only, -1 FOR UPDATE");
 
     /**
-     * The query for MariaDB, which alone has {@code @@in_transaction}. A shared query with an executable comment would
-     * pin the connection on RDS Proxy.
+     * The query for MariaDB, which alone has {@code @@in_transaction}. One query for both products would need an
+     * executable comment, which would pin the connection on RDS Proxy.
      */
     private static final Sql QUESTION_TO_MARIADB = Sql.of("SELECT @@read_only, @@in_transaction FOR UPDATE");
 
-    /** Asks by one request, which begins neither a transaction nor a snapshot. */
+    /** Reads the session's state with one request, which begins neither a transaction nor a snapshot. */
     public static MySqlSession of(Connection connection) throws SQLException {
         Sql.Reader<MySqlSession> reader = row -> new MySqlSession(
                 // Later versions of MariaDB give the setting as a word.
@@ -64,12 +65,15 @@ public record MySqlSession(boolean isWritable, @Nullable Boolean isInTransaction
         }
     }
 
-    /** Whether replicas run the text of each write again. It is asked once for each URL. */
+    /**
+     * Whether the server uses statement-based replication, in which replicas execute the text of each write again. The
+     * answer is cached for each URL.
+     */
     public static boolean logsStatements(Connection connection) throws SQLException {
         String url = url(connection);
         Boolean known = LOGS_STATEMENTS.get(url);
         if (known == null) {
-            // MySQL has deprecated the variable, and a SELECT of it will fail one day.
+            // Use SHOW, because MySQL has deprecated the variable, and a SELECT of it will fail once it is removed.
             known = Sql.of("SHOW VARIABLES LIKE 'binlog_format'")
                     .rows(connection, Sql.UNTIMED, row -> row.getString(2))
                     .contains("STATEMENT");
@@ -92,7 +96,10 @@ public record MySqlSession(boolean isWritable, @Nullable Boolean isInTransaction
         return known;
     }
 
-    /** Returns the session's database, without a request. Drivers call it the catalog, or by a setting the schema. */
+    /**
+     * Returns the session's database, without a request. Drivers report it as the catalog, or as the schema if they are
+     * configured so.
+     */
     public static String database(Connection connection) throws SQLException {
         String schema = connection.getSchema();
         return Objects.requireNonNullElse(schema != null ? schema : connection.getCatalog(), "");

@@ -47,7 +47,7 @@ final class NetworkDeadline {
         return "PostgreSQL".equals(product) || "MySQL".equals(product);
     }
 
-    /** Returns -1 if the driver has no such timeout. */
+    /** Returns the connection's current socket timeout, or -1 if the driver does not support one. */
     private static int presentMillis(Connection connection) throws SQLException {
         try {
             return connection.getNetworkTimeout();
@@ -60,14 +60,19 @@ final class NetworkDeadline {
         try {
             connection.setNetworkTimeout(Runnable::run, millis);
         } catch (SQLException closed) {
-            // Only a closed connection refuses, and its statement's failure says why.
+            // Ignore this: only a closed connection refuses the call, and the statement's own exception says why it was
+            // closed.
         }
     }
 
-    /** Keeps the SQLState of the broken connection, by which a pool knows to discard it. */
+    /**
+     * Returns the exception for a statement that the socket timeout has ended. It keeps the SQLState of the broken
+     * connection, by which a pool knows to discard the connection.
+     */
     private static SQLException notCancelled(SQLException failure) {
         return new SQLTimeoutException(
-                "the statement was not cancelled in time, so its connection was closed",
+                "the statement was not cancelled in time, so its connection was closed: check that the server"
+                        + " answers, and that no proxy drops cancel requests",
                 failure.getSQLState(),
                 failure);
     }

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * values are embedded as escaped literals instead of bind parameters.
  */
 public final class PlPgSql {
-    /** PostgreSQL cuts longer names short, which could name another table. */
+    /** The longest name that PostgreSQL keeps. It truncates a longer name, which could then name another table. */
     private static final int NAME_BYTES_MAX = 63;
 
     private PlPgSql() {}
@@ -43,7 +43,10 @@ public final class PlPgSql {
         return name;
     }
 
-    /** What a name may stand for, quoted: each part as it is written, then as PostgreSQL folds it. */
+    /**
+     * Returns the quoted names that a qualified name may stand for. Each part is tried as it is written, and then in
+     * lower case as PostgreSQL folds it.
+     */
     public static List<String> spellings(List<SqlName> path) {
         SqlName first = path.get(0);
         StringBuilder folded = new StringBuilder();
@@ -59,7 +62,7 @@ public final class PlPgSql {
                 .toList();
     }
 
-    /** Returns the declaration of an array of texts. */
+    /** Returns the PL/pgSQL declaration of a {@code text[]} variable with these values. */
     public static String array(String variable, List<String> texts) {
         return texts.stream()
                 .map(PlPgSql::literal)
@@ -67,8 +70,9 @@ public final class PlPgSql {
     }
 
     /**
-     * Escapes all that could mean something to the server, a driver, psql or a migration tool: quotes, dollar quotes,
-     * placeholders, comments, and what depends on a file's encoding.
+     * Returns a text as a string literal. It escapes everything that could mean something to the server, a driver, psql
+     * or a migration tool: quotes, dollar quotes, placeholders, comments, and characters that depend on a file's
+     * encoding.
      */
     private static String literal(String text) {
         StringBuilder escaped = new StringBuilder("E'");

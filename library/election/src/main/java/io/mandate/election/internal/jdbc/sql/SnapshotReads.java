@@ -5,9 +5,10 @@ import java.sql.SQLException;
 import java.util.regex.Pattern;
 
 /**
- * Follows whether the open transaction of a connection has sent a query without locks, which begins its snapshot on
- * MySQL, MariaDB and H2. These databases tell that only to an administrator, so the words of a statement decide. A
- * proxy of the connection offers this object through {@code unwrap}. Confined to the connection's thread.
+ * Tracks whether the open transaction of a connection has sent a query without locks, which begins its snapshot on
+ * MySQL, MariaDB and H2. These databases show only to an administrator whether a snapshot exists, so this class decides
+ * by the statement's keywords. A proxy of the connection offers this object through {@code unwrap}. Confined to the
+ * connection's thread.
  */
 public final class SnapshotReads {
     /**
@@ -20,7 +21,10 @@ public final class SnapshotReads {
     private static final Pattern LOCKS =
             Pattern.compile("(?i)\\b(?:FOR\\s++(?:UPDATE|SHARE)|IN\\s++SHARE\\s++MODE)\\b");
 
-    /** A locking clause does not apply to the other query blocks of its statement. */
+    /**
+     * Matches a statement with several SELECTs. Such a statement counts as reading without locks, because a locking
+     * clause applies only to its own query block.
+     */
     private static final Pattern TWO_BLOCKS = Pattern.compile("(?is)\\bSELECT\\b.*?\\bSELECT\\b");
 
     private boolean exist;

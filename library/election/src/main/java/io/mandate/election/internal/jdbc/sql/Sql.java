@@ -14,12 +14,15 @@ import java.util.List;
  * executes its own statements with it.
  */
 public record Sql(String text, List<Object> parameters) {
-    /** Makes a value of the current row. */
+    /** Converts the current row of a result set to a value. */
     public interface Reader<T> {
         T read(ResultSet row) throws SQLException;
     }
 
-    /** For a statement that cannot wait for a lock. A timeout costs a timer in most drivers. */
+    /**
+     * The timeout value that sets no timeout, for a statement that cannot wait for a lock. A timeout costs a timer in
+     * most drivers.
+     */
     public static final Duration UNTIMED = Duration.ZERO;
 
     /**
@@ -56,16 +59,23 @@ public record Sql(String text, List<Object> parameters) {
         return run(connection, text, timeout, statement -> read(statement.executeQuery(), reader));
     }
 
-    /** Returns the first value of a query that has a row, and does not wait for a lock. */
+    /**
+     * Runs a query without a timeout, and returns its first value. The query must return a row, and must not wait for a
+     * lock.
+     */
     public long number(Connection connection) throws SQLException {
         return rows(connection, UNTIMED, row -> row.getLong(1)).get(0);
     }
 
-    /** Returns the rows of all queries in a text of several statements, which do not wait for locks. */
+    /**
+     * Runs a text of several statements without a timeout, and returns the rows of all its queries. No statement may
+     * wait for a lock.
+     */
     public <T> List<T> rowsOfAll(Connection connection, Reader<T> reader) throws SQLException {
         return run(connection, text, UNTIMED, statement -> {
             List<T> rows = new ArrayList<>();
-            // With PostgreSQL's defaultRowFetchSize, a query would be a cursor, which the next statement may close.
+            // Fetch all rows at once. With PostgreSQL's defaultRowFetchSize, a query would be a cursor, which the next
+            // statement may close.
             statement.setFetchSize(0);
             boolean hasRows = statement.execute();
             while (hasRows || statement.getUpdateCount() >= 0) {
@@ -100,7 +110,7 @@ public record Sql(String text, List<Object> parameters) {
             if (timeout.isZero()) {
                 return execution.run(statement);
             }
-            // H2 keeps the query timeout for the whole connection.
+            // Restore the query timeout afterwards, because H2 keeps it for the whole connection.
             int before = statement.getQueryTimeout();
             statement.setQueryTimeout((int) timeout.toSeconds());
             try {

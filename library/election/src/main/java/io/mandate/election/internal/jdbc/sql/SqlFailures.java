@@ -18,10 +18,16 @@ public final class SqlFailures {
     /** The state of a transaction that lost against another one, and may be run again. */
     public static final String SERIALIZATION_FAILURE = "40001";
 
-    /** Serialization failure; PostgreSQL's deadlock; H2's update of a row that another transaction has changed. */
+    /**
+     * The SQLStates of a conflict, in order: a serialization failure; PostgreSQL's deadlock; H2's update of a row that
+     * another transaction has changed.
+     */
     private static final Set<String> CONFLICTS = Set.of(SERIALIZATION_FAILURE, "40P01", "90131");
 
-    /** PostgreSQL's cancelled statement and its lock_timeout; the lock timeout of H2 and others; a timeout of ODBC. */
+    /**
+     * The SQLStates of a timeout, in order: PostgreSQL's cancelled statement and its lock_timeout; the lock timeout of
+     * H2 and others; a timeout of ODBC.
+     */
     private static final Set<String> TIMEOUTS = Set.of("57014", "55P03", "HYT00", "HY008");
 
     /**
@@ -35,15 +41,15 @@ public final class SqlFailures {
      */
     private static final Set<String> MISSING_TABLES = Set.of("42P01", "42S02", "42S03", "42S04", "42704");
 
-    /** PostgreSQL refuses every statement after one has failed, until a rollback. */
+    /** The SQLState with which PostgreSQL refuses every statement after one has failed, until a rollback. */
     private static final String ABORTED_TRANSACTION = "25P02";
 
-    /** The one state of class 40 that does not tell of a rollback. */
+    /** The only SQLState of class 40 that does not prove a rollback. */
     private static final String COMPLETION_UNKNOWN = "40003";
 
     /**
-     * Beginnings of the states with which a database refuses a commit: a rollback, a deferred constraint, a deferred
-     * trigger of PostgreSQL, and its end of an idle transaction.
+     * The SQLState prefixes with which a database refuses a commit: a rollback, a deferred constraint, a deferred
+     * trigger of PostgreSQL, and PostgreSQL's timeout of an idle transaction.
      */
     private static final List<String> REFUSED_COMMITS =
             List.of("40", "23", "P0", ABORTED_TRANSACTION, "25P03", "90131");
@@ -56,7 +62,10 @@ public final class SqlFailures {
     private static final List<String> REFUSED_STATEMENTS =
             List.of("0A", "21", "22", "25006", "3F", "42", "44", "45", "55P03", "HYT00");
 
-    /** Errors of MySQL with a general state: a server that is read-only by an option, or by its mode. */
+    /**
+     * MySQL's error codes for a server that is read-only by an option, or by its mode. The codes are needed because the
+     * SQLState is only that of a general error.
+     */
     private static final Set<Integer> READ_ONLY_MYSQL = Set.of(1290, 1836);
 
     /**
@@ -142,7 +151,7 @@ public final class SqlFailures {
                 : failure;
     }
 
-    /** True if the user lacks a right, or the server a feature. H2 has a state of its own for rights. */
+    /** True if the user lacks a privilege, or the server lacks a feature. H2 reports a missing privilege as 90096. */
     public static boolean isNotAllowed(SQLException failure) {
         return hasState(failure, List.of("42", "0A", "90096"));
     }
@@ -159,7 +168,10 @@ public final class SqlFailures {
         return isIntegrityViolation(failure) || isConflict(failure) || DUPLICATES.contains(SqlStates.of(failure));
     }
 
-    /** The first line of the message, to be quoted in a sentence. PostgreSQL's further lines may hold data of rows. */
+    /**
+     * Returns the first line of the message, to be quoted in another message. The further lines are omitted because on
+     * PostgreSQL they may hold data from rows.
+     */
     public static String summary(Exception failure) {
         return String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
     }

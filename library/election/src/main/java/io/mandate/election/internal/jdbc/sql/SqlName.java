@@ -12,7 +12,7 @@ import java.util.List;
  * @param quoted whether the name was in double quotes, so that its case must match exactly
  */
 public record SqlName(String text, boolean quoted) {
-    /** The limit of H2, which is larger than those of other databases. */
+    /** The longest accepted name. It is H2's limit, which is larger than the limits of other databases. */
     public static final int CHARS_MAX = 256;
 
     /** Parses a single name, which may contain dots. */
@@ -92,7 +92,7 @@ public record SqlName(String text, boolean quoted) {
         return text.length() <= CHARS_MAX ? text : text.substring(0, CHARS_MAX) + "…";
     }
 
-    /** As it was written. */
+    /** Returns the name as the user wrote it, with any quotes. */
     @Override
     public String toString() {
         return quoted ? '"' + text.replace("\"", "\"\"") + '"' : text;

@@ -14,20 +14,20 @@ import org.jspecify.annotations.Nullable;
  * identifiers, and caches the catalogue lookups for each database. Thread-safe.
  */
 public final class TableNames {
-    /** Databases and schemas for which a table is remembered; if there are more, all are looked up again. */
+    /** The limit of databases and schemas for which the table is cached. At the limit the cache is cleared. */
     private static final int FOUND_MAX = 256;
 
     private final @Nullable SqlName schema;
     private final SqlName name;
     private final Map<Place, Identifiers.Table> found = new ConcurrentHashMap<>();
 
-    /** The scope within which a name keeps its meaning. */
+    /** The cache key: the database and schema in which the name was resolved. */
     private record Place(
             @Nullable String url,
             @Nullable String catalog,
             @Nullable String schema) {}
 
-    /** A table and its columns as they stand in a statement, quoted. */
+    /** A resolved table, which gives its own name and the names of its columns as they are written in a statement. */
     public static final class Resolved {
         private final Identifiers identifiers;
         private final Identifiers.@Nullable Table table;
@@ -62,13 +62,13 @@ public final class TableNames {
         this.name = name;
     }
 
-    /** Parses the name of a table, with its schema and a dot before it if need be. */
+    /** Parses a name of the form {@code table} or {@code schema.table}. */
     public static TableNames of(String table) {
         List<SqlName> names = path(table);
         return names.size() == 1 ? new TableNames(null, names.get(0)) : new TableNames(names.get(0), names.get(1));
     }
 
-    /** Returns the table's name, after the name of its schema if it has one. */
+    /** Splits a name into its parts: the schema if there is one, and then the table. */
     public static List<SqlName> path(String table) {
         List<SqlName> names = SqlName.parsePath("table", table);
         if (names.size() > 2) {
@@ -93,7 +93,7 @@ public final class TableNames {
         }
         Place place = place(connection);
         Identifiers.Table table = found.get(place);
-        // A column may have been added since.
+        // Also look the table up again if the cached entry lacks a column, which may have been added since.
         if (table == null || !identifiers.has(table, uncertain)) {
             table = identifiers.table(schema, name);
             if (found.size() >= FOUND_MAX) {
@@ -117,7 +117,7 @@ public final class TableNames {
         found.clear();
     }
 
-    /** As it was written. */
+    /** Returns the name as the user wrote it, with any schema and quotes. */
     @Override
     public String toString() {
         return schema == null ? name.toString() : schema + "." + name;

@@ -21,7 +21,7 @@ public final class Transaction implements AutoCloseable {
 
     private final Connection connection;
     private final boolean autoCommitBefore;
-    /** Null if it was not changed. */
+    /** The isolation level to restore when closing; null if the level was not changed. */
     private final @Nullable Integer isolationBefore;
 
     private boolean committed;
@@ -36,8 +36,8 @@ public final class Transaction implements AutoCloseable {
     /**
      * Borrows a connection, and begins a transaction on it.
      *
-     * @param isolation a level of {@link Connection}; null for the connection's own, which is then not read: that is a
-     *     round trip in some drivers
+     * @param isolation an isolation level of {@link Connection}, or null to keep the connection's level. With null the
+     *     level is not even read, because that is a round trip in some drivers
      */
     public static Transaction begin(DataSource dataSource, @Nullable Integer isolation) throws SQLException {
         Connection connection = dataSource.getConnection();
@@ -57,15 +57,16 @@ public final class Transaction implements AutoCloseable {
             connection.setAutoCommit(false);
             return new Transaction(connection, autoCommit, before);
         } catch (SQLException | RuntimeException | Error failure) {
-            // Which settings were changed is unknown.
+            // Discard the connection, because it is unknown which of its settings were changed.
             discard(connection, failure);
             throw failure;
         }
     }
 
     /**
-     * Sets the level of one transaction on PostgreSQL. The driver would set the level of the session, which a pooler
-     * such as PgBouncer passes on to other clients. Returns false if the driver has to do it after all.
+     * Sets the isolation level for this transaction only, on PostgreSQL. The driver's method would set the level of the
+     * session, which a pooler such as PgBouncer passes on to other clients. Returns false if the caller has to use the
+     * driver's method instead.
      */
     private static boolean beginsAt(Connection connection, int isolation) throws SQLException {
         if (Dialect.of(connection) != Dialect.POSTGRESQL) {
@@ -84,7 +85,7 @@ public final class Transaction implements AutoCloseable {
             if (!ACTIVE_TRANSACTION.equals(refusal.getSQLState())) {
                 throw refusal;
             }
-            // With autosave, the driver has set a savepoint first.
+            // With autosave, the driver sets a savepoint first, and the level cannot be set after a savepoint.
             connection.rollback();
             connection.setAutoCommit(true);
             return false;
@@ -106,8 +107,8 @@ public final class Transaction implements AutoCloseable {
     }
 
     /**
-     * Rolls back unless the transaction was committed. Does not throw: otherwise a caller would take a committed write
-     * for a failed write.
+     * Rolls back unless the transaction was committed. It never throws, because a caller would then mistake a committed
+     * write for a failed one.
      */
     @Override
     public void close() {
@@ -137,8 +138,8 @@ public final class Transaction implements AutoCloseable {
     }
 
     /**
-     * Breaks the connection before it goes back, so that the pool does not lend it again and the database ends its
-     * transaction.
+     * Aborts the connection before returning it to the pool, so that the pool does not lend it again and the database
+     * ends its transaction.
      */
     private static void discard(Connection connection, Throwable why) {
         try {
@@ -156,7 +157,7 @@ public final class Transaction implements AutoCloseable {
         try {
             connection.abort(Runnable::run);
         } catch (SQLFeatureNotSupportedException asOnSpanner) {
-            // Closing is all that is left, and the pool must get its connection back.
+            // The driver cannot abort. The caller still closes the connection, so that the pool gets it back.
         }
     }
 }

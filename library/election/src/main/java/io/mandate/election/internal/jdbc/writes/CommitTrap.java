@@ -8,14 +8,18 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /**
- * Makes PostgreSQL refuse any commit within a script, however that is spelled. A commit runs the query of each cursor
- * {@code WITH HOLD}, and this class declares such a cursor with a query that fails. That needs no privilege, and leaves
- * nothing in the session. On other databases this class does nothing. Confined to the transaction's thread.
+ * Makes PostgreSQL refuse any commit within a multi-statement text (a script), however the commit is written. A commit
+ * runs the query of each cursor {@code WITH HOLD}, and this class declares such a cursor with a query that fails. That
+ * needs no privilege, and leaves nothing in the session. On other databases this class does nothing. Confined to the
+ * transaction's thread.
  */
 public final class CommitTrap implements AutoCloseable {
     private static final String CURSOR = "mandate_commit_trap";
 
-    /** The server names this missing setting in its error, in every language. */
+    /**
+     * A setting that does not exist, so that the cursor's query fails. The server's error message contains this name in
+     * every language.
+     */
     private static final String SETTING = "mandate.script_may_not_commit";
 
     private final Connection connection;
@@ -43,14 +47,17 @@ public final class CommitTrap implements AutoCloseable {
         }
     }
 
-    /** Whether a statement has failed because it has tried to commit. Its transaction is rolled back then. */
+    /**
+     * Whether the trap has made a statement fail because the statement tried to commit. The server has then rolled the
+     * transaction back.
+     */
     public static boolean hasCaught(SQLException failure) {
         return String.valueOf(failure.getMessage()).contains(SETTING);
     }
 
     /**
-     * Closes the cursor if it still exists. It is already gone if the script has rolled back, and the coming rollback
-     * removes it if the script has failed.
+     * Closes the cursor if it still exists. If the script has rolled back, the cursor is already gone. If the script
+     * has failed, the caller's rollback will remove the cursor.
      */
     @Override
     public void close() throws SQLException {

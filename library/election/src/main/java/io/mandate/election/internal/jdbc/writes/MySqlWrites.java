@@ -9,8 +9,9 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * Asks MySQL or MariaDB whether a transaction has written. The session counts its statements that change rows, also
- * those within stored functions and behind any prefix.
+ * Asks MySQL or MariaDB whether a transaction has written, by comparing the session's status counters. The server
+ * counts every statement that changes rows, even within a stored function or after a prefix such as {@code SET
+ * STATEMENT}.
  */
 final class MySqlWrites implements WriteProbe {
     private static final Sql COUNTERS = Sql.of("SHOW SESSION STATUS WHERE Variable_name IN ('Com_insert',"
@@ -18,7 +19,8 @@ final class MySqlWrites implements WriteProbe {
             + " 'Com_replace', 'Com_replace_select', 'Com_load')");
 
     /**
-     * Whether connections reach the server directly, by URL. Behind a proxy, two queries may go to different sessions.
+     * For each URL, whether connections reach the server without a proxy. Behind a proxy the counters are useless,
+     * because two queries may go to different sessions.
      */
     private static final Recent<String, Boolean> IS_DIRECT = new Recent<>(256);
 
@@ -43,7 +45,7 @@ final class MySqlWrites implements WriteProbe {
     }
 
     /**
-     * Never allows a trial run, because a procedure can commit, and a write could wait for a row that the job's own
+     * Always returns false, because a procedure can commit, and a write could wait for a row that the job's own
      * transaction has locked.
      */
     @Override

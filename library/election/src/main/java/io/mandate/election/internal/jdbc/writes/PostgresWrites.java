@@ -11,11 +11,11 @@ import java.util.Set;
 
 /**
  * Asks PostgreSQL whether a transaction has written. A transaction gets its id at its first write, but also for a row
- * lock, a sequence or a temporary table. Its locks tell those apart: a write holds a stronger lock than {@code FOR
- * UPDATE} does, on a relation that is permanent and no sequence.
+ * lock, a sequence or a temporary table. So the transaction's locks decide: a real write holds a stronger lock than
+ * {@code FOR UPDATE} does, on a permanent relation that is not a sequence.
  */
 final class PostgresWrites implements WriteProbe {
-    /** The first version that tells whether a transaction has an id. */
+    /** The first major version of PostgreSQL that can report whether a transaction has an id. */
     private static final int VERSION_MIN = 10;
 
     /**
@@ -34,8 +34,9 @@ final class PostgresWrites implements WriteProbe {
                 + pg_stat_get_xact_tuples_updated(2613) + pg_stat_get_xact_tuples_deleted(2613) > 0)""";
 
     /**
-     * Limits the wait for locks, because a write may need a row that the job's own transaction has locked, and the
-     * server cannot see that deadlock. Also lists the temporary relations, which the statement may drop.
+     * The query that {@link #prepareTrial} runs. It limits the wait for locks, because a write may need a row that the
+     * job's own transaction has locked, and the server cannot see that deadlock. It also lists the temporary relations,
+     * because the coming statement may drop them.
      */
     private static final Sql BEFORE_TRIAL = Sql.of("""
             /*NO LOAD BALANCE*/ SELECT 0::bigint, txid_current_if_assigned() IS NULL
@@ -48,10 +49,10 @@ final class PostgresWrites implements WriteProbe {
     private final Connection connection;
     private final Set<Long> harmless = new HashSet<>();
 
-    /** Whether the latest statement was no plain query. */
+    /** Whether {@link #prepareTrial} was called for the latest statement, which is therefore not a plain query. */
     private boolean isAfterTrial;
 
-    /** Whether the transaction had no id before that statement. */
+    /** Whether the transaction had no id when {@link #prepareTrial} was last called. */
     private boolean trialHadNoId;
 
     private PostgresWrites(Connection connection) {
@@ -81,7 +82,7 @@ final class PostgresWrites implements WriteProbe {
     @Override
     public boolean hasWritten() throws SQLException {
         List<Row> locked = rows(Sql.of(LOCKED, isAfterTrial ? 1L : 0L));
-        // A change of the catalogue alone, such as GRANT, keeps no lock.
+        // A change of the catalogue alone, such as GRANT, keeps no lock, and shows only by a new transaction id.
         boolean hasUnexplainedId = isAfterTrial && trialHadNoId && locked.equals(List.of(new Row(0, false)));
         isAfterTrial = false;
         locked.stream().filter(Row::flag).forEach(row -> harmless.add(row.relation));

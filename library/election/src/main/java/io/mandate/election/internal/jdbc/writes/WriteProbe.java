@@ -7,11 +7,13 @@ import java.sql.Statement;
 import java.util.Locale;
 
 /**
- * Finds out whether one transaction has written, in time for a rollback. Row locks, sequences and, where the server
- * tells them apart, temporary tables do not count. Confined to the transaction's thread.
+ * Finds out whether one transaction has written, while it can still be rolled back. Row locks, sequences and, where the
+ * server tells them apart, temporary tables do not count. Confined to the transaction's thread.
  */
 public interface WriteProbe {
-    /** For a server that cannot be asked. Only plain queries are sent to it, and they count as reads. */
+    /**
+     * The probe for a server that cannot be asked. It allows only plain queries, and assumes that they do not write.
+     */
     WriteProbe NONE = new WriteProbe() {
         @Override
         public boolean prepareTrial() {
@@ -25,8 +27,8 @@ public interface WriteProbe {
     };
 
     /**
-     * Whether the server can be asked right after a query. MySQL answers nothing while it streams rows, and any
-     * question would replace the count of {@code FOUND_ROWS()}.
+     * Whether the probe can query the server right after the application's query. MySQL accepts no other query while it
+     * streams rows, and any query would replace the count that {@code FOUND_ROWS()} returns.
      */
     static boolean canFollow(Connection connection, Statement query, String sql) throws SQLException {
         return switch (Dialect.of(connection)) {
@@ -47,8 +49,8 @@ public interface WriteProbe {
     }
 
     /**
-     * Prepares for a statement that is no plain query. Returns false if it must not be tried, because a rollback might
-     * not undo it.
+     * Prepares for a trial: a statement that is not a plain query is executed, and the probe then checks whether it has
+     * written. Returns false if the statement must not be tried, because a rollback might not undo it.
      */
     boolean prepareTrial() throws SQLException;
 

@@ -20,13 +20,16 @@ import java.util.stream.Collectors;
  * Finds the partition count to which an operator's request applies. While the job is paused, the live instances decide
  * the count, so an aborted deployment resumes with the former count. Thread-safe.
  *
- * @param delays runs a task after so many nanoseconds
+ * @param delays runs a task after the given number of nanoseconds
  */
 record DeployedCount(JobAdmin admin, BiConsumer<Long, Runnable> delays) {
     private static final long PROBE_POLL_NANOS = 100_000_000;
     private static final int PROBE_POLLS_MAX = 30;
 
-    /** Fails with a {@link StoreException} that says what to do, unless exactly one count may run. */
+    /**
+     * Returns the records of the partition count to which a request applies. Unless exactly one count may run, the
+     * stage fails with a {@link StoreException} that says what to do.
+     */
     CompletionStage<PartitionRecords> among(JobFamily family) {
         if (!family.shown().isPaused()) {
             return CompletableFuture.completedFuture(family.shown());
@@ -66,7 +69,8 @@ record DeployedCount(JobAdmin admin, BiConsumer<Long, Runnable> delays) {
     }
 
     /**
-     * An instance without partitions is detected by its ownership of the job's record, which it takes even in a pause.
+     * Whether a live instance runs the job with this partition count. An instance without partitions is detected by its
+     * ownership of the job's record, which it takes even while the job is paused.
      */
     private CompletionStage<Boolean> hasInstance(JobFamily family, int count) {
         if (count > 1) {
@@ -96,8 +100,8 @@ record DeployedCount(JobAdmin admin, BiConsumer<Long, Runnable> delays) {
         if (admin.store().guarantees().expiry() != StoreGuarantees.Expiry.STORE) {
             return CompletableFuture.completedFuture(count);
         }
-        // A partition answers only between its runs. A run during a pause was requested by an operator, and counts as
-        // an answer.
+        // Prefer to probe an idle partition, because a partition answers only between its runs. A running partition
+        // counts as an answer, because a run during a pause was requested by an operator.
         String idle = family.of(count).statuses().stream()
                 .min((one, other) -> Boolean.compare(
                         one.running().isPresent(), other.running().isPresent()))

@@ -25,10 +25,10 @@ import java.util.function.Predicate;
  * rename is ruled out if this process still joins the old election, or if the new election has run jobs that the old
  * election does not have.
  *
- * @param fence of the job's resource; {@link Fence#NONE} if it is unknown
+ * @param fence the fence of the job's resource; {@link Fence#NONE} if it is unknown
  */
 public record ElectionCheck(String job, Fence fence) {
-    /** How long a start waits for the store, which is asked only about a fence of another election. */
+    /** How long the check waits for the store. The store is asked only if the fence belongs to another election. */
     private static final long STORE_SECONDS_MAX = 10;
 
     /** Work that is checked when its schedule starts. */
@@ -37,10 +37,10 @@ public record ElectionCheck(String job, Fence fence) {
     }
 
     /**
-     * Returns unless the job is sure to be refused in this election.
+     * Throws if the guard is sure to refuse the job in this election.
      *
-     * @param isJoined whether this process takes part in an election
-     * @throws IllegalStateException with the remedies
+     * @param isJoined tests whether this process takes part in the election with a given name
+     * @throws IllegalStateException if the job must not start; the message has the remedies
      */
     public void require(LeaseStore store, String election, Predicate<String> isJoined) {
         String owner = JobKeys.withoutSpreading(fence.election(), job);
@@ -58,7 +58,7 @@ public record ElectionCheck(String job, Fence fence) {
                 throw new IllegalStateException(refusal.get());
             }
         } catch (ExecutionException | TimeoutException unanswered) {
-            // The guard judges each run, and logs its refusal.
+            // Let the job start unchecked: the guard still checks each run, and logs any refusal.
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
@@ -97,7 +97,10 @@ public record ElectionCheck(String job, Fence fence) {
                 + "' is another application's, give this one another name";
     }
 
-    /** Suggests merging the elections only if the former election has no other job, because a move closes it. */
+    /**
+     * Returns the advice to merge the fence's election into this election. It is empty if the fence's election has
+     * other jobs, because the merge is a move, which closes that election.
+     */
     private String merger(String election, String owner, Set<String> itsJobs) {
         return itsJobs.equals(Set.of(job))
                 ? ". If nothing else uses '" + owner + "', you can instead merge it into '" + election

@@ -102,7 +102,7 @@ final class EveryTermWork {
             standsBack = scheduler.schedule(STAND_BACK_NANOS, () -> {
                 standsBack = null;
                 if (candidate.state() != ElectionHealth.State.LEADING) {
-                    election.resign(); // and enters again with its weight
+                    election.resign(); // The candidate then campaigns again, with its own weight.
                 }
             });
         }

@@ -34,11 +34,12 @@ import java.util.function.UnaryOperator;
  */
 public final class JobAdmin {
     /**
-     * The leader writes a record twice for each run, so nearly half of all tries succeed even at the shortest period.
+     * The limit of compare-and-set tries for one change. The leader writes a record twice for each run, so nearly half
+     * of all tries succeed even at the shortest period.
      */
     private static final int TRIES_MAX = 50;
 
-    /** Most names in a message. */
+    /** The most job names that a message lists. */
     private static final int NAMES_SHOWN_MAX = 20;
 
     private final LeaseStore store;
@@ -60,7 +61,7 @@ public final class JobAdmin {
         return clock.get();
     }
 
-    /** Returns the records in the order of their names. Reads one batch after the other. */
+    /** Returns the records of all jobs, sorted by job name. They are read in batches, one batch at a time. */
     public CompletableFuture<Map<String, JobRecord>> records() {
         return names().thenCompose(this::records);
     }
@@ -77,8 +78,8 @@ public final class JobAdmin {
     /**
      * Reads a job with its partitions; empty if its own record is missing or unreadable.
      *
-     * @param always false to look for partitions only if the job's own record is paused, which it is while partitions
-     *     run
+     * @param always if false, the result is also empty unless the job's own record is paused. That record is always
+     *     paused while partitions run
      */
     CompletableFuture<Optional<JobFamily>> family(String job, boolean always) {
         return store.read(keys(job).record())
@@ -154,13 +155,14 @@ public final class JobAdmin {
         return JobRecordText.read(record).status(job);
     }
 
-    /** Returns the runs that a record has; throws as {@link #statusOf}. */
+    /** Returns the run history in a job's stored record; throws as {@link #statusOf} does. */
     public static List<NumberedRun> historyOf(String record) {
         return JobRecordText.read(record).totals().history();
     }
 
     /**
-     * Hands the election and the token of the term that has taken a job to a function, and returns its result.
+     * Calls {@code term} with the election and the token of the term that owns the job, and returns the function's
+     * result.
      *
      * @throws IllegalArgumentException as {@link #statusOf}
      */
@@ -263,7 +265,7 @@ public final class JobAdmin {
         return write(keys, change).thenCompose(job -> tellLeader(keys).thenApply(told -> job.status(keys.name())));
     }
 
-    /** Changes a job's record by compare-and-set, and returns it. The leader is not told. */
+    /** Changes a job's record by compare-and-set, and returns the new record. The leader is not notified. */
     CompletableFuture<JobRecord> write(JobKeys keys, UnaryOperator<JobRecord> change) {
         return write(keys, change, TRIES_MAX);
     }
@@ -306,8 +308,8 @@ public final class JobAdmin {
     }
 
     /**
-     * Deletes the job's record and then its listing key, because deleting the listing makes a leader read the record.
-     * If a leader has written the record again meanwhile, the job gets its listing back.
+     * Deletes the job's record and then its listing key. The order matters, because deleting the listing makes a leader
+     * read the record. If a leader has written the record again meanwhile, the job gets its listing back.
      */
     public CompletableFuture<Void> forget(String job) {
         JobKeys keys = keys(job);

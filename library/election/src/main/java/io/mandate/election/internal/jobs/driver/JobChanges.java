@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class JobChanges {
     /**
-     * The poll interval. A watch on a store without leases polls every second, which is too costly for an idle
-     * application. The interval is a little shorter than the leader's interval for polling its election, so that one
-     * request serves both polls.
+     * The poll interval. This class polls a store without leases itself, because a watch on such a store polls every
+     * second, which is too costly for an idle application. The interval is a little shorter than the leader's interval
+     * for polling its election, so that one request serves both polls.
      */
     private static final long POLL_NANOS = 4_500_000_000L;
 
@@ -33,7 +33,7 @@ final class JobChanges {
     private Map<String, Long> versions = Map.of();
     private @Nullable Watch following;
 
-    /** @param changed gets the name of a job */
+    /** @param changed is called with the name of each job that has changed */
     JobChanges(LeaseStore store, Scheduler loop, String election, Consumer<String> changed) {
         this.store = store;
         this.loop = loop;
@@ -41,7 +41,7 @@ final class JobChanges {
         this.changed = changed;
     }
 
-    /** Reports changes within some seconds from now on. */
+    /** Starts to watch or poll the listing keys, so that each change is reported within a few seconds. */
     void follow() {
         if (following == null) {
             following = store.guarantees().watches() && store.guarantees().expiry() == StoreGuarantees.Expiry.STORE
@@ -79,7 +79,7 @@ final class JobChanges {
                 report(listing.key());
             }
         }
-        // A job that an operator has forgotten comes back if this candidate still has it.
+        // Report deleted listings too, so that this candidate stores a job again that an operator has forgotten.
         before.keySet().stream().filter(key -> !present.containsKey(key)).forEach(this::report);
     }
 

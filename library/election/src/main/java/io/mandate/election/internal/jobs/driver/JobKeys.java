@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  *
  * <p>The listing keys serve as an index of the jobs, because some stores cannot list recursively, and would rewrite all
  * records together if they shared a directory. An operator's change also rewrites the listing key, so a candidate needs
- * to watch only those.
+ * to watch only the listing keys.
  *
  * @param election the application's election, even if the job is spread and so has an election of its own
  * @param name empty for the only schedule of an election
@@ -56,7 +56,10 @@ public record JobKeys(String election, String name) {
         }
     }
 
-    /** The key of the last claimed slot. Named schedules have another prefix: an election's name may have slashes. */
+    /**
+     * The key of the last claimed slot. Named schedules use another prefix, because an election's name may contain
+     * slashes and could otherwise be confused with a schedule's name plus an election's name.
+     */
     public String slot() {
         return name.isEmpty() ? "mandate/schedule/" + election : "mandate/schedules/" + name + "/" + election;
     }
@@ -71,7 +74,7 @@ public record JobKeys(String election, String name) {
         return election + SPREAD + name;
     }
 
-    /** Returns the election that all instances join which run the job with this partition count. */
+    /** Returns the name of the election that an instance joins if it runs the job with this partition count. */
     String membersElection(int count) {
         return spreadElection() + "~of" + count;
     }
@@ -101,7 +104,7 @@ public record JobKeys(String election, String name) {
         return Optional.of(key.substring(listings(election).length())).filter(name -> name.indexOf('/') < 0);
     }
 
-    /** Names the job in log lines. */
+    /** Returns the {@code key=value} fields that name the job in log lines. */
     String logFields() {
         return "election=" + LogText.word(election) + (name.isEmpty() ? "" : " schedule=" + LogText.word(name));
     }

@@ -24,12 +24,15 @@ import org.jspecify.annotations.Nullable;
  * campaign, so instances that disagree for a moment do no harm. Confined to the loop.
  */
 final class JobMembers {
-    /** Instances that start or stop together cause one rebalance. */
+    /**
+     * The delay between a change of the queue and reading it, so that instances that start or stop together cause only
+     * one rebalance.
+     */
     private static final long SETTLE_NANOS = 200_000_000;
 
     private static final long RETRY_NANOS = 1_000_000_000;
 
-    /** With a watch, a poll only makes up for a lost notification. */
+    /** The poll interval in TTLs if the store has watches. A poll then only makes up for a lost notification. */
     private static final int TTLS_BETWEEN_POLLS = 5;
 
     private final ElectionDriver queue;
@@ -41,7 +44,7 @@ final class JobMembers {
     private boolean isReadSoon;
     private long reads;
 
-    /** @param queue a candidate that does not campaign yet */
+    /** @param queue this instance's candidate in the members' election; it must not be campaigning yet */
     JobMembers(ElectionDriver queue, int count, Consumer<List<Integer>> share) {
         this.queue = queue;
         this.loop = queue.loop().scheduler();
@@ -84,7 +87,8 @@ final class JobMembers {
     }
 
     /**
-     * Computes this instance's share. If the instance is not in the queue, it keeps its share: it has no terms either.
+     * Computes this instance's share. If the instance is not in the queue, its share stays unchanged. That is harmless,
+     * because such an instance leads no partition either.
      */
     private void found(List<Entry> candidates) {
         String own = memberOf(queue.options().candidate());
@@ -107,8 +111,8 @@ final class JobMembers {
     }
 
     /**
-     * Hashes the job into the member's name. Otherwise the same instances would get the extra partitions of every job
-     * whose partitions do not divide evenly.
+     * Returns a candidate's name for the planner, which is a hash of the job and the candidate. Without the job in the
+     * hash, the same instances would get the extra partitions of every job whose partitions do not divide evenly.
      */
     private String memberOf(String candidate) {
         String both = queue.options().name() + "/" + candidate;

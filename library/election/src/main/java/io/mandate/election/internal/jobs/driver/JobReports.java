@@ -46,12 +46,12 @@ public final class JobReports implements JobLog {
         this.monitors = monitors;
     }
 
-    /** The last failure of the store; empty if it has answered since. From any thread. */
+    /** Returns the last failure of the store; empty if the store has answered since. Any thread may call this. */
     public String storeFailure() {
         return storeFailure;
     }
 
-    /** The failure of the last run here; empty if it succeeded. From any thread. */
+    /** Returns the failure of this candidate's last run; empty if that run succeeded. Any thread may call this. */
     public String runFailure() {
         return runFailure;
     }
@@ -226,7 +226,7 @@ public final class JobReports implements JobLog {
         LOG.warn("scheduled-run-interrupted {} slot={} time-limit={}", fields, run.slot(), limit);
     }
 
-    /** A run does not return; {@code where} is the top of its stack. */
+    /** Logs that a run does not return. {@code where} is the top of the stack of the run's thread. */
     public void stuck(JobRun run, String cause, String where) {
         LOG.warn(
                 "scheduled-run-stuck {} slot={} began={} cause=\"{}\" consequence=\"{}\" at=\"{}\"",

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 final class JobsDriver {
     private static final Logger LOG = LoggerFactory.getLogger(JobsDriver.class);
 
-    /** The delay before campaigning again when the candidate is used for other work. */
+    /** The delay before trying to campaign again, if the candidate has refused because it campaigns for other work. */
     private static final long CAMPAIGN_AGAIN_NANOS = 1_000_000_000;
 
     private final ElectionDriver election;
@@ -109,7 +109,7 @@ final class JobsDriver {
         }
     }
 
-    /** Compares by identity, because the name may belong to a newer schedule by now. */
+    /** Whether this very schedule is open. It compares by identity, because the name may belong to a newer schedule. */
     private boolean isOpen(OpenSchedule schedule) {
         return open.get(schedule.name()) == schedule;
     }
@@ -143,7 +143,12 @@ final class JobsDriver {
         endIfClosed();
     }
 
-    /** @param drains false to let a run take its time; the candidate then leaves when the schedule has stopped */
+    /**
+     * Closes one schedule.
+     *
+     * @param drains true to interrupt a run after the drain timeout; false to let the run take any time, in which case
+     *     the candidate leaves its election only when the schedule has stopped
+     */
     private void close(OpenSchedule schedule, boolean drains) {
         if (isOpen(schedule)) {
             Optional.ofNullable(lastRuns.get(schedule.name())).ifPresent(ScheduledRun::withdraw);
@@ -183,7 +188,10 @@ final class JobsDriver {
         }
     }
 
-    /** Checks in a later task, so that the term is kept if a new schedule replaces the closed schedule at once. */
+    /**
+     * Leaves the election if the candidate has no work left. The check runs in a later task, so that the term is kept
+     * if a new schedule replaces the closed schedule at once.
+     */
     private void leaveLaterIfIdle() {
         scheduler.execute(() -> {
             if (candidate.campaign() instanceof Round round && !hasWork()) {
@@ -201,7 +209,8 @@ final class JobsDriver {
 
     private JobChanges changes() {
         if (changes == null) {
-            // A schedule that is spread keeps its records under the election that it was started in.
+            // Take the election's name from the keys, and not from the candidate, because a spread schedule keeps its
+            // records under the application's election.
             JobKeys any = open.values().iterator().next().settings.keys();
             changes = new JobChanges(
                     loop.lanes().polls(), scheduler, any.election(), job -> driver.on(new JobsEvent.Changed(job)));
@@ -209,7 +218,10 @@ final class JobsDriver {
         return changes;
     }
 
-    /** One campaign, of one or more terms: turns what happens to the candidate into events for the work. */
+    /**
+     * One campaign, which spans one or more terms. It turns the candidate's changes of leadership into events for the
+     * {@link JobsMachine}.
+     */
     private final class Round extends Campaign {
         Round() {
             super(candidate.threads());
@@ -355,7 +367,7 @@ final class JobsDriver {
             lastRuns.remove(effect.job());
             schedule.stopped();
             if (candidate.campaign() instanceof Round round && !hasWork() && !machine.hasRun()) {
-                // The last schedule is closed only when the candidate has left.
+                // This was the last schedule, so its close completes only when the candidate has left the election.
                 candidate.abandon(round);
                 round.left().thenRun(schedule::end);
             } else {

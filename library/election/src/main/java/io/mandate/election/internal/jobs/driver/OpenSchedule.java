@@ -16,7 +16,7 @@ final class OpenSchedule implements StartedSchedule {
     final ScheduleSettings settings;
     final RunWork work;
 
-    /** Confined to the loop, except that any thread may read the last failures. */
+    /** The job's log and monitors. Confined to the loop, except that any thread may read the last failures. */
     final JobReports reports;
 
     private final ElectionDriver election;
@@ -105,7 +105,10 @@ final class OpenSchedule implements StartedSchedule {
         stopped.run();
     }
 
-    /** Completes the close. Called once the schedule has stopped and, if necessary, the candidate has left. */
+    /**
+     * Completes the future of the close. Called once the schedule has stopped and, if it was the last schedule, the
+     * candidate has left the election.
+     */
     void end() {
         election.candidate().workers().execute(() -> closed.complete(null));
     }

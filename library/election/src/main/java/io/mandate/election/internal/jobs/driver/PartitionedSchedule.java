@@ -31,7 +31,10 @@ final class PartitionedSchedule implements StartedSchedule {
     private final JobReports reports;
     private final CompletableFuture<Void> closed;
 
-    /** Includes the partitions that finish a run before they leave. */
+    /**
+     * The partitions that are open here, by index. It includes those that are being handed over, and still finish a
+     * run.
+     */
     private final Map<Integer, OpenSchedule> open = new ConcurrentSkipListMap<>();
 
     private List<Integer> share = List.of();
@@ -59,7 +62,7 @@ final class PartitionedSchedule implements StartedSchedule {
         this.waitsFor = settings.enabled() ? "its start" : "nothing: it is disabled on this candidate";
     }
 
-    /** From any thread. */
+    /** Starts the job once it is ready, unless it is disabled. Any thread may call this. */
     void start() {
         if (settings.enabled()) {
             election.keepJvmAliveUntil(closed);
@@ -119,7 +122,10 @@ final class PartitionedSchedule implements StartedSchedule {
                 }));
     }
 
-    /** The store or the runtime can be closed at any moment, and then refuses new candidates. */
+    /**
+     * Runs an action that opens a candidate, and closes this schedule if that is refused. The store or the runtime can
+     * be closed at any moment, and then refuses new candidates.
+     */
     private void unlessClosed(Runnable opening) {
         try {
             opening.run();
@@ -179,7 +185,10 @@ final class PartitionedSchedule implements StartedSchedule {
         return settings.name();
     }
 
-    /** Returns the state of the local partition that is furthest in a run, with the failures of any local partition. */
+    /**
+     * Returns the health of the busiest local partition, which is the one with the last {@code ScheduleHealth.State} in
+     * declaration order. The failures may come from any local partition.
+     */
     @Override
     public ScheduleHealth health() {
         if (closed.isDone() || election.isClosed()) {

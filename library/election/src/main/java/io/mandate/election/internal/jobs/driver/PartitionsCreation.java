@@ -17,10 +17,13 @@ import java.util.stream.IntStream;
  * overwritten, so any number of instances can do this at once, and an instance can complete what another instance has
  * begun.
  *
- * @param started when the job was started on this instance; a new job has slots from then on
+ * @param started when the job was started on this instance; a new job's slots begin at that time
  */
 record PartitionsCreation(JobAdmin admin, ScheduleSettings settings, Instant started) {
-    /** Returns why the count is not admitted; empty if all records exist now. */
+    /**
+     * Creates the missing records. Completes with the reason if the partition count is not admitted, and with empty
+     * once all records exist.
+     */
     CompletionStage<Optional<String>> run() {
         return create(settings.keys(), JobFamily.placeholder(settings.partitions(), started))
                 .thenCompose(exists -> admin.wholeFamily(settings.name()))

@@ -135,8 +135,9 @@ final class RunClock extends RunSignals {
     }
 
     /**
-     * Notes that the run has committed a new piece, which clears the slot's setbacks. Only a repeated attempt has
-     * setbacks. The change is stored at once, so that a successor sees it after a crash.
+     * Notes that the run has committed a new piece, which resets the slot's count of setbacks (attempts that were cut
+     * off, or lost their connection or a conflict). Only a repeated attempt has such a count. The change is stored at
+     * once, so that a successor sees it after a crash.
      */
     @Override
     public void advanced() {
@@ -180,7 +181,9 @@ final class RunClock extends RunSignals {
         return phase.get() == Phase.WORKING;
     }
 
-    /** Returns true if the work has not begun, and now never will. */
+    /**
+     * Cancels a run whose work is still waiting to begin. Returns true if the work has not begun, and so never will.
+     */
     boolean withdraw() {
         return phase.compareAndSet(Phase.BEFORE_WORK, Phase.WITHDRAWN);
     }

@@ -23,7 +23,10 @@ final class RunNotes {
         this.run = run;
     }
 
-    /** Completes with false if the store has failed, or if the record no longer shows this run. */
+    /**
+     * Applies a change after all earlier changes. Completes with false if the store has failed, or if the record no
+     * longer shows this run.
+     */
     CompletableFuture<Boolean> write(UnaryOperator<JobRecord> change) {
         last = last.thenCompose(before -> admin.write(keys, job -> hasRun(job) ? change.apply(job) : job))
                 .handle((job, failure) -> failure == null && hasRun(job));

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * The settings of a schedule, validated.
  *
- * @param timeLimit of one run; empty for none
+ * @param timeLimit the time limit of one run; empty for none
  * @param initialDelay counts from when {@code ready} has completed
  * @param partitions 1 for a job without partitions, and for a single partition
  * @param dropsLateSlots whether a new leader with {@code MissedRuns.SKIP} skips every slot that is already due, as
@@ -70,7 +70,7 @@ public record ScheduleSettings(
         return new JobSpec(name(), keys.record(), keys.slot(), policy, initialDelay, enabled, spread, dropsLateSlots);
     }
 
-    /** Whether the schedule campaigns from its start on. */
+    /** Whether the schedule campaigns as soon as it is started: it is enabled and ready, and has no initial delay. */
     boolean isReadyAtOnce() {
         CompletableFuture<?> now = ready.toCompletableFuture();
         return enabled && initialDelay.isZero() && now.isDone() && !now.isCompletedExceptionally();

@@ -70,7 +70,7 @@ final class ScheduledRun {
                 thrown -> loop.execute(() -> returned(thrown)));
     }
 
-    /** Runs on the worker. */
+    /** Calls the job's work, with the job, slot and token in the MDC. Runs on the worker thread. */
     private void call(Run shown) throws Exception {
         Map<String, String> before = MDC.getCopyOfContextMap();
         MDC.put("mandate.job", shown.job());
@@ -116,7 +116,11 @@ final class ScheduledRun {
         interrupt(DRAINED);
     }
 
-    /** @param why for the log, if the work does not return */
+    /**
+     * Interrupts the work, and reports the run as stuck if it does not return in time.
+     *
+     * @param why the reason for the interruption, which is logged if the run is stuck
+     */
     void interrupt(String why) {
         thread.interrupt();
         if (!interrupted) {

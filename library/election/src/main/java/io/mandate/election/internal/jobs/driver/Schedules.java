@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * caller's thread, so that an invalid start throws at once. Thread-safe: this object's monitor guards every field.
  */
 public final class Schedules {
-    /** Most open schedules of one candidate: for more jobs, use one schedule that reads them from a table. */
+    /** The limit of open schedules of one candidate. For more jobs, use one schedule that reads them from a table. */
     private static final int OPEN_MAX = 1_000;
 
     private static final long CHECK_SECONDS_MAX = 5;
@@ -41,12 +41,15 @@ public final class Schedules {
     private final Map<String, PartitionedSchedule> partitioned = new HashMap<>();
 
     /**
-     * Set once a check gets no answer, so that an unreachable store does not delay the start of every job. Needs no
-     * lock.
+     * Set once a check of a partition count gets no answer. Later checks are then skipped, so that an unreachable store
+     * does not delay the start of every job. Needs no lock.
      */
     private volatile boolean storeWasSilent;
 
-    /** Created for the first schedule or {@code runInEveryTerm} work. Most candidates never have either. */
+    /**
+     * The driver of the jobs; null until the first schedule or {@code runInEveryTerm} work. Most candidates never have
+     * either.
+     */
     private @Nullable JobsDriver campaign;
 
     private boolean hasTermWork;
@@ -84,8 +87,9 @@ public final class Schedules {
     /**
      * Starts a schedule.
      *
-     * @throws IllegalStateException if the candidate is closed, campaigns for other work, or has no room for the name,
-     *     or if guarded work fails the {@link ElectionCheck} or has a wrong count of partitions
+     * @throws IllegalStateException if the candidate is closed, campaigns for other work, already has a schedule with
+     *     this name or too many schedules, or if guarded work fails the {@link ElectionCheck} or has a wrong count of
+     *     partitions
      */
     public StartedSchedule start(ScheduleSettings settings, RunWork given) {
         if (given instanceof ElectionCheck.Checked guarded && settings.enabled()) {
@@ -143,8 +147,8 @@ public final class Schedules {
     }
 
     /**
-     * Moves the work from a library thread to a {@code RunPool}. Work on the application's own executor stays there,
-     * because the executor may have prepared its thread for the work.
+     * Wraps the work so that it runs in a {@code RunPool} if it is called on a library thread. Work on the
+     * application's own executor stays there, because the executor may have prepared its thread for the work.
      */
     private static RunWork inPool(RunWork work) {
         return run -> {
@@ -163,7 +167,8 @@ public final class Schedules {
         spread.add(own);
         WorkThreads threads = election.candidate().threads();
         RunWork knownHere = run -> {
-            // Closing this candidate waits for that work too, so the work must not wait for the closing.
+            // Register the thread with this candidate too. Closing this candidate waits for the spread job's work, so
+            // that work must not wait for the close.
             threads.entered();
             try {
                 work.run(run);
@@ -181,7 +186,11 @@ public final class Schedules {
         return campaign().start(settings, work, stopped);
     }
 
-    /** Hashes the names of the election and the candidate (rendezvous hashing: D. Thaler and C. Ravishankar, 1998). */
+    /**
+     * Returns this candidate's weight in a spread job's election. It is a hash of the names of the election and the
+     * candidate, so different jobs prefer different candidates (rendezvous hashing: D. Thaler and C. Ravishankar,
+     * 1998).
+     */
     private int rendezvousWeight(String ofElection) {
         long seed = ((long) ofElection.hashCode() << Integer.SIZE)
                 ^ Integer.toUnsignedLong(election.options().candidate().hashCode());

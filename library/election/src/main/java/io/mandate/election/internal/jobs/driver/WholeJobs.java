@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The implementation behind the public {@code Jobs}. It shows and steers a partitioned job as one job, by the rule of
+ * The implementation behind the public {@code Jobs}. It shows and controls a partitioned job as one job, by the rule of
  * {@link JobFamily}, and leaves every other job to the {@link JobAdmin}. A request has the same timestamp in all
  * partitions, so they agree on the slots that it affects. Thread-safe.
  */
@@ -32,7 +32,7 @@ public final class WholeJobs {
     private final JobAdmin admin;
     private final DeployedCount deployed;
 
-    /** @param delays runs a task after so many nanoseconds */
+    /** @param delays runs a task after the given number of nanoseconds */
     public WholeJobs(JobAdmin admin, BiConsumer<Long, Runnable> delays) {
         this.admin = admin;
         this.deployed = new DeployedCount(admin, delays);
@@ -56,7 +56,9 @@ public final class WholeJobs {
         });
     }
 
-    /** Reads the job's records, and acts on its partitions if it has any. */
+    /**
+     * Reads the job's records, and calls {@code partitioned} if the job has partitions, and otherwise {@code alone}.
+     */
     private <T> CompletableFuture<T> either(
             String job, Supplier<CompletableFuture<T>> alone, Function<JobFamily, CompletionStage<T>> partitioned) {
         return admin.family(job, false)
@@ -167,7 +169,10 @@ public final class WholeJobs {
                 .orElseGet(() -> CompletableFuture.completedFuture(paused));
     }
 
-    /** Forgets the job's own record last, because only a job with that record has partitions. */
+    /**
+     * Deletes the records of a job and of its partitions. The job's own record is deleted last, because the partitions
+     * are found only while that record exists.
+     */
     public CompletableFuture<Void> forget(String job) {
         return either(
                 job,

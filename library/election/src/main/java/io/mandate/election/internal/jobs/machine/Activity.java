@@ -7,7 +7,7 @@ package io.mandate.election.internal.jobs.machine;
 enum Activity {
     /** The job waits: for its start, for a term, for its next slot, or for a store that has failed. */
     IDLE,
-    /** The candidate follows, and the leader leaves this job overdue. */
+    /** The candidate is a follower, and requests a hand-over because the leader does not run this job. */
     REQUESTING_HAND_OVER,
     /** The job reads or updates its records, and does not know yet which slots are due. */
     READING,
@@ -29,7 +29,7 @@ enum Activity {
         return runsInTerm() || this == LATE;
     }
 
-    /** Whether the job cannot be stopped yet. */
+    /** Whether the job has a run in progress, from this term or an earlier one, and so cannot be stopped yet. */
     boolean hasRun() {
         return keepsTerm() || this == LATE_AND_STUCK;
     }

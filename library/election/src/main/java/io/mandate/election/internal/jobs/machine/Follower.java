@@ -30,7 +30,8 @@ record Follower(Records records, JobRules rules, Step step) {
     private static final Duration GRACE = Duration.ofSeconds(2);
 
     /**
-     * The longer wait if the leader owns the job. The leader may have closed the job, but is more likely slow or dead.
+     * The wait before a hand-over request if the leader owns the job; one TTL is added to it. It is longer than
+     * {@link #GRACE}, because the leader may have closed the job, but is more likely slow or dead.
      */
     private static final Duration GRACE_OF_HOLDER = Duration.ofSeconds(15);
 
@@ -94,10 +95,16 @@ record Follower(Records records, JobRules rules, Step step) {
         return next;
     }
 
-    /** @param ofHolders the current leader's token in the election that the job's record names as its holder */
+    /**
+     * Decides whether to request a hand-over.
+     *
+     * @param ofHolders the current leader's token in the election that the job's record names as its holder; 0 if that
+     *     election has no leader
+     */
     private JobState judge(FindingHolder state, long ofHolders) {
         boolean held = ofHolders != 0 && ofHolders == state.job().holder().token();
-        // A leader of an earlier release takes no job, and only claims slots.
+        // Check the slot record too, because a leader of an earlier release only claims slots, and does not write its
+        // token into the job's record.
         boolean claimed = records.slot()
                 .filter(slot -> slot.finished().isEmpty() && slot.token() == state.leader())
                 .isPresent();

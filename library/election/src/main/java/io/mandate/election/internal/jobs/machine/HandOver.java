@@ -15,12 +15,13 @@ import org.jspecify.annotations.Nullable;
  * and when the term can be given up.
  *
  * <p>The leader is <em>outranked</em> if another candidate waits for it to become idle, such as one that requests a
- * hand-over or has a larger weight. Being outranked interrupts no run, unlike the urgent claim of a candidate with the
- * same weight and a higher priority. Each job finishes one run that was due when the hand-over began, and leaves any
- * backlog to the successor. For as long as that takes, the other jobs go on; then the candidate resigns.
+ * hand-over or has a larger weight. Being outranked interrupts no run. (A candidate with the same weight and a higher
+ * priority is different: its claim is urgent, and can interrupt runs.) Each job finishes one run that was due when the
+ * hand-over began, and leaves any backlog to the successor. Until all jobs have finished that run, the other jobs
+ * continue as usual. Then the candidate resigns.
  *
- * <p>Once the candidate resigns, no run begins. But a run that ignores its interruption keeps the term, and must not
- * stop all other jobs with it: they go on while it is stuck.
+ * <p>Once the candidate resigns, no run begins. But a run that ignores its interruption keeps the term from being
+ * released. That run must not stop all other jobs, so they may begin runs while it is stuck.
  *
  * <table>
  *   <caption>Transitions, and the runs that may begin in each state</caption>
@@ -44,7 +45,7 @@ final class HandOver {
     private static final long TERM_NANOS_MIN = 3_000_000_000L;
 
     private sealed interface State {
-        /** No work belongs to a term. */
+        /** The candidate has no term, and no work of an earlier term delays the next one. */
         record Following() implements State {}
 
         record Leading(Moment began) implements State {}
@@ -86,8 +87,8 @@ final class HandOver {
     }
 
     /**
-     * Returns whether a job may begin a run that became due at this time. Only the state of other jobs can allow a
-     * further run during a hand-over.
+     * Returns whether a job may begin a run that became due at this time. During a hand-over, a job may begin further
+     * runs only while another job delays the hand-over anyway.
      */
     boolean allows(String job, Instant due) {
         Stream<Job> others = jobs.stream().filter(other -> !other.spec.name().equals(job));
@@ -149,7 +150,7 @@ final class HandOver {
         return state instanceof State.Outranked outranked ? outranked.until : null;
     }
 
-    /** Takes as many steps as the work permits, and returns whether the term is to be released. */
+    /** Makes every transition that the running work allows, and returns whether the term is to be released. */
     boolean advance(boolean termWorkRuns) {
         if (state instanceof State.Outranked outranked && step.isDue(outranked.until)) {
             transition(new State.Finishing(outranked.began, step.now().wallTime(), new HashSet<>()));

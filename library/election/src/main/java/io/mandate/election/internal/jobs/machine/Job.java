@@ -43,7 +43,10 @@ final class Job {
     private final Follower follower;
     private JobState state = new Unready();
 
-    /** Null without a term. It stays until a run that outlasts its term has returned. */
+    /**
+     * The job's transitions for the current term; null without a term. If a run outlasts its term, this stays set until
+     * the run has returned.
+     */
     private @Nullable Leader leader;
 
     private boolean closing;
@@ -51,7 +54,7 @@ final class Job {
     private Activity activity = Activity.IDLE;
     private @Nullable Moment wakeAt;
 
-    /** When the run of a closing job is interrupted. */
+    /** When to interrupt the run of a job that is being closed; null if no interruption is pending. */
     private @Nullable Moment drainAt;
 
     Job(JobSpec spec, Step step, Predicate<Instant> mayBegin) {
@@ -88,7 +91,11 @@ final class Job {
         step.add(new JobsEffect.Campaign());
     }
 
-    /** @param term null if the last one has ended */
+    /**
+     * Handles the beginning or the end of a term.
+     *
+     * @param term the new term; null if the last term has ended
+     */
     void termChanged(@Nullable JobTerm term) {
         if (state instanceof Running running) {
             step.add(new JobsEffect.Interrupt(spec.name(), true));
@@ -100,7 +107,10 @@ final class Job {
         }
     }
 
-    /** As {@link #termChanged} for a job that rests as a follower, but the job is taken only after a pause. */
+    /**
+     * As {@link #termChanged}, but the leader takes the job only after a pause. Called for a job that was idle while
+     * the candidate followed.
+     */
     void defer(JobTerm term, Duration pause) {
         leader = new Leader(spec, term, records, rules, step, mayBegin);
         records.setOutdated(false);
@@ -123,7 +133,11 @@ final class Job {
         }
     }
 
-    /** @param answer empty if the request goes on, or has failed */
+    /**
+     * Handles the store's answer to the job's request.
+     *
+     * @param answer empty if a further request was sent, or if the request has failed
+     */
     void answered(Optional<Records.Answer> answer) {
         if (answer.isPresent()) {
             enter(
@@ -164,7 +178,7 @@ final class Job {
         }
     }
 
-    /** Null unless the job waits for a time, and for nothing else. */
+    /** Returns when an idle job wakes up. Null unless the job waits for its timer, and for nothing else. */
     @Nullable
     Moment restsUntil() {
         return state instanceof Waiting || state instanceof Following ? wakeAt : null;
@@ -201,9 +215,9 @@ final class Job {
     }
 
     /**
-     * Begins no other run. The job stops when it has none.
+     * Closes the job: it begins no further run, and stops once no run is in progress.
      *
-     * @param drainTimeout null if the present run may take any time
+     * @param drainTimeout the time after which the current run is interrupted; null to let it take any time
      */
     void close(@Nullable Duration drainTimeout) {
         if (drainTimeout != null && !drains && activity().hasRun()) {
@@ -270,7 +284,10 @@ final class Job {
         return activity;
     }
 
-    /** A read or claim that is waiting for a retry counts as idle, so that it does not delay a hand-over. */
+    /**
+     * Derives the activity from the state. A read or claim that is waiting for a retry counts as idle, so that it does
+     * not delay a hand-over.
+     */
     private Activity activityOfState() {
         boolean hasFailed = records.retryAt() != null;
         if (state instanceof Follows follows && follows.overdue().requestsHandOver()) {

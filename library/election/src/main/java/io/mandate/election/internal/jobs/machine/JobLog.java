@@ -25,10 +25,14 @@ public interface JobLog {
 
     void recordRolledBack(Instant ran, Optional<SlotRecord> stored);
 
-    /** The job was read or written. */
+    /** Reports the job's record after it was read or written. */
     void found(JobRecord record);
 
-    /** Logs once that a stored slot is ahead of this machine's clock. */
+    /**
+     * Logs once that a stored slot is ahead of this machine's clock.
+     *
+     * @param believed true if the job waits for the stored slot; false if it follows this machine's clock instead
+     */
     void ahead(Instant stored, Instant now, boolean believed);
 
     void superseded(long token, long by);
@@ -45,10 +49,10 @@ public interface JobLog {
     /** The work has returned after its term, or because it was interrupted for a hand-over. */
     void returnedUncounted(JobRun run, String cause);
 
-    /** A guard has ended the term of the last run here. */
+    /** A guard has refused a write of this candidate's last run, which has ended the run's term. */
     void refused(String why);
 
-    /** The store has a run of an earlier term that never ended. */
+    /** The job's record has a run that an earlier term began, and whose end was never recorded. */
     void cutOff(JobRun run);
 
     /** A slot has not succeeded, and has no further attempt. */

@@ -66,7 +66,10 @@ sealed interface JobState {
 
     record Reading() implements Reads {}
 
-    /** A term of another election has taken the job, which is spread on some candidates and not on others. */
+    /**
+     * The leader looks up the leader of another election, whose term owns the job. This happens if the job is spread on
+     * some candidates and not on others.
+     */
     record CheckingHolder() implements Reads {}
 
     record Yielding(String election, Moment wakeAt) implements Timed {}

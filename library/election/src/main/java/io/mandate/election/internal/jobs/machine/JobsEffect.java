@@ -110,7 +110,10 @@ public sealed interface JobsEffect {
         }
     }
 
-    /** Run the job's work in the present term, and report it if it keeps the next slot from running. */
+    /**
+     * Run the job's work in the current term. If {@code overrunAfter} is present and the work takes longer, report that
+     * it keeps the next slot from running.
+     */
     record StartWork(String job, JobRun run, boolean isExtra, Optional<Duration> overrunAfter) implements JobsEffect {
         @Override
         public void accept(Handler handler) {
@@ -118,7 +121,10 @@ public sealed interface JobsEffect {
         }
     }
 
-    /** Interrupt the work, because its term is over or else because the drain timeout has passed. */
+    /**
+     * Interrupt the work: because its term is over if {@code isLate}, and otherwise because the drain timeout has
+     * passed.
+     */
     record Interrupt(String job, boolean isLate) implements JobsEffect {
         @Override
         public void accept(Handler handler) {
@@ -142,7 +148,7 @@ public sealed interface JobsEffect {
         }
     }
 
-    /** The job is closed, and has no run. */
+    /** Complete the close of the job, which has no run in progress. */
     record Stop(String job) implements JobsEffect {
         @Override
         public void accept(Handler handler) {
@@ -150,7 +156,7 @@ public sealed interface JobsEffect {
         }
     }
 
-    /** A job needs terms from now on. */
+    /** Campaign in the election, because a job has started and needs a term. */
     record Campaign() implements JobsEffect {
         @Override
         public void accept(Handler handler) {
@@ -182,7 +188,7 @@ public sealed interface JobsEffect {
         }
     }
 
-    /** No work keeps the term any more. */
+    /** Release the term, because no work is left that it has to wait for. */
     record Release() implements JobsEffect {
         @Override
         public void accept(Handler handler) {

@@ -108,7 +108,7 @@ public sealed interface JobsEvent {
         }
     }
 
-    /** What the job had to wait for has happened, and its initial delay begins. */
+    /** The job's {@code notBefore} stage has completed, so its initial delay begins. */
     record Ready(String job) implements JobsEvent {
         @Override
         public void accept(Handler handler) {
@@ -144,7 +144,7 @@ public sealed interface JobsEvent {
         }
     }
 
-    /** The token of an election's first candidate; 0 if there is none. */
+    /** The store has answered a {@code FindLeader} with the token of the election's leader; 0 if there is none. */
     record LeaderFound(String job, long attempt, long token) implements JobsEvent {
         @Override
         public void accept(Handler handler) {

@@ -41,7 +41,7 @@ public final class JobsMachine {
     private boolean requestsHandOver;
     private boolean unsettled;
 
-    /** The tick that was asked for. Nothing is due before it. */
+    /** The time of the tick that the driver was asked for; null if none is pending. Nothing is due before that time. */
     private @Nullable Moment wakeAt;
 
     public JobsMachine(String election, Duration ttl, Duration drainTimeout, RandomGenerator random) {
@@ -98,8 +98,9 @@ public final class JobsMachine {
     }
 
     /**
-     * Applies a transition to a job, and asks for a tick if a hand-over or a close may be waiting for the change.
-     * Beginning to read needs no tick: it ends no wait, and the job may finish storing its skipped slots.
+     * Applies a transition to a job, and asks for a tick if a hand-over or a close may be waiting for the change. A
+     * change to {@code READING} asks for no tick: it lets neither a hand-over nor a close proceed, and without a tick
+     * the job can finish storing its skipped slots.
      */
     private void change(@Nullable Job job, Consumer<Job> transition) {
         if (job == null) {
@@ -126,7 +127,7 @@ public final class JobsMachine {
 
     /**
      * Takes over the jobs in a new term, first the jobs that may be due soon. Each take-over is a write, and a run that
-     * the last leader has left must not wait behind hundreds of writes.
+     * the previous leader has left unfinished must not wait behind hundreds of writes.
      */
     private void takeJobs(JobTerm begun) {
         Moment soon = step.after(DUE_SOON);
@@ -151,7 +152,8 @@ public final class JobsMachine {
 
     private void drain(Job job) {
         if (job.drainOverdue()) {
-            // Hand over, because the other candidates see the run as in progress for as long as this term lasts.
+            // The run's write was abandoned. Hand over, because the other candidates see the run as in progress for as
+            // long as this term lasts.
             handOver.outranked(true);
         }
     }

@@ -41,12 +41,12 @@ import java.util.function.Predicate;
  * <p>A leader first writes its token into the job's record, so no earlier term can write there any more. Then it does
  * what {@link JobRules#step} says. A run takes four compare-and-set writes. The first marks the run as begun in the
  * {@link JobRecord}, and fails if an operator has paused the job. The second claims the slot in the {@link SlotRecord},
- * which only one leader of any release can do. After the work, two more record the end in both records, in the same
- * order. If another term has written in between, the leader reads both again.
+ * which only one leader of any release can do. After the work, two more writes store the run's end in both records, in
+ * the same order. If another term has written in between, the leader reads both again.
  *
  * <p>A run on an operator's behalf also begins while the job is paused, and writes only the job's record.
  *
- * @param mayBegin whether the hand-over allows a run that became due at a time
+ * @param mayBegin tests whether the hand-over allows a run that became due at the given time
  */
 record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step step, Predicate<Instant> mayBegin) {
     /** How often to check whether the term of another election still has the job. */
@@ -100,7 +100,8 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         } else if (holder.token() <= term.token()) {
             return take();
         } else if (TermOrigin.counterOf(term.origin().writer()) == 0) {
-            // A new term can have a larger token only if this term began without knowing the store's moves.
+            // This term began without knowing the store's moves, so end it: the next term may get a larger token. In
+            // any other case a new term would not help.
             return endTerm(Optional.of(new Refusal(
                     "job " + spec.name(), term.token(), holder.token(), "a later move", true, StoreException.class)));
         }
@@ -109,10 +110,12 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
     }
 
     /**
-     * Decides whether to leave the job to the other election that holds it. After a move, the elections that should run
-     * the jobs have the larger tokens, and a resource that they have written refuses all other elections. So the job
-     * stays with such an election while its leader changes. This leader still takes the job before a slot becomes too
-     * late, because a deployment without guards may have changed the spreading without a move.
+     * Decides whether to leave the job to the other election that holds it. The job stays there while the holder still
+     * leads that election. After a move, it also stays there while that election changes its leader, if the holder's
+     * token is larger than this term's. The reason is that a move gives the larger tokens to the elections that should
+     * run the jobs, and a resource that they have written refuses all other elections. This leader still takes the job
+     * before a slot becomes too late, because a deployment without guards may have changed {@code spread} without a
+     * move.
      */
     private JobState holderChecked(long itsLeader) {
         JobRecord.Holder holder = stored().holder();
@@ -178,7 +181,10 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
                 stored().control().paused());
     }
 
-    /** A pause may have ended a moment ago, so the record is read before slots are counted as paused. */
+    /**
+     * Decides the next step when the timer fires. If the job is paused, the record is read again before slots are
+     * skipped as paused, because the pause may have ended a moment ago.
+     */
     JobState woke(Waiting state) {
         return state.paused() && !(rules.step(stored(), now()) instanceof JobStep.Rest) ? refresh() : decide(now());
     }
@@ -234,7 +240,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         return new Claiming(state.due(), state.run());
     }
 
-    /** A claim that has failed is not repeated if its run may not begin any more. */
+    /** Handles a failed write of a claim. The write is retried, unless the run may not begin any more. */
     JobState claimFailed(Runs state) {
         if (mayBegin.test(state.due())) {
             return state;
@@ -305,7 +311,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         return new RecordingSlot(state.due(), state.run());
     }
 
-    // A run can be cut off, and another term can write.
+    // The remaining methods handle runs that are cut off, and writes of other terms.
 
     private JobStep.Note noteOf(RecordingCutOff cut) {
         return cut.hasBegun()
@@ -360,12 +366,18 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         return lostTo(holderInThisElection());
     }
 
-    /** Ignores the slot record's token for a spread job, because the record does not name the token's election. */
+    /**
+     * Handles a write of the slot record that found another value. For a spread job it ignores that value's token,
+     * because the slot record does not say to which election the token belongs.
+     */
     private JobState lostSlot() {
         return lostTo(spec.spread() ? 0 : records.slot().orElseThrow().token());
     }
 
-    /** Ends the term if a later term has written. A late write of an earlier term is valid, and is read again. */
+    /**
+     * Handles a record that the term with this token has written. If that term is later, this term ends. Otherwise it
+     * was a delayed write of an earlier term, which is valid, so the records are read again.
+     */
     private JobState lostTo(long token) {
         if (token <= term.token()) {
             return read();
@@ -379,7 +391,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         return new Retired();
     }
 
-    /** Writes the job's record, or returns false if it has this value already. */
+    /** Writes the job's record and returns true, or returns false if the record has this value already. */
     private boolean writes(JobRecord changed) {
         boolean differs = !changed.equals(stored());
         if (differs) {

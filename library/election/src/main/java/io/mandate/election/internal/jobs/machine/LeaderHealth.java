@@ -29,7 +29,11 @@ import org.jspecify.annotations.Nullable;
  * @param own the job's stored record, if the current term owns it
  */
 record LeaderHealth(JobState state, Optional<JobRecord> own, String election) {
-    /** @param retryAt null unless the state's request has failed */
+    /**
+     * Returns the job's health.
+     *
+     * @param retryAt when the state's failed request is retried; null if it has not failed
+     */
     JobHealth with(@Nullable Moment retryAt) {
         Optional<Instant> slot = own.flatMap(job -> job.progress().running())
                 .map(JobRun::slot)

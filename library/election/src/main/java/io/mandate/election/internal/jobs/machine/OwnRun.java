@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class OwnRun {
     private @Nullable SlotRecord last;
     private @Nullable SlotRecord before;
-    /** The last run, if it has ended within its term. */
+    /** The last run, if it has ended within its term; otherwise null. */
     private @Nullable JobRun ended;
 
     void began(SlotRecord claim) {
@@ -28,12 +28,18 @@ final class OwnRun {
         ended = run;
     }
 
-    /** Forgets a run that was refused or cut off, because its slot may rightly be due again after a move. */
+    /**
+     * Forgets the last run, because its slot may rightly be due again, for example after a move. Called for a run that
+     * was refused or cut off, or that has failed and may be retried.
+     */
     void undone() {
         last = before;
     }
 
-    /** Forgets the run if the leader itself has chosen an earlier position, as it does when the clock was set back. */
+    /**
+     * Forgets the run if the leader itself has moved the job's progress back to before the run's slot, as it does when
+     * the clock was set back.
+     */
     void decided(JobRecord job) {
         if (hasLaterSlotThan(job)) {
             last = null;

@@ -46,8 +46,10 @@ final class Records {
     private record FindLeader(String election) implements Request {}
 
     /**
-     * @param attempt 0 between two tries
-     * @param retryAt null until the request has failed
+     * The request that has not been answered yet.
+     *
+     * @param attempt the number of the try in flight; 0 between two tries
+     * @param retryAt when the request is tried again; null until it has failed
      */
     private record Pending(
             Request request,
@@ -101,7 +103,10 @@ final class Records {
 
     private Instant started = Instant.EPOCH;
 
-    /** As {@link #started}; null once the store has had a record of the job. */
+    /**
+     * The time from which a job without a stored record has slots, which is {@link #started}. It is null once the store
+     * has had a record of the job.
+     */
     private @Nullable Instant since;
 
     Records(JobSpec spec, JobRules rules, Step step) {
@@ -136,7 +141,7 @@ final class Records {
         return Optional.ofNullable(slot.value);
     }
 
-    /** The job as both records and this candidate's last run show it. */
+    /** Returns the job's state, combined from both records and from this candidate's last run. */
     JobRecord current() {
         Instant now = step.now().wallTime();
         return rules.withNext(ownRun.withoutEndedRun(
@@ -195,12 +200,15 @@ final class Records {
         return pending != null && pending.attempt == attempt;
     }
 
-    /** Ignores the answer to the present request, which may still take effect. */
+    /** Gives up the pending request, so that its answer is ignored. The request may still take effect. */
     void abandon() {
         pending = null;
     }
 
-    /** Returns nothing if the request goes on, or if the entry is of no use and counts as a failure. */
+    /**
+     * Handles the store's answer to the pending request. Returns empty if a further request was sent, or if the entry
+     * cannot be parsed, which counts as a failure of the request.
+     */
     Optional<Answer> answered(Optional<Entry> entry) {
         Request request = Objects.requireNonNull(pending).request;
         try {
@@ -274,7 +282,10 @@ final class Records {
         retryLater(last.request, last.failures, cause);
     }
 
-    /** Treats what was read as a failure of the store, and reads again after the longest pause. */
+    /**
+     * Rejects the record that was read: reports {@code why} as a failure of the store, and reads again after the
+     * longest backoff pause.
+     */
     void refuse(String why) {
         retryLater(new Read(job, true), FAILURES_FOR_LONGEST_PAUSE, new StoreException(job.key + ": " + why));
     }
@@ -284,7 +295,7 @@ final class Records {
         pending = new Pending(request, 0, failures + 1, step.after(RETRIES.pause(failures, step.random)));
     }
 
-    /** Null unless a request waits for its next try. */
+    /** Returns when the failed request is tried again; null unless a request waits for its next try. */
     @Nullable
     Moment retryAt() {
         return awaits(0) ? failedUntil() : null;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * that collects the effects, and the election's settings. One instance is reused for all events.
  */
 final class Step {
-    /** The longest timer of a job, which keeps its nanoseconds from overflowing. */
+    /** The longest timer of a job. The limit keeps the timer's nanoseconds from overflowing. */
     static final Duration REST_MAX = Duration.ofDays(366);
 
     final String election;
@@ -31,7 +31,7 @@ final class Step {
         this.random = random;
     }
 
-    /** Returns the list that gets the effects of the next event. */
+    /** Begins the handling of an event, and returns the list that collects its effects. */
     List<JobsEffect> begin(Moment at, boolean withoutTerm) {
         now = at;
         termIsOver = withoutTerm;

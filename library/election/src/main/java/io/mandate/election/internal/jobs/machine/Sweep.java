@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Picks the resting jobs that read their records again. A job rests until it is due, so the requests of an idle
- * candidate do not grow with its jobs. Three things end a rest early:
+ * Periodically picks the resting jobs that must read their records again. A job rests, sending no requests, until it is
+ * due, so an idle candidate's requests do not grow with the number of its jobs. Three things end a rest early:
  *
  * <ul>
  *   <li>The job's listing has changed. A leader follows the listings all the time, and a sweep reads them all with one
@@ -40,7 +40,7 @@ final class Sweep {
         this.step = step;
     }
 
-    /** All jobs read their records when a term begins or ends, so the period begins anew. */
+    /** Restarts the sweep's period, because all jobs read their records anyway when a term begins or ends. */
     void termChanged(boolean leads) {
         period = leads ? LEADERS_PERIOD : FOLLOWERS_PERIOD;
         wakeAt = null;

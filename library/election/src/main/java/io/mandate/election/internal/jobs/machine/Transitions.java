@@ -33,7 +33,10 @@ import java.util.Set;
  * addition, a job may always stay in its state, or enter one of the starting states in {@link #ROLE}.
  */
 final class Transitions {
-    /** A job begins anew when a term begins or ends, when it is closed, and when another term has written. */
+    /**
+     * The states that a job may enter from any state, because it starts over. That happens when a term begins or ends,
+     * when the job is closed, and when another term has written its records.
+     */
     static final Set<Class<?>> ROLE = Set.of(Following.class, Reading.class, Retired.class);
 
     /** The states that a leader without a run can enter, as {@code JobRules} decides. */
@@ -71,7 +74,7 @@ final class Transitions {
 
     private Transitions() {}
 
-    /** {@code JobStep} stands for each state of {@link #STEP}. */
+    /** Returns a row of the table. In {@code next}, {@code JobStep.class} stands for all states of {@link #STEP}. */
     private static Map.Entry<Class<?>, Set<Class<?>>> from(Class<?> state, Class<?>... next) {
         return Map.entry(state, Set.of(next));
     }

@@ -25,19 +25,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides, when an attempt has ended without success, whether and when its slot runs again. Pure and immutable.
  *
- * <p>A slot's <em>deadline</em> is when the next slot is due, as seen from the slot's first failure. A job that catches
- * up retries past the deadline without a limit only while it cannot use its database, because no later slot could
- * commit either.
+ * <p>A slot's <em>deadline</em> is the first due time of the schedule after the slot's first failure. A job with
+ * {@code MissedRuns.CATCH_UP} may retry past the deadline. It does so without a limit only while it cannot use its
+ * database, because no later slot could commit then either.
  *
  * <table>
  *   <caption>The next attempt of a job that retries and catches up</caption>
- *   <tr><th>the attempt</th><th>pause</th><th>until</th></tr>
- *   <tr><td>has failed by its own work</td><td>doubles from 1 s</td><td>the deadline</td></tr>
+ *   <tr><th>the attempt</th><th>pause</th><th>retried until</th></tr>
+ *   <tr><td>has failed in its own work</td><td>doubles from 1 s</td><td>the deadline</td></tr>
  *   <tr><td>has lost its connection or a conflict</td><td>doubles from 1 s</td>
- *   <td>the deadline, but for 3 attempts in any case</td></tr>
+ *   <td>the deadline, but at least 3 times</td></tr>
  *   <tr><td>was cut off</td><td>none for 5 attempts, then doubles from 1 min</td>
- *   <td>the deadline, but for 5 attempts in any case, and for 9 at most</td></tr>
- *   <tr><td>could not use its database, or was refused</td><td>up to 1 min</td><td>it can</td></tr>
+ *   <td>the deadline, but at least 5 times, and at most 9 times</td></tr>
+ *   <tr><td>could not use its database, or was refused</td><td>up to 1 min</td><td>no limit</td></tr>
  * </table>
  */
 public final class Attempts {
@@ -48,7 +48,7 @@ public final class Attempts {
         REFUSAL,
         /** A guarded job could not begin a transaction. */
         OUTAGE,
-        /** A guarded job has begun, and has then lost its connection or a conflict. */
+        /** A guarded job has begun a transaction, and has then lost its connection or lost a conflict. */
         SETBACK;
 
         /** Classifies the exception of a guarded job. */
@@ -68,15 +68,18 @@ public final class Attempts {
     private static final int SETBACKS_PAST_DEADLINE = 3;
 
     /**
-     * Cut-off runs get more attempts than other setbacks, because one rolling deployment can kill several leaders in
-     * turn.
+     * How many cut-off attempts of a slot are repeated at once, even past the deadline. It is more than for other
+     * setbacks, because one rolling deployment can kill several leaders in turn.
      */
     private static final int CUT_OFFS_PAST_DEADLINE = 5;
 
     /** Limits the attempts after cut-offs, because the run itself may be what crashes the process. */
     private static final int CUT_OFFS_MAX = 9;
 
-    /** Up to this attempt, a hand-over is no setback, and a new piece or an outage clears the earlier setbacks. */
+    /**
+     * The last attempt for which setbacks are excused. Up to this attempt, a cut-off for a hand-over does not count as
+     * a setback, and a newly committed piece or an outage resets the count of setbacks.
+     */
     private static final int EXCUSED_ATTEMPTS_MAX = 100;
 
     private final JobPolicy policy;
@@ -95,7 +98,7 @@ public final class Attempts {
     }
 
     /**
-     * Records a run that has returned within its term. The job is unchanged if that is recorded already.
+     * Records a run that has returned within its term. The job is unchanged if the run's end is recorded already.
      *
      * @param jitter the factor by which the longest pause is multiplied, from 0.5 to 1
      */
@@ -134,8 +137,8 @@ public final class Attempts {
     }
 
     /**
-     * Plans the repetition of a refused run, which uses up no attempt. The pauses grow, because each refusal may end
-     * the term, and with it the other jobs' runs.
+     * Plans the repetition of a refused run, which uses up no attempt. The pause grows with the slot's age, up to a
+     * minute, because each refusal may end the term, and so cut off the other jobs' runs.
      */
     private static Repeat afterRefusal(JobRecord job, JobRun run, Instant now) {
         Instant at = earlier(later(now, now.plus(Duration.between(run.slot(), now))), now.plus(MINUTE));
@@ -145,7 +148,7 @@ public final class Attempts {
     /**
      * Records a run whose term a guard has ended.
      *
-     * @param why for the job's status
+     * @param why the guard's refusal, for the job's status
      */
     public JobStep.Note refused(JobRecord job, JobRun run, String why, Instant now) {
         JobRun cut = JobRuns.ended(run, Optional.empty(), JobRun.Result.CUT_OFF, why);
@@ -202,7 +205,10 @@ public final class Attempts {
         return then(job, cut, now, repeats ? Optional.of(next) : Optional.empty());
     }
 
-    /** Returns the job after its run in progress has committed a new piece, which shows that the slot advances. */
+    /**
+     * Returns the job with the setbacks of a run's slot reset. Called when the run has committed a new piece, which
+     * shows that the slot makes progress.
+     */
     public static JobRecord advanced(JobRecord job, JobRun run) {
         return job.repeatOf(run)
                 .filter(repeat -> repeat.tally().setbacks() > 0)
@@ -219,7 +225,7 @@ public final class Attempts {
         if (repeat.hasLapsed(now)) {
             JobRecord lapsed = job.with(job.progress()
                     .withRepeat(job.progress().repeat().filter(other -> requested || !other.equals(repeat))));
-            // A slot that has failed is among the failures, and not among the skips.
+            // Count the slot as skipped only if it never ran or was cut off. A failed slot counts as a failure.
             boolean isSkipped = repeat.attempt() == 1
                     || job.totals()
                             .last()
@@ -244,7 +250,10 @@ public final class Attempts {
         return repeat.at().isAfter(latest) ? now : repeat.at();
     }
 
-    /** Cuts the pause after a failure to one minute if this process started after the failure: it may bring the fix. */
+    /**
+     * Cuts the pause after a failure to one minute if this process started after the failure, because the new process
+     * may contain the fix.
+     */
     public static JobRecord afterStart(JobRecord job, Instant started, Instant now) {
         return job.totals()
                 .last()
@@ -265,7 +274,11 @@ public final class Attempts {
                         counted, new GivenUp(run.slot(), run.requested(), run.attempt()), cut.isPresent(), cut));
     }
 
-    /** @param before the job while the run was in progress */
+    /**
+     * Returns the job with the next attempt of a run's slot planned.
+     *
+     * @param before the job while the run was in progress
+     */
     private static JobRecord planned(JobRecord before, JobRecord job, JobRun run, Repeat next) {
         if (!before.isExtra(run)) {
             return job.with(job.progress().withRepeat(Optional.of(next)));
@@ -283,7 +296,10 @@ public final class Attempts {
                 Optional.of(slot));
     }
 
-    /** An extra run leaves the slots of the schedule as they are. */
+    /**
+     * Returns the job after a run has ended and was counted. A run on an operator's behalf (an extra run) does not
+     * advance the schedule's slots.
+     */
     private static JobRecord over(JobRecord job, JobRun run, Instant end) {
         Progress idle = job.progress().withRunning(Optional.empty());
         Progress progress = job.isExtra(run)

@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Decides when the slots run that operators have asked for: a requested run, and an unfinished slot that is retried.
- * Their attempts follow the rules of all slots ({@link Attempts}). Pure and immutable.
+ * Decides when to run the extra slots, which are those that operators have asked for: a requested run, or the retry of
+ * an unfinished slot. Their attempts follow the rules of all slots ({@link Attempts}). Pure and immutable.
  */
 record Extras(Attempts attempts) {
-    /** Returns the next step for such a slot; empty if there is none. */
+    /** Returns the next step for the job's extra slots; empty if none is pending. */
     Optional<JobStep> step(JobRecord job, Instant now) {
         Control control = job.control();
         if (!control.retries().isEmpty()) {
@@ -66,7 +66,7 @@ record Extras(Attempts attempts) {
                 .with(job.unfinished().with(new Extra(slot.requested(), retry.asked(), next)));
     }
 
-    /** Returns the times from which on such slots need a leader. */
+    /** Returns the times at which the job's extra slots are due. */
     static Stream<Instant> dueTimes(JobRecord job, Instant now) {
         return Stream.of(
                         job.control().requested().stream(),

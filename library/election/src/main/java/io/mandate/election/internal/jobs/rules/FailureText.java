@@ -17,7 +17,10 @@ public final class FailureText {
 
     private FailureText() {}
 
-    /** Returns the class and the first line of the message. Databases quote a row's values in the further lines. */
+    /**
+     * Returns the exception's class and the first line of its message. The further lines are omitted, because databases
+     * quote a row's values there.
+     */
     public static String of(Throwable thrown, JobPolicy policy) {
         boolean isWrapped = Attempts.Obstacle.of(thrown) != Attempts.Obstacle.NONE;
         Throwable own = isWrapped ? Objects.requireNonNull(thrown.getCause()) : thrown;
@@ -28,7 +31,7 @@ public final class FailureText {
                         : ": " + message.strip().lines().findFirst().orElse(""));
     }
 
-    /** Returns the job without the messages that have been kept for long enough. */
+    /** Returns the job without the exception messages that are older than {@code kept}. The class names stay. */
     static JobRecord expired(JobRecord job, Duration kept, Instant now) {
         Instant oldest = now.minus(kept);
         UnaryOperator<JobRun> expire = run -> run.result() == JobRun.Result.FAILED

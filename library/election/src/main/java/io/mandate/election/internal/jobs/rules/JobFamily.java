@@ -24,11 +24,12 @@ import java.util.stream.IntStream;
  *
  * <p>Each partition is a job with a record of its own. The job's own record is the only partition of the count 1. A
  * count <em>rests</em> if all its partitions are paused and have finished their slots from before the pause. <b>A count
- * is started or resumed only while all others rest.</b> Its records begin paused, so it runs only slots after a resume.
+ * is started or resumed only while all others rest.</b> A new count's records begin paused, so it runs only the slots
+ * after an operator's resume.
  *
  * <p>A job that begins with partitions needs no resume. Its first instance creates the job's own record as a
- * {@link #placeholder}, which decides between instances with different counts. The placeholder is paused, so it also
- * stops instances without partitions, whatever their release.
+ * {@link #placeholder}, so if instances start with different counts, the first to create it wins. The placeholder is
+ * paused, so it also stops instances without partitions, whatever their release.
  *
  * @param counts the partitions of each count that has a record
  */
@@ -90,12 +91,12 @@ public record JobFamily(String name, SortedMap<Integer, PartitionRecords> counts
         return counts.values().stream().max(order).orElseThrow();
     }
 
-    /** Says why an instance with this count must not start, and what to do; empty if it may. */
+    /** Says why an instance with this count must not start, and what to do; empty if the instance may start. */
     public Optional<String> obstacleToStart(int count) {
         return count > 1 && !of(count).isPaused() ? Optional.empty() : obstacleToRun(count);
     }
 
-    /** Says why this count must not begin to run slots, and what to do; empty if it may. */
+    /** Says why this count must not begin to run slots, and what to do; empty if the count may run. */
     public Optional<String> obstacleToRun(int count) {
         Optional<String> starting = IntStream.rangeClosed(2, PartitionName.COUNT_MAX)
                 .filter(other ->
@@ -122,7 +123,7 @@ public record JobFamily(String name, SortedMap<Integer, PartitionRecords> counts
                         + " slot");
     }
 
-    /** Returns a count as messages name it. */
+    /** Returns a partition count in words for messages: "no partitions" or "16 partitions". */
     public static String words(int count) {
         return count == 1 ? "no partitions" : textOf(count);
     }

@@ -10,7 +10,7 @@ import java.time.Duration;
  *
  * @param clockTolerance how far the clocks of two leaders may differ
  * @param lateTolerance how late a slot may begin with {@link MissedRuns#SKIP}
- * @param attemptsMax most runs of one slot
+ * @param attemptsMax the most attempts of one slot, including the first
  * @param startsAtOnce whether the very first run of a fixed delay is due at once, and not after one delay
  * @param messagesKept how long the job's record keeps the message of an exception
  */
@@ -25,7 +25,9 @@ public record JobPolicy(
         Duration messagesKept) {
     private static final Duration TOLERANCE_MAX = Duration.ofDays(1);
 
-    /** A timer and a write to the store make every run late by some milliseconds. */
+    /**
+     * The smallest accepted late tolerance. A timer and a write to the store make every run late by some milliseconds.
+     */
     private static final Duration LATE_TOLERANCE_MIN = Duration.ofMillis(100);
 
     public JobPolicy {

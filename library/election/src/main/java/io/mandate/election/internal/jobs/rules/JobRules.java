@@ -34,11 +34,15 @@ import java.util.stream.Stream;
  * {@link Extras} on the slots that operators ask for.
  */
 public final class JobRules {
-    /** The slots of a paused job are counted in batches, so that it costs little. */
+    /**
+     * How long the skipped slots of a paused job accumulate before they are counted. Counting in batches keeps a paused
+     * job cheap.
+     */
     private static final Duration PAUSE_COUNTED_AFTER = Duration.ofSeconds(30);
 
     /**
-     * The most stretches of a job. A job with more never catches up, so the slots of its oldest stretch are skipped.
+     * The limit of a job's stretches (see {@link Timetable}). A job with more is assumed never to catch up, so the
+     * slots of its oldest stretch are skipped.
      */
     private static final int STRETCHES_MAX = 32;
 
@@ -61,10 +65,10 @@ public final class JobRules {
     }
 
     /**
-     * The job as both records show it. The slot record decides what was claimed: a leader may have died between its two
-     * writes, and earlier releases write only that record.
+     * Returns the job's state, combined from its two records. The slot record decides which slot was claimed, because a
+     * leader may have died between its two writes, and earlier releases write only the slot record.
      *
-     * @param since when the job came to be, if the store has no record of it
+     * @param since the time from which the job has slots, if the store has no record of it
      */
     public JobRecord current(Optional<JobRecord> stored, Optional<SlotRecord> slot, Instant since, Instant now) {
         Optional<SlotRecord> believed = slot.filter(claim -> isBelieved(claim.slot(), now));
@@ -167,7 +171,10 @@ public final class JobRules {
         return next.isAfter(now) ? new JobStep.Rest(next) : missed(job, now).orElse(new JobStep.Begin(next, 1, false));
     }
 
-    /** Returns the step by which 0.0.2 begins a term: with {@link MissedRuns#SKIP}, no late slot runs. */
+    /**
+     * Returns the first step of a term as release 0.0.2 took it: with {@link MissedRuns#SKIP}, every slot that is
+     * already due is skipped. Empty if there is nothing to skip.
+     */
     public Optional<JobStep> withoutLateSlots(JobRecord job, Instant now) {
         Progress progress = job.progress();
         if (policy.missedRuns() != MissedRuns.SKIP || !next(progress).isBefore(now)) {
@@ -180,7 +187,7 @@ public final class JobRules {
                 : skip(job, now, 0, Reason.MISSED);
     }
 
-    /** Skips the slots of a pause, and no earlier ones. */
+    /** Returns the step that skips the slots within a pause. Slots from before the pause stay due. */
     private JobStep paused(JobRecord job, Pause pause, Instant now) {
         Instant after = later(job.progress().through(), earlier(pause.from(), now));
         if (pause.until().isPresent()) {
@@ -188,7 +195,7 @@ public final class JobRules {
             return skip(counted, after, earlier(pause.until().get(), now), 0, Reason.PAUSED)
                     .orElse(JobStep.Note.of(counted));
         } else if (pause.from().isAfter(now.plus(policy.clockTolerance()))) {
-            // The operator's clock is wrong.
+            // The pause begins in the future, so the operator's clock is wrong. Let the pause begin now.
             return JobStep.Note.of(job.with(job.control().withoutFirstPause().pause(now)));
         }
         boolean batchIsFull = !timetable(job.progress())
@@ -199,7 +206,7 @@ public final class JobRules {
         return skip.orElse(new JobStep.Rest(now.plus(PAUSE_COUNTED_AFTER)));
     }
 
-    /** Leaves out the due slots that the policy does not run. */
+    /** Returns the step that skips the due slots which the policy does not run; empty if there are none. */
     private Optional<JobStep> missed(JobRecord job, Instant now) {
         return switch (policy.missedRuns()) {
             case CATCH_UP -> skip(job, now, Slots.CATCH_UP_MAX, Reason.MISSED);
@@ -268,14 +275,17 @@ public final class JobRules {
     }
 
     /**
-     * Whether a stored slot is ahead of this machine's clock, so far that either slots are left out or the stored slot
-     * is ignored.
+     * Whether a stored slot is at or after the next slot by this machine's clock. The job then either leaves slots out
+     * or ignores the stored slot, as {@link #isBelieved} decides.
      */
     public boolean isAhead(Instant slot, Instant now) {
         return slot.isAfter(now) && !following(now).isAfter(slot);
     }
 
-    /** Whether a stored time is within the clock tolerance. */
+    /**
+     * Whether a stored time is plausible: not before 1970, and at most the clock tolerance after this machine's next
+     * slot.
+     */
     public boolean isBelieved(Instant stored, Instant now) {
         return stored.isAfter(now)
                 ? !stored.isAfter(following(now).plus(policy.clockTolerance()))

@@ -28,7 +28,7 @@ public sealed interface JobStep {
      * Report what will not run, and then store the progress.
      *
      * @param changed the job afterwards
-     * @param cutOff a run whose term ended before it did
+     * @param cutOff a run that was still in progress when its term ended
      * @param givenUp a slot that has begun, and has no further attempt
      */
     record Note(

@@ -47,10 +47,10 @@ final class OwnSchedule {
     }
 
     /**
-     * Returns the record of a job that has none.
+     * Returns the initial record for a job that has no stored record.
      *
-     * @param claim the slot record of release 0.0.2, which keeps no other record. If its slot does not fit this
-     *     schedule, the schedule counts as changed
+     * @param claim the stored slot record, which exists without a job record if release 0.0.2 has run the job. If its
+     *     slot does not fit this schedule, the schedule counts as changed
      */
     JobRecord created(Optional<SlotRecord> claim, Instant since) {
         Instant first = schedule instanceof Schedule.FixedDelay fixed && policy.startsAtOnce()
@@ -79,11 +79,11 @@ final class OwnSchedule {
     }
 
     /**
-     * Returns the job with this schedule in force from now on. The former schedule's outstanding slots become a
-     * stretch.
+     * Returns the job with this schedule in force from now on. The former schedule's outstanding slots are kept as a
+     * {@link Stretch}.
      */
     JobRecord adopted(JobRecord job, Instant now) {
-        // A stretch that ends in the future was written by a leader with a wrong clock.
+        // Cut off a stretch that ends in the future, because a leader with a wrong clock has written it.
         Instant believed = now.plus(policy.clockTolerance());
         List<Stretch> stretches = new ArrayList<>();
         job.progress()

@@ -32,7 +32,7 @@ public record PartitionRecords(String job, int count, Map<String, JobRecord> rec
         return records.values().stream().allMatch(each -> each.control().paused());
     }
 
-    /** Describes a run or a slot that a paused partition has yet to finish. */
+    /** Describes a run or a slot that a paused partition has yet to finish; empty if there is none. */
     Optional<String> unfinishedWork() {
         return records.entrySet().stream()
                 .flatMap(
@@ -62,7 +62,10 @@ public record PartitionRecords(String job, int count, Map<String, JobRecord> rec
         return runs().max(Comparator.comparing(JobRun::began));
     }
 
-    /** Returns the latest slot of the schedule that any partition has begun. A fixed delay has no common slots. */
+    /**
+     * Returns the latest slot of the schedule that any partition has begun. Empty for a fixed delay, because its
+     * partitions have no common slots.
+     */
     public Optional<Instant> lastCommonSlot() {
         boolean hasDelay = records.values().stream()
                 .anyMatch(each -> ScheduleText.isDelay(each.holder().schedule()));

@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
  * schedule is detected by the stored next slot, and only that slot stays due.
  */
 public final class ScheduleText {
-    /** Stands for a time without slots. */
+    /** The schedule text for a period in which the job has no slots. */
     static final String NONE = "none";
 
     private static final String RATE = "every ";

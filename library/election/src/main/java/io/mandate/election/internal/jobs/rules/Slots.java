@@ -15,7 +15,10 @@ public final class Slots {
     /** The most missed runs that are caught up. If more were missed, only the latest runs are caught up. */
     public static final int CATCH_UP_MAX = 1_000;
 
-    /** Most slots that are counted one by one: if a clock once stood at 1970, there are more than a billion. */
+    /**
+     * The most slots that are counted one by one. The limit is needed because a clock that once showed 1970 leaves more
+     * than a billion missed slots.
+     */
     private static final int COUNTED_MAX = 10_000;
 
     private final Timetable timetable;
@@ -25,7 +28,7 @@ public final class Slots {
     }
 
     /**
-     * The slots in a span of time, without the latest ones; empty if that leaves none.
+     * Returns the slots in a span of time, except for the latest {@code kept} slots; empty if that leaves none.
      *
      * @param after the start of the span, exclusive
      * @param through the end of the span, inclusive

@@ -44,7 +44,10 @@ final class Timetable {
         return present instanceof Schedule.FixedDelay ? NEVER : present.next(after, after);
     }
 
-    /** Returns the first slot after a time, or {@link #NEVER}. The next run of a fixed delay is no such slot. */
+    /**
+     * Returns the first slot after a time, or {@link #NEVER}. It ignores the next run of a fixed delay, which only
+     * {@link #next} returns.
+     */
     Instant slotAfter(Instant after) {
         Instant from = after;
         for (int i = 0; i < stretches.size(); i++) {
@@ -57,7 +60,10 @@ final class Timetable {
         return ofPresent(from);
     }
 
-    /** Returns when the next run is due. A fixed delay has one next slot however long it waits, so it misses none. */
+    /**
+     * Returns when the next run is due. A fixed delay has exactly one next slot, however late that slot is, so it never
+     * misses slots.
+     */
     Instant next() {
         Instant slot = slotAfter(progress.through());
         if (!slot.equals(NEVER) || !(present instanceof Schedule.FixedDelay fixed)) {
@@ -86,7 +92,7 @@ final class Timetable {
                 .withStretches(stretches.subList(over, stretches.size()));
     }
 
-    /** Returns the progress without the slots after one time and up to another. */
+    /** Returns the progress without the slots that are later than {@code after} and not later than {@code through}. */
     Progress without(Instant after, Instant through) {
         List<Stretch> left = new ArrayList<>();
         stretches.stream().filter(each -> each.until().isBefore(after)).forEach(left::add);

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * unfinished slots. Times are by the operators' clocks.
  *
  * @param pauses the pauses whose skipped slots no leader has counted yet, in order. Only the last may be open-ended
- * @param requested when a run was requested that has not begun
+ * @param requested when an operator requested a run that has not begun yet; empty if no request is pending
  * @param retries the requests to retry a slot that no leader has processed
  */
 public record Control(List<Pause> pauses, Optional<Instant> requested, List<Retry> retries) {
@@ -23,7 +23,7 @@ public record Control(List<Pause> pauses, Optional<Instant> requested, List<Retr
     static final int PAUSES_MAX = 16;
 
     /**
-     * A time in which no slot runs.
+     * A period in which no slot runs.
      *
      * @param from exclusive; 1970 if an earlier release has written the record
      * @param until inclusive; empty until the job is resumed
@@ -52,7 +52,10 @@ public record Control(List<Pause> pauses, Optional<Instant> requested, List<Retr
         return paused() && last().from.isBefore(time);
     }
 
-    /** Adds a probe, which is an empty pause. A leader of any release removes it at once, and so shows it is alive. */
+    /**
+     * Adds a liveness probe, which is a pause of length zero. A leader of any release removes it at once, and so shows
+     * that it is alive.
+     */
     public Control withProbe() {
         return hasProbe()
                 ? this
@@ -74,7 +77,7 @@ public record Control(List<Pause> pauses, Optional<Instant> requested, List<Retr
         return pauses.get(pauses.size() - 1);
     }
 
-    /** Returns when the last pause ended, until its slots are counted. */
+    /** Returns when the last pause ended. Empty once a leader has counted that pause's slots and removed the pause. */
     Optional<Instant> resumed() {
         return pauses.stream().flatMap(pause -> pause.until.stream()).reduce((before, later) -> later);
     }

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 public record JobRecord(Holder holder, Control control, Progress progress, Totals totals, Unfinished unfinished) {
     /**
-     * A term that has the job.
+     * The term that owns the job.
      *
      * @param election the term's election, which is the job's own election if the job is spread
      * @param token 0 if no term has taken the job yet
@@ -31,7 +31,7 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
     public record Holder(String election, long token, String schedule) {}
 
     /**
-     * A time in which the job had another schedule, or none. It begins where the stretch before it ends.
+     * A past period in which the job had another schedule, or none. It begins where the previous stretch ends.
      *
      * @param schedule see {@code ScheduleText}
      * @param until inclusive
@@ -39,14 +39,14 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
     public record Stretch(String schedule, Instant until) {}
 
     /**
-     * How far the slots are dealt with.
+     * How far the job has got through its slots.
      *
      * @param through all slots up to this time were claimed or counted as skipped, or came before the job existed
      * @param idleSince when the last run of a slot ended: a fixed delay counts from then
      * @param running the run that has begun, and whose end is not recorded
      * @param next the next slot, for readers that do not know the schedule
-     * @param stretches come before the holder's schedule. There are none unless slots are due from before a change of
-     *     the schedule or a pause
+     * @param stretches the earlier periods, which come before the holder's schedule. There are none unless slots are
+     *     due from before a change of the schedule or a pause
      */
     public record Progress(
             Instant through,
@@ -86,7 +86,7 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
     }
 
     /**
-     * What has become of the runs: see {@link JobStatus}.
+     * The counts and the history of the job's runs: see {@link JobStatus}.
      *
      * @param earlier the runs before the last one that {@link RunHistory} has kept, the latest first
      */
@@ -135,15 +135,18 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
     }
 
     /**
-     * The job after a move: no term has it, and a slot that waits to be repeated is due at once. The record keeps the
-     * name of its election, because an interrupted move has to hold that election again.
+     * Returns the job as it is after a move: no term owns it, and a slot that waits to be repeated is due at once. The
+     * record keeps the name of its election, because an interrupted move has to hold that election again.
      */
     public JobRecord arrived() {
         Optional<Repeat> due = progress.repeat.map(it -> it.dueAt(it.slot()));
         return heldBy(holder.election, 0).with(progress.withRepeat(due));
     }
 
-    /** Restores the run history from an older copy of the record, if release 0.0.3 or 0.0.4 has dropped it since. */
+    /**
+     * Restores the run history from an older copy of the record, if release 0.0.3 or 0.0.4 has rewritten the record
+     * without the history.
+     */
     public JobRecord withHistoryOf(JobRecord seen) {
         if (!totals.earlier.isEmpty() || totals.runs < seen.totals.runs) {
             return this;
@@ -197,7 +200,7 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
         return run.requested() || unfinished.extraOf(run).isPresent();
     }
 
-    /** Returns the planned or running attempt of a run's slot, unless that is the slot's first. */
+    /** Returns the planned or running attempt of a run's slot; empty if the record has none, as for a first attempt. */
     public Optional<Repeat> repeatOf(JobRun run) {
         return isExtra(run)
                 ? unfinished.extraOf(run).map(Unfinished.Extra::repeat)

@@ -26,10 +26,13 @@ import java.util.stream.Stream;
 public final class JobRecordText {
     private static final String FORMAT = "mandate-job-1";
 
-    /** This line has a version of its own, because 0.0.3 and 0.0.4 stop at a record of another format. */
+    /**
+     * The keyword of the line with the run history. The line has a version of its own, because releases 0.0.3 and 0.0.4
+     * would reject the whole record if the record's format name changed.
+     */
     private static final String HISTORY = "history-1";
 
-    // Release 0.0.5 skips these lines, and drops them when it writes the record.
+    // The keywords of further lines. Release 0.0.5 skips these lines, and drops them when it writes the record.
     private static final String TALLY = "tally-1";
     private static final String RETRIES = "retries-1";
     private static final String EXTRAS = "extras-1";
@@ -306,7 +309,10 @@ public final class JobRecordText {
             return new Stretch(text(), time());
         }
 
-        /** Without a tally, as 0.0.5 writes it, the slot's deadline is when the attempt lapses. */
+        /**
+         * Reads a planned attempt. Release 0.0.5 writes no tally line; the slot's deadline is then the time at which
+         * the attempt would be given up.
+         */
         Repeat repeat(Optional<Fields> tally) {
             Repeat repeat = new Repeat(time(), count(), time(), optionalTime(), Tally.NONE);
             return repeat.with(tally.map(Fields::tally).orElse(new Tally(0, 0, repeat.until())));

@@ -11,11 +11,12 @@ import java.util.Optional;
  */
 public record Repeat(Instant slot, int attempt, Instant at, Optional<Instant> until, Tally tally) {
     /**
-     * What the earlier attempts of a slot have used up.
+     * The counts of a slot's earlier attempts, which decide the next pause and when the slot is given up.
      *
      * @param failures the attempts that have failed by their own work, each of which doubles the pause
      * @param setbacks the attempts that were cut off, or lost their connection or a conflict
-     * @param deadline when the next slot was due as seen from the first of these attempts
+     * @param deadline the first due time of the schedule after the first of these attempts ended; empty if none is
+     *     counted
      */
     public record Tally(int failures, int setbacks, Optional<Instant> deadline) {
         public static final Tally NONE = new Tally(0, 0, Optional.empty());
@@ -42,7 +43,10 @@ public record Repeat(Instant slot, int attempt, Instant at, Optional<Instant> un
         return new Repeat(slot, attempt, time, until, tally);
     }
 
-    /** Returns this attempt under a schedule whose next slot may come sooner. */
+    /**
+     * Returns this attempt, to be given up at {@code nextSlot} at the latest. Used after a change of the schedule,
+     * whose next slot may come sooner. An attempt that is never given up stays unchanged.
+     */
     public Repeat lapsingBy(Instant nextSlot) {
         return new Repeat(slot, attempt, at, until.map(end -> Times.earlier(end, nextSlot)), tally);
     }

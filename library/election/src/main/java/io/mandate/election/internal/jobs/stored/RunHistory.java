@@ -21,7 +21,7 @@ import java.util.Set;
  * out all of Saturday's.
  */
 final class RunHistory {
-    /** With the job's last run, these make 30. */
+    /** How many of the latest runs are kept. The job's last run is stored separately, which makes 30 in all. */
     private static final int RUNS_MAX = 29;
 
     private static final int FAILURES_MAX = 10;

@@ -38,7 +38,7 @@ final class RunHistoryText {
 
     private RunHistoryText() {}
 
-    /** Returns the run as it will be read. */
+    /** Returns the run as it will be after encoding and decoding, which cuts its times to milliseconds. */
     static NumberedRun rounded(NumberedRun run) {
         return read(List.of(write(List.of(run)).split("\t", -1))).get(0);
     }
@@ -68,7 +68,8 @@ final class RunHistoryText {
         List<NumberedRun> runs = new ArrayList<>();
         long number = 0;
         Instant slot = Instant.EPOCH;
-        // Most distances are equal, and parsing one takes longer than the rest of its run.
+        // Cache the parsed distances between slots. Most are equal, and parsing one takes longer than parsing the rest
+        // of a run.
         Map<String, Duration> distances = new HashMap<>();
         try {
             for (String text : fields.get(0).split(",", -1)) {

@@ -29,10 +29,11 @@ public record Unfinished(List<Extra> extras, List<GivenUp> givenUp, long givenUp
     }
 
     /**
-     * A requested slot, or one that an operator has retried. It runs between the slots of the schedule, holds none of
-     * them up, and leaves the {@link SlotRecord} alone.
+     * An extra slot: a run that an operator has requested, or a slot that an operator has retried. It runs between the
+     * slots of the schedule, does not make them wait for its retries, and does not write the {@link SlotRecord}.
      *
-     * @param asked when the operator asked for it. Only a later pause stops its attempts
+     * @param requested true for a requested run; false for a retried slot of the schedule
+     * @param asked when the operator asked for it. Only a pause that begins after this time stops its attempts
      */
     public record Extra(boolean requested, Instant asked, Repeat repeat) {
         boolean isOf(JobRun run) {
@@ -52,7 +53,7 @@ public record Unfinished(List<Extra> extras, List<GivenUp> givenUp, long givenUp
         return extras.stream().filter(extra -> extra.isOf(run)).findFirst();
     }
 
-    /** Returns this without the slot, whether that is open or given up. */
+    /** Returns a copy without the slot, whether the slot is an extra or was given up. */
     public Unfinished without(Instant slot, boolean requested) {
         return new Unfinished(
                 extras.stream()

@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Plan.</b> When the members differ from the plan's members, and have been the same for the rebalance delay,
  *       the plan is replaced, by compare-and-set on the version that was read <em>before</em> the members were. So each
  *       plan is made for members that were read after the previous plan was written. All members compute the same plan.
- *       The member that joined first writes it; the others wait longer, each by its rank, in case that member fails to.
- *       A member that has lost its lease and is still in the plan first gives the others time to come back too.
+ *       The member that joined first writes it; the others wait longer, in the order of their joining, and write it
+ *       only if that member fails to. If a member has lost its lease and is still in the plan, it waits before writing
+ *       a plan, so that the other members have time to register again too.
  *   <li><b>Own.</b> The member campaigns for the partitions that the plan gives to it, in an election for each. It
  *       resigns from the others, after their work has finished. The next owner queues up meanwhile, and leads when the
  *       previous owner's key is deleted. So a partition never has two owners, however old a member's plan is.
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * </table>
  */
 public final class Membership {
-    /** A plan is at most so many rebalance delays late, even if members join and leave all the time. */
+    /** The most rebalance delays by which a new plan is postponed, even if members join and leave all the time. */
     private static final int REBALANCE_DELAYS_MAX = 5;
 
     /** The largest rank that lengthens a member's wait before it writes a plan. Higher ranks wait just as long. */
@@ -61,7 +62,7 @@ public final class Membership {
         record Joined(boolean registered) implements State {}
 
         /**
-         * Waits until the plan gives its partitions to others.
+         * The member is leaving, and waits until the plan gives its partitions to others.
          *
          * @param registered whether the other members see this member
          * @param overdueAt when it releases them without such a plan
@@ -115,7 +116,7 @@ public final class Membership {
     private @Nullable Moment othersBackAt;
 
     private long attempts;
-    /** The request under way; 0 for none. */
+    /** The attempt number of the request in flight; 0 if there is none. */
     private long awaited;
 
     private boolean changedMeanwhile;
@@ -163,7 +164,7 @@ public final class Membership {
         }
     }
 
-    /** One event at one moment. */
+    /** Handles one event at one moment, and collects its effects. */
     private final class Step implements MembershipEvent.Handler {
         private final Moment now;
         private final List<MembershipEffect> effects = new ArrayList<>();
@@ -275,7 +276,7 @@ public final class Membership {
 
         @Override
         public void tick(MembershipEvent.Tick event) {
-            // A due request is sent after every event.
+            // Nothing to do here: on() sends any due request after every event.
         }
 
         /** Campaigns for the partitions that the plan gives to this member, and resigns the others. */
@@ -383,7 +384,8 @@ public final class Membership {
         Moment latest = plan.since().plusNanos(REBALANCE_DELAYS_MAX * delayNanos);
         Moment first = unchanged.nanosSince(latest) < 0 ? unchanged : latest;
         if (othersBackAt != null && !planned.isEmpty() && othersBackAt.nanosSince(first) > 0) {
-            // After an outage the first member to be back would take all partitions, only to hand them over again.
+            // Wait for the others after an outage. Otherwise the first member to be back would take all partitions,
+            // only to hand them over again.
             first = othersBackAt;
         }
         int position = rank < 0 ? RANK_MAX : Math.min(rank, RANK_MAX);

@@ -29,7 +29,7 @@ public sealed interface MembershipEvent {
         void tick(Tick event);
     }
 
-    /** This process has the member's name, and the other members see it. */
+    /** This process has acquired the member's name in the store, so the other members see the member. */
     record Registered() implements MembershipEvent {
         @Override
         public void accept(Handler handler) {
@@ -56,7 +56,7 @@ public sealed interface MembershipEvent {
     /**
      * The workload was read.
      *
-     * @param attempt of the {@link MembershipEffect.ReadWorkload} that this answers
+     * @param attempt the attempt number of the {@link MembershipEffect.ReadWorkload} that this answers
      */
     record WorkloadRead(long attempt, WorkloadView view) implements MembershipEvent {
         @Override
@@ -68,7 +68,7 @@ public sealed interface MembershipEvent {
     /**
      * The plan was written, or another member had replaced it before.
      *
-     * @param attempt of the {@link MembershipEffect.WritePlan} that this answers
+     * @param attempt the attempt number of the {@link MembershipEffect.WritePlan} that this answers
      */
     record PlanAnswered(long attempt) implements MembershipEvent {
         @Override
@@ -80,7 +80,8 @@ public sealed interface MembershipEvent {
     /**
      * A request failed. It may have taken effect.
      *
-     * @param attempt of the {@link MembershipEffect.ReadWorkload} or {@link MembershipEffect.WritePlan}
+     * @param attempt the attempt number of the {@link MembershipEffect.ReadWorkload} or
+     *     {@link MembershipEffect.WritePlan}
      */
     record RequestFailed(long attempt) implements MembershipEvent {
         @Override

@@ -10,11 +10,11 @@ import java.util.List;
  * members and the operators' settings. The plan is read first, so a member that replaces it by compare-and-set has a
  * list of members that is newer than that plan.
  *
- * @param planVersion of the plan's key; 0 if there is no plan yet
+ * @param planVersion the version of the plan's key; 0 if there is no plan yet
  * @param plan which member should own which partition
  * @param members the present members, and the pins
  * @param joinOrder the members' names, in the order in which they joined
- * @param paused whether only partitions without an owner are assigned
+ * @param paused whether an operator has paused rebalancing, so that only partitions without an owner are assigned
  */
 public record WorkloadView(long planVersion, Plan plan, Members members, List<String> joinOrder, boolean paused) {
     public WorkloadView {

@@ -12,9 +12,10 @@ final class Capacity {
     private int all;
 
     /**
-     * The capacity at the beginning. The arrays must not be used by the caller any more.
+     * Creates the initial capacity. The caller must not use the arrays any more.
      *
-     * @param mayHaveOneMore which members may get one more than is due to them
+     * @param due how many more partitions each member is certain to get
+     * @param mayHaveOneMore which members may get one partition more than {@code due}
      * @param spare how many of these members get one more
      */
     Capacity(int[] due, boolean[] mayHaveOneMore, int spare) {

@@ -12,14 +12,16 @@ import org.jspecify.annotations.Nullable;
  * partitions back. Each plan follows from the previous one and the present members, by {@link Planner}. Immutable.
  */
 public final class Plan {
-    /** So many partitions, with two letters for the owner of each, fit in one value of the store. */
+    /**
+     * The limit of partitions. With two letters for each owner, a plan of this size fits into one value of the store.
+     */
     public static final int PARTITIONS_MAX = 16_384;
 
     /** The index that stands for no member. */
     static final int NONE = Rendezvous.NONE;
 
     /**
-     * A member that may own partitions: it does not drain.
+     * A member that is not draining, and so may own partitions.
      *
      * @param full whether it has no capacity for more partitions
      */
@@ -76,7 +78,8 @@ public final class Plan {
 
     /**
      * The member that would most likely get a partition if its owner left: of the other members with capacity, the one
-     * that suits it best, from another zone if possible. Empty if there is none, or if the partition has no owner.
+     * that {@link Rendezvous} ranks highest for the partition, from another zone if possible. Empty if there is none,
+     * or if the partition has no owner.
      */
     public Optional<String> standby(int partition) {
         return nameOf(standbys()[partition]);
@@ -130,7 +133,7 @@ public final class Plan {
         return remembered;
     }
 
-    /** The number of names: of the active members, followed by those remembered. */
+    /** Returns the number of names in the plan. The active members come first, and then the remembered names. */
     int names() {
         return active.size() + remembered.size();
     }

@@ -19,7 +19,7 @@ public final class PlanKeys {
         return workload + "/members/";
     }
 
-    /** The key of what operators have set. */
+    /** The key of the workload's settings, which operators write. */
     public static String settings(String workload) {
         return assignment(workload) + "settings";
     }
@@ -37,7 +37,10 @@ public final class PlanKeys {
         return workload + "/" + partition;
     }
 
-    /** The workload and the partition for which {@link #election} gives this name; empty if there are none. */
+    /**
+     * The inverse of {@link #election}: returns the workload and the partition; empty if the name does not have that
+     * form.
+     */
     public static Optional<Map.Entry<String, Integer>> partitionOf(String election) {
         Matcher name = PARTITION.matcher(election);
         return name.matches()

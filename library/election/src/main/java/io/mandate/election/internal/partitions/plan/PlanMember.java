@@ -15,7 +15,7 @@ public record PlanMember(String name, int weight, int capacity, String zone, boo
     public PlanMember {
         if (name.isEmpty() || !isPlain(name) || !isPlain(zone)) {
             throw new IllegalArgumentException("the member '" + name + "' in zone '" + zone
-                    + "' has no name, or one with a control character: plans are text");
+                    + "' has no name, or one with a control character: choose a printable name");
         }
         if (weight < 1 || weight > WEIGHT_MAX) {
             throw new IllegalArgumentException(

@@ -145,7 +145,9 @@ final class PlanText {
         return new Plan(active, remembered, owners, previousOwners);
     }
 
-    /** Reads and expands only the head of the text; 0 if that is not a plan's. */
+    /**
+     * Returns a plan's number of partitions, reading and expanding only the head of the text; 0 if it is not a plan.
+     */
     static int partitionsOf(String text) {
         String plain = text;
         if (text.startsWith(COMPRESSED)) {

@@ -23,7 +23,8 @@ import java.util.stream.IntStream;
  *   <li><b>Shares.</b> {@link Quotas} computes how many partitions each member gets: its exact share, rounded down or
  *       up. Members that own more than the share rounded down are the first to get it rounded up.
  *   <li><b>Keep.</b> Each member keeps what it owns, up to its share. Of the excess it gives up first the partitions
- *       whose previous owner has capacity, then other partitions with a previous owner, then those that suit it least.
+ *       whose previous owner has capacity, then other partitions with a previous owner, then those for which its
+ *       {@link Rendezvous} rank is lowest.
  *   <li><b>Return.</b> Partitions without an owner go to their previous owners, if these have capacity.
  *   <li><b>Spread.</b> The rest goes to members with capacity, by {@link Rendezvous} hashing; if the last owner left,
  *       to a member in another zone if there is one. The hash also decides which members get the remaining shares that
@@ -44,8 +45,8 @@ import java.util.stream.IntStream;
  * <p><b>Rolling restarts.</b> A member that restarts gets its own partitions back, or all but one: that one stays with
  * a member whose share was rounded up, and returns when that member restarts. So a rolling restart of equal members
  * moves each partition at most twice, also after members joined or left for good. With weights, capacities and pins, a
- * few sets of members in a thousand have a partition that moves three times. The choice of the members whose share is
- * rounded up serves this: members come first that would have to give up partitions without a previous owner.
+ * few sets of members in a thousand have a partition that moves three times. To keep moves this rare, shares are rounded
+ * up first for the members that would otherwise have to give up a partition that has no previous owner.
  *
  * <p>Confined to one thread, and used once. The time grows with partitions × members when all partitions are spread,
  * and with their sum when few are.
@@ -59,7 +60,7 @@ public final class Planner {
     private final List<PlanMember> active;
     private final Rendezvous rendezvous;
 
-    /** How many partitions are pinned to each active member; these have been assigned. */
+    /** For each active member, how many partitions are pinned to it. These partitions are already in {@code owners}. */
     private final int[] pinned;
 
     private final int[] owners;
@@ -185,7 +186,10 @@ public final class Planner {
         return new Capacity(due, mayHaveOneMore, shares.spare() - keepOneMore);
     }
 
-    /** How many partitions of each member would not return to a previous owner if it gave them up. */
+    /**
+     * Counts for each member the partitions that would not return to a previous owner if the member gave them up. It
+     * also fills {@link #donor}.
+     */
     private int[] notReturning(List<List<Integer>> own, int[] due) {
         int[] counts = pinned.clone();
         for (int i = 0; i < counts.length; i++) {
@@ -201,8 +205,8 @@ public final class Planner {
     /**
      * Assigns partitions without an owner to their previous owners, where these have capacity.
      *
-     * @param countMax for how many of the partitions there is capacity in all
-     * @return the partitions that remain, as many as there is capacity for
+     * @param countMax how many of these partitions can get an owner at all, given the total capacity
+     * @return the partitions that are still unassigned, limited to the rest of {@code countMax}
      */
     private List<Integer> returnToPreviousOwners(List<Integer> partitions, int countMax, Capacity capacity) {
         List<Integer> unassigned = new ArrayList<>();

@@ -11,20 +11,20 @@ import java.util.stream.IntStream;
  * Computes the previous owner of each partition for the next {@link Plan}, so that a member that restarts gets its
  * partitions back.
  *
- * <p>When the owner of a partition leaves, it becomes the partition's previous owner; but an earlier previous owner
- * that is active stays, and mostly gets the partition. So a member that returned, and lacks a partition because shares
- * are rounded, keeps its claim; and partitions of the remaining members do not stay reserved for a member that never
- * returns. A previous owner is forgotten when it owns the partition again, when the partition moves for balance or a
- * pin, and when more than {@value #REMEMBERED_MAX} previous owners are absent: then those that left first are
- * forgotten.
+ * <p>When the owner of a partition leaves, it becomes the partition's previous owner. The exception is a partition
+ * whose previous owner is active: that member stays the previous owner, and mostly gets the partition. So a member that
+ * has returned keeps its claim to a partition that it did not get back because shares are rounded. And partitions of
+ * the remaining members do not stay reserved for a member that never returns. A previous owner is forgotten when it
+ * owns the partition again, when the partition moves for balance or a pin, and when more than {@value #REMEMBERED_MAX}
+ * previous owners are absent: then those that left first are forgotten.
  *
  * <p>Keeping the first owner for ever would move the partition at every restart if that owner never returns. Forgetting
  * a previous owner as soon as it has its share would make restarts move more partitions.
  */
 final class PreviousOwners {
     /**
-     * Enough for a zone of a large workload that fails and returns. Names that never return, such as those of
-     * containers, must not fill the plan.
+     * The limit of absent previous owners that a plan remembers. It is enough for a zone of a large workload that fails
+     * and returns. Without a limit, names that never return, such as those of containers, would fill the plan.
      */
     static final int REMEMBERED_MAX = 256;
 
@@ -32,10 +32,10 @@ final class PreviousOwners {
     private final List<PlanMember> active;
     private final int[] owners;
 
-    /** Indices of names in the last plan. */
+    /** Each partition's previous owner for the next plan, as the index of a name in the last plan, or {@code NONE}. */
     private final int[] previousOwners;
 
-    /** @param owners of the next plan: indices in {@code active}, or {@link Plan#NONE} */
+    /** @param owners each partition's owner in the next plan: an index in {@code active}, or {@link Plan#NONE} */
     PreviousOwners(PreviousPlan last, List<PlanMember> active, int[] owners) {
         this.last = last;
         this.active = active;
@@ -43,7 +43,7 @@ final class PreviousOwners {
         this.previousOwners = IntStream.range(0, owners.length).map(this::after).toArray();
     }
 
-    /** The next plan, of the owners and previous owners. */
+    /** Builds the next plan from the owners and the previous owners. */
     Plan plan() {
         int[] owned = new int[active.size()];
         Arrays.stream(owners).filter(owner -> owner != NONE).forEach(owner -> owned[owner]++);

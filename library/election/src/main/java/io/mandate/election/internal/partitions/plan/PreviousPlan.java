@@ -32,7 +32,10 @@ final class PreviousPlan {
         return plan.partitions();
     }
 
-    /** The active member that owned a partition, or none. */
+    /**
+     * Returns the index of a partition's owner among the active members; {@code NONE} if it had no owner, or the owner
+     * is not active.
+     */
     int owner(int partition) {
         return nowAt(plan.ownerAt(partition));
     }
@@ -42,14 +45,17 @@ final class PreviousPlan {
         return plan.ownerAt(partition) != NONE;
     }
 
-    /** The active member that is the previous owner of a partition, or none. */
+    /**
+     * Returns the index of a partition's previous owner among the active members; {@code NONE} if it has no previous
+     * owner, or that member is not active.
+     */
     int previousOwner(int partition) {
         return nowAt(plan.previousOwnerAt(partition));
     }
 
     /**
-     * Returns the zone of a partition's owner if the owner has left, and otherwise the empty string. What made the
-     * owner fail may make other members in its zone fail.
+     * Returns the zone of a partition's owner if the owner has left, and otherwise the empty string. The planner avoids
+     * that zone, because whatever made the owner fail may make other members there fail too.
      */
     String zoneLeft(int partition) {
         return hadOwner(partition) && owner(partition) == NONE

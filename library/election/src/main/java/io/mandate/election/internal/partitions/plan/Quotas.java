@@ -4,15 +4,15 @@ import java.util.List;
 
 /**
  * How many partitions each member gets: its share by weight, but at least the partitions pinned to it and at most its
- * capacity. The others share by weight what a member cannot take. Shares are seldom integers: each member gets at least
- * {@link #floor}, and {@link #spare} of the members that {@link #mayHaveOneMore} get one more. If there is not enough
- * capacity for all partitions, each member gets its capacity.
+ * capacity. The partitions that a member cannot take are shared by weight among the other members. Shares are seldom
+ * integers: each member gets at least {@link #floor}, and {@link #spare} of the members that {@link #mayHaveOneMore}
+ * get one more. If there is not enough capacity for all partitions, each member gets its capacity.
  *
- * <p>The shares are found in rounds. In each round, all free members share by weight what is left. Of the members whose
- * share is out of their bounds, those on the side with the larger total violation are fixed at their bound. (CSS
- * resolves flexible lengths in the same way, and for the same reason: fixing these members can only increase the
- * violations on that side, so no member is fixed wrongly.) There is at most one round for each member, and mostly one
- * or two.
+ * <p>The shares are found in rounds. In each round, the members whose share is not fixed yet divide the remaining
+ * partitions by weight. Some shares may then be above the member's capacity, and some below its number of pins. The
+ * group whose violations have the larger sum is fixed at its bounds. (CSS resolves flexible lengths in the same way,
+ * and for the same reason: fixing these members can only increase the violations on that side, so no member is fixed
+ * wrongly.) There is at most one round for each member, and mostly one or two.
  */
 final class Quotas {
     private final List<PlanMember> members;
@@ -21,7 +21,10 @@ final class Quotas {
     private final int[] floors;
     private final boolean[] mayHaveOneMore;
 
-    /** The partitions that are left for the members that are not fixed, and the sum of the weights of these. */
+    /**
+     * The number of partitions that are left for the members whose share is not fixed. {@code weights} is the sum of
+     * those members' weights.
+     */
     private long toShare;
 
     private long weights;
@@ -53,7 +56,7 @@ final class Quotas {
         return weights > 0 ? Math.toIntExact(toShare) : 0;
     }
 
-    /** @return whether another member was fixed */
+    /** Runs one round, and returns whether it has fixed the share of another member. */
     private boolean fixMore() {
         long[] beyond = new long[floors.length];
         long violation = 0;
@@ -76,8 +79,8 @@ final class Quotas {
     }
 
     /**
-     * By how much a member's share is above its capacity, multiplied by the weights; negative if it is below its lower
-     * bound.
+     * Returns by how much a member's share is out of its bounds, multiplied by {@code weights} to avoid fractions. It
+     * is positive above the member's capacity, negative below its number of pins, and 0 in between.
      */
     private long beyondBounds(int member) {
         long part = members.get(member).weight() * toShare;

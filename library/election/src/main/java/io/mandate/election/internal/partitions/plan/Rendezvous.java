@@ -9,7 +9,7 @@ import java.util.function.IntPredicate;
  * others. (Rendezvous hashing: D. Thaler and C. Ravishankar, 1998; with weights, by the logarithm: C. Schindelhauer and
  * G. Schomaker, 2005.)
  *
- * <p>Names are hashed by FNV-1a of 64 bits, and that and the partition's number are mixed by the finalizer of
+ * <p>Names are hashed by FNV-1a of 64 bits, and that hash is mixed with the partition's number by the finalizer of
  * MurmurHash3 for 64 bits. All arithmetic is exact or IEEE 754, hence the same on every machine.
  */
 final class Rendezvous {
@@ -26,8 +26,8 @@ final class Rendezvous {
     private static final double REST_UNIT = 1.0 / (1L << REST_BITS);
 
     /**
-     * The logarithms to base 2 of 1 to 2. Calls of StrictMath, for millions of pairs, would take most of the time of a
-     * plan.
+     * A table of the base-2 logarithms of the numbers from 1 to 2. Calling StrictMath for millions of pairs of
+     * partition and member would take most of the planning time.
      */
     private static final double[] LOGARITHMS = logarithms();
 
@@ -39,7 +39,7 @@ final class Rendezvous {
         this.hashes = hashes;
     }
 
-    /** @param weights of the members with these names, in the same order */
+    /** @param weights the members' weights, in the order of {@code names} */
     static Rendezvous of(String[] names, int[] weights) {
         double[] parts = new double[names.length];
         long[] hashes = new long[names.length];
@@ -82,12 +82,12 @@ final class Rendezvous {
         return mixed((partition + 1) * GOLDEN);
     }
 
-    /** Members with a smaller distance have a higher rank for the partition. */
+    /** Returns the distance between a partition's hash and a member. A smaller distance means a higher rank. */
     double distance(long ofPartition, int member) {
         return minusLogarithm(mixed(hashes[member] ^ ofPartition)) * parts[member];
     }
 
-    /** FNV-1a of 64 bits, of the UTF-8. */
+    /** Returns the 64-bit FNV-1a hash of the name's UTF-8 bytes. */
     static long ofName(String name) {
         long hash = FNV_OFFSET;
         for (byte b : name.getBytes(StandardCharsets.UTF_8)) {

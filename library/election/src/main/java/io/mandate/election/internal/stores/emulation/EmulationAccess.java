@@ -13,9 +13,9 @@ import java.util.random.RandomGenerator;
  */
 public final class EmulationAccess {
     /**
-     * What emulated leases are made of.
+     * The constructor arguments of {@link EmulatedLeases}.
      *
-     * @param loop closed with them
+     * @param loop the event loop, which is closed when the emulated leases are closed
      */
     public record Parts(CasStore store, Scheduler loop, double driftBound, RandomGenerator random) {}
 

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
  * @param <A> its answer
  */
 final class Batch<Q, A> {
-    /** Longest batch, by its keys and values: half of etcd's default limit for a request. */
+    /** The limit of a batch's keys and values together. It is half of etcd's default limit for a request. */
     private static final int BYTES_MAX = 768 << 10;
 
     /**

@@ -75,7 +75,10 @@ final class BatchingStore implements LeaseStore {
         return inner.revoke(leaseId);
     }
 
-    /** Answers on the loop, where the caller may ask again. */
+    /**
+     * Forwards the call, and completes the stage on the loop, so that the caller can send further requests from its
+     * callback.
+     */
     @Override
     public CompletionStage<Boolean> endIfAbandoned(long leaseId) {
         return inner.endIfAbandoned(leaseId).whenCompleteAsync((ended, failure) -> {}, loop::execute);

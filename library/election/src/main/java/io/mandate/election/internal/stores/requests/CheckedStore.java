@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>No operation throws: an exception of the adapter fails the stage. If the adapter returns no stage, or one that
  * completes with null or with a batch of the wrong length, the stage fails with an {@link IllegalStateException} that
- * names the adapter's class and method. A watch that cannot begin or be closed is logged, because only speed depends on
- * it. The guarantees are read once. Thread-safe.
+ * names the adapter's class and method. A watch that cannot begin or be closed is logged, and not thrown, because only
+ * speed depends on watches. The guarantees are read once. Thread-safe.
  */
 public final class CheckedStore implements LeaseStore {
     private static final Logger LOG = LoggerFactory.getLogger(CheckedStore.class);
@@ -54,7 +54,10 @@ public final class CheckedStore implements LeaseStore {
         return store instanceof CheckedStore checked ? checked : new CheckedStore(store);
     }
 
-    /** The adapter itself, by which stores are compared. */
+    /**
+     * Returns the adapter within a {@code CheckedStore}, or else the store itself. Use it to compare stores by
+     * identity.
+     */
     public static LeaseStore adapterOf(LeaseStore store) {
         return store instanceof CheckedStore checked ? checked.adapter : store;
     }

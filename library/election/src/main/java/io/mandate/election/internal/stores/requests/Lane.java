@@ -31,7 +31,9 @@ final class Lane {
     /** The longest time for which a lane yields to more urgent lanes. The lane then sends once. */
     private static final long YIELD_NANOS_MAX = 1_000_000_000;
 
-    /** A batch times out after this many times the last latency, so that a slow store is not taken for a dead one. */
+    /**
+     * A batch times out after this many times the last latency, so that a slow store is not mistaken for a dead one.
+     */
     private static final int TIMEOUT_LATENCIES = 4;
 
     static final long TIMEOUT_NANOS_MAX = 30_000_000_000L;
@@ -57,9 +59,9 @@ final class Lane {
     private Scheduler.@Nullable Timer yielding;
 
     /**
-     * A lane in which nothing waits.
+     * Creates an empty lane.
      *
-     * @param timeoutNanosMin after which a batch without an answer fails, unless the store is known to be slow
+     * @param timeoutNanosMin the time after which a batch without an answer fails, unless the store is known to be slow
      * @param before the next more urgent lane; null for none
      */
     Lane(
@@ -82,11 +84,14 @@ final class Lane {
         }
     }
 
-    /** Cancelling the answer succeeds only as long as the request has not been sent. */
+    /**
+     * Queues a request, and returns the future of its answer. Cancelling that future succeeds only until the request is
+     * sent.
+     */
     <Q, A> CompletableFuture<A> ask(RequestKind<Q, A> kind, Q request) {
         if (waiting.size() >= WAITING_MAX) {
             return CompletableFuture.failedFuture(new StoreException(WAITING_MAX + " requests wait for "
-                    + store.guarantees().store() + " to answer others: ask for less at a time"));
+                    + store.guarantees().store() + " to answer earlier ones: send fewer requests at a time"));
         }
         Batch.Item<Q, A> item = new Batch.Item<>(kind, request, loop.now());
         waiting.add(item);
@@ -94,13 +99,15 @@ final class Lane {
         return item;
     }
 
-    /** How many requests wait, if the first has waited for longer than this; otherwise 0. */
+    /**
+     * Returns the number of queued requests if the oldest has waited for longer than {@code nanos}, and otherwise 0.
+     */
     int waitingLongerThan(long nanos, Moment now) {
         Batch.Item<?, ?> first = waiting.peek();
         return first != null && !first.isDone() && now.nanosSince(first.asked) > nanos ? waiting.size() : 0;
     }
 
-    /** Sends after the present tasks of the loop, so that their requests are in the same batches. */
+    /** Schedules a send after the loop's queued tasks, so that the requests of those tasks share the same batches. */
     private void plan() {
         if (!planned) {
             planned = true;

@@ -40,7 +40,10 @@ public final class Lanes {
     /** The lower bound of a request's timeout, unless the TTL is shorter. */
     private static final long TIMEOUT_NANOS_LOW = 2_000_000_000;
 
-    /** Requests that wait for a TTL, and at least so long, are worth a warning. */
+    /**
+     * The shortest queueing time that causes a warning. The warning is logged if a request has waited for longer than
+     * both this time and the TTL.
+     */
     private static final long OVERLOAD_NANOS_MIN = 2_000_000_000;
 
     private final LeaseStore store;
@@ -51,13 +54,13 @@ public final class Lanes {
     private final BatchingStore histories;
     private final Seldom overloaded = new Seldom();
 
-    /** @param ttlMillis of the lease that the requests must not endanger */
+    /** @param ttlMillis the TTL of the lease whose renewals the requests must not delay */
     public Lanes(LeaseStore adapter, Scheduler loop, long ttlMillis, RandomGenerator random) {
         this.store = CheckedStore.of(adapter);
         this.ttlNanos = ttlMillis * 1_000_000;
         long queueNanos = Math.min(QUEUE_NANOS_MAX, ttlNanos / 8);
-        // An adapter may take a third of the TTL for a request, and emulated leases send up to three requests in a row
-        // to their adapter.
+        // The timeout must be long enough for the adapter, which may take a third of the TTL for a request. Emulated
+        // leases send up to three requests in a row to their adapter.
         boolean emulated = store.guarantees().expiry() == StoreGuarantees.Expiry.OBSERVER;
         long timeoutNanos = Math.max(TIMEOUT_NANOS_MIN, Math.min(TIMEOUT_NANOS_LOW, ttlNanos));
         timeoutNanos = Math.max(timeoutNanos, Math.min(Lane.TIMEOUT_NANOS_MAX, emulated ? ttlNanos : ttlNanos / 3));
@@ -78,17 +81,23 @@ public final class Lanes {
         return new Limits(to.initial(), idleMax, to.max(), to.queueNanos() / YIELDING_PART, to.targetNanosMax() / 2);
     }
 
-    /** For requests that somebody waits for: those of campaigns, resignations, schedules and observers. */
+    /**
+     * Returns the store for urgent requests, which somebody waits for: those of campaigns, resignations, schedules and
+     * observers.
+     */
     public LeaseStore campaigns() {
         return campaigns;
     }
 
-    /** For polls of leaders' own keys and of job records, which nearly never find anything new. Yields to campaigns. */
+    /**
+     * Returns the store for routine polls of leaders' own keys and of jobs' listing keys, which nearly never find
+     * anything new. Its requests yield to those of {@link #campaigns}.
+     */
     public LeaseStore polls() {
         return polls;
     }
 
-    /** For histories, which only people read. Yields to all others. */
+    /** Returns the store for term histories, which only people read. Its requests yield to all others. */
     public LeaseStore histories() {
         return histories;
     }

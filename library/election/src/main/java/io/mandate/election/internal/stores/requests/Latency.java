@@ -15,7 +15,7 @@ public final class Latency {
     private long leastBeforeNanos = Long.MAX_VALUE;
     private @Nullable Moment periodBegan;
 
-    /** The latency of a store that has not answered yet. */
+    /** Creates an estimate without any samples. */
     public Latency() {}
 
     /** Records a response time, and returns the recent minimum. */

@@ -24,7 +24,7 @@ sealed interface RequestKind<Q, A> {
 
     String key(Q request);
 
-    /** Whether no two keys of one directory may be in a batch. */
+    /** Whether the operation writes. A batch of writes must not contain two keys of the same directory. */
     boolean writes();
 
     default int bytes(Q request) {

@@ -5,12 +5,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An adaptive limit of the requests that a process has in flight to a store. Requests beyond it wait in the process,
- * where they cost the store nothing, do not time out, and stand in the way of no renewal. Confined to a loop.
+ * where they cost the store nothing, do not time out, and delay no renewal. Confined to a loop.
  *
- * <p>The window follows the latency, as delay-based congestion control does. If n requests were under way and the last
- * of them took d, then n × target / d would have taken the target. The window becomes that number plus one, and adding
- * one makes the shares of several processes equal over time. It begins small after each idle time, and doubles at most
- * with each round trip, because after an outage all processes begin at once.
+ * <p>The window follows the latency, as delay-based congestion control does. If n requests were in flight and the last
+ * of them took the time d, then n × target / d requests would have met the target latency. The window becomes that
+ * number plus one, and adding one makes the shares of several processes equal over time. The window begins small after
+ * each idle time, and doubles at most with each round trip, because after an outage all processes begin at once.
  *
  * <p>A window with a shorter target yields to a window with a longer target, even if that window belongs to another
  * process.
@@ -25,7 +25,8 @@ public final class SendWindow {
      * @param initial the size before the first answer
      * @param idleMax the largest size after an idle time, in which the store may have become slower
      * @param max the largest size
-     * @param queueNanos how long requests may wait at the store: the target is this and twice the least latency
+     * @param queueNanos how long requests may wait at the store: the target latency is this time plus twice the store's
+     *     lowest latency
      * @param targetNanosMax the longest target, however slow the store is
      */
     public record Limits(int initial, int idleMax, int max, long queueNanos, long targetNanosMax) {}
@@ -95,7 +96,10 @@ public final class SendWindow {
         failuresInARow++;
     }
 
-    /** Whether the last requests have all failed, so that those that wait would fail too, one after the other. */
+    /**
+     * Whether the store counts as unavailable, because several requests in a row have failed. The queued requests would
+     * then probably fail too, one after the other.
+     */
     public boolean isStoreAway() {
         return failuresInARow >= FAILURES_WHEN_AWAY;
     }

@@ -14,7 +14,10 @@ import java.util.function.UnaryOperator;
  * change. Immutable.
  */
 public record Cron(CronFields fields, ZoneId zone) implements UnaryOperator<Instant> {
-    /** Every date falls on every day of the week within 40 years, even the 29th of February around 2100. */
+    /**
+     * How many years ahead a matching day is searched for. Every date falls on every day of the week within 40 years,
+     * even the 29th of February around 2100.
+     */
     private static final int YEARS_MAX = 41;
 
     /**
@@ -33,8 +36,8 @@ public record Cron(CronFields fields, ZoneId zone) implements UnaryOperator<Inst
     }
 
     /**
-     * Returns the first slot after this one. Searches from one change of the zone's clocks to the next, because between
-     * them local time is steady.
+     * Returns the first slot after {@code lastSlot}. It searches from one change of the zone's clocks to the next,
+     * because the zone's offset is constant between two changes.
      */
     @Override
     public Instant apply(Instant lastSlot) {

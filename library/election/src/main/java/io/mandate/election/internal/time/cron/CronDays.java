@@ -6,13 +6,16 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The two fields of a cron expression that name days, with the forms that Spring has taken over from Quartz. */
+/** Parses the two fields of a cron expression that name days, with the forms that Spring has taken over from Quartz. */
 final class CronDays {
     private static final int WEEKS_MAX = 5;
 
     private CronDays() {}
 
-    /** Also reads {@code L}, {@code L-3}, {@code LW} and {@code 15W}, in lower case. */
+    /**
+     * Parses the day-of-month field, given in lower case. Besides lists, ranges and steps it accepts {@code L},
+     * {@code L-3}, {@code LW} and {@code 15W}.
+     */
     static Predicate<LocalDate> ofMonth(String text, boolean crontab) {
         CronField field = CronField.DAY_OF_MONTH;
         return anyOf(text, part -> {
@@ -30,7 +33,10 @@ final class CronDays {
         });
     }
 
-    /** The nearest weekday is in the same month. */
+    /**
+     * Whether {@code day} is the weekday (Monday to Friday) that is nearest to {@code dayOfMonth} within the same
+     * month.
+     */
     private static boolean isWeekdayNearest(LocalDate day, int dayOfMonth) {
         int shift = switch (day.withDayOfMonth(dayOfMonth).getDayOfWeek()) {
             case SATURDAY -> dayOfMonth == 1 ? 2 : -1;
@@ -40,7 +46,10 @@ final class CronDays {
         return day.getDayOfMonth() == dayOfMonth + shift;
     }
 
-    /** Also reads {@code friL} and {@code fri#2}, in lower case. */
+    /**
+     * Parses the day-of-week field, given in lower case. Besides lists, ranges and steps it accepts {@code friL} and
+     * {@code fri#2}.
+     */
     static Predicate<LocalDate> ofWeek(String text, boolean crontab) {
         CronField field = CronField.DAY_OF_WEEK;
         return anyOf(text, part -> {
@@ -58,7 +67,7 @@ final class CronDays {
         });
     }
 
-    /** Sunday is 0 and 7. */
+    /** Whether a date falls on this day of the week. Both 0 and 7 mean Sunday. */
     private static boolean is(LocalDate day, int dayOfWeek) {
         return day.getDayOfWeek().getValue() % 7 == dayOfWeek % 7;
     }

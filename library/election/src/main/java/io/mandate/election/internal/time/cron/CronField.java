@@ -26,10 +26,10 @@ record CronField(String what, int min, int max, List<String> names) {
     private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
     /**
-     * The numbers of a list.
+     * Parses a comma-separated list of values, ranges and steps, and returns the matching numbers.
      *
-     * @param text in lower case
-     * @param crontab whether the expression has five fields
+     * @param text the field, in lower case
+     * @param crontab true for crontab's syntax with five fields; false for Spring's syntax with six
      */
     BitSet parse(String text, boolean crontab) {
         BitSet values = new BitSet();
@@ -58,7 +58,8 @@ record CronField(String what, int min, int max, List<String> names) {
         int from = number(ends[0]);
         int to = ends.length == 2 ? number(ends[1]) : stepped ? max : from;
         if (ofWeek && from == max && (ends.length == 2 || (crontab && ends[0].equals("sun")))) {
-            // A range that begins with Sunday, as does a step from there in crontab.
+            // Sunday counts as 0, and not as 7, at the start of a range. In crontab, so does "sun" at the start of a
+            // step.
             from = 0;
             to = ends.length == 2 || !stepped ? to % max : to;
         }

@@ -68,8 +68,8 @@ final class CronFields {
             fields.add(0, "0");
         } else if (fields.size() != 6) {
             throw new IllegalArgumentException("cron expression '" + expression + "' has " + fields.size()
-                    + " fields: write minute, hour, day of month, month and day of week, optionally after the"
-                    + " second, or one of " + new TreeSet<>(MACROS.keySet()));
+                    + " fields: write minute, hour, day of month, month and day of week, optionally preceded by the"
+                    + " second, or write one of " + new TreeSet<>(MACROS.keySet()));
         }
         return new CronFields(expression.trim().replaceAll("\\s+", " "), fields, crontab);
     }
@@ -78,7 +78,7 @@ final class CronFields {
         return !days.startsWith("*") && !days.equals("?");
     }
 
-    /** Whether it means "every so often", and not certain times of the day. */
+    /** Whether the expression describes an interval, such as every 15 minutes, and not fixed times of the day. */
     boolean isInterval() {
         return interval;
     }

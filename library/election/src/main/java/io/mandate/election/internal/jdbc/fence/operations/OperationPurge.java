@@ -23,14 +23,14 @@ import org.slf4j.Logger;
  */
 public final class OperationPurge {
     /**
-     * How many rows one operation deletes at most: more than the one it adds, so that a backlog shrinks, and few enough
-     * to be fast.
+     * The most rows that the purge after one operation deletes. It exceeds the one row that the operation adds, so that
+     * a backlog shrinks, and is small enough for a fast purge.
      */
     private static final int ROWS_MAX = 100;
 
     /**
-     * A purge by count waits until the count is exceeded by a thousandth, or by one batch if that is less, so that few
-     * calls pay for a purge.
+     * The divisor for the slack of the count limit. A purge by count starts only when the limit is exceeded by a
+     * thousandth, or by one batch if that is less, so that few calls pay for a purge.
      */
     private static final int SLACK = 1_000;
 
@@ -39,14 +39,17 @@ public final class OperationPurge {
 
     private static final Logger LOG = GuardLog.of("OperationTable");
 
-    /** The warning is logged once for each process, because a process may have a guard for each key of a lock. */
+    /**
+     * Whether the warning about a refused purge has been logged. It is logged once for each process, because a process
+     * may have a guard for each key of a lock.
+     */
     private static final AtomicBoolean WARNED = new AtomicBoolean();
 
     private record Latest(long nowMillis, long count, long recordedMillis) {}
 
     private final Retention retention;
 
-    /** Whether the last purge was allowed. */
+    /** True if the last purge succeeded; false before the first purge, and after a purge has failed. */
     private volatile boolean hasDeleted;
 
     OperationPurge(Retention retention) {
@@ -55,7 +58,8 @@ public final class OperationPurge {
 
     /**
      * Deletes a batch of expired operations after a new operation was recorded. If the oldest row has expired, the
-     * batch has operations with that row's retention, and otherwise operations with this guard's retention.
+     * batch consists of operations with that row's retention. Otherwise it consists of operations with this guard's
+     * retention.
      */
     void run(OperationTable table, @Nullable MySqlOperations mySql, Found before) throws SQLException {
         if (before.first() == 0) {
@@ -109,9 +113,9 @@ public final class OperationPurge {
     }
 
     /**
-     * Returns a pseudo-random operation number at which to start a purge. No index finds this guard's operations behind
-     * operations that are kept for longer, so each purge tries another position. A position in the gap that earlier
-     * purges have left leads to the oldest remaining operations.
+     * Returns a pseudo-random operation number at which to start a purge. The oldest rows may have a longer retention,
+     * and no index finds this guard's expired operations behind those rows. So each purge tries another position. If
+     * earlier purges have deleted the row at that position, the next remaining operation is returned.
      */
     private static long somewhere(OperationTable table, @Nullable MySqlOperations mySql, Found before)
             throws SQLException {
@@ -162,13 +166,16 @@ public final class OperationPurge {
         }
     }
 
-    /** Selects a range of operations. On PostgreSQL it uses ORDER BY to get the right index, and deletes by ctid. */
+    /**
+     * Returns the FROM and WHERE clauses that select the operations in a range of numbers. On PostgreSQL, a subquery
+     * with ORDER BY forces the right index, and the rows are then selected by their ctid.
+     */
     private static Sql numbered(OperationTable table, long from, long to) throws SQLException {
         Sql rows = table.rows().plus(" AND operation_number BETWEEN ? AND ?", from, to);
         if (!PostgresServer.has(table.fence())) {
             return rows;
         }
-        // Rows in other partitions can have the same ctid, so compare the resource again.
+        // A ctid is unique only within one partition of a partitioned table, so compare the resource again.
         return Sql.of(" FROM " + table.name() + " WHERE ctid = ANY (ARRAY(SELECT ctid")
                 .plus(rows)
                 .plus(" ORDER BY operation_number LIMIT " + ROWS_MAX + ")) AND resource || '' = ?", table.resource());

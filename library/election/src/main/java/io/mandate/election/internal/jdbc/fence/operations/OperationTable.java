@@ -18,10 +18,9 @@ import org.jspecify.annotations.Nullable;
  * of each completed {@code once} operation, numbered consecutively for each resource. The transaction has locked the
  * resource's fence row, so no two transactions assign the same number.
  *
- * <p>If the guard's tables were vacuumed while empty, the plans that PostgreSQL makes then scan them until their next
- * ANALYZE.
+ * <p>If the guard's tables were vacuumed while empty, PostgreSQL plans full scans of them until their next ANALYZE.
  *
- * @param name of the table, as written in SQL
+ * @param name the table's name, as written in SQL
  */
 public record OperationTable(FenceTable fence, String name) {
     public static final String NAME = TableDefinitions.OPERATIONS;
@@ -33,13 +32,13 @@ public record OperationTable(FenceTable fence, String name) {
     private static final String EMPTY_ON_H2 = "\0";
 
     /**
-     * What the table has before an operation runs.
+     * The result of the lookup that precedes an operation.
      *
-     * @param result of the operation, if it was done before
-     * @param nowMillis by the database's clock, because the clocks of two leaders' machines may differ
-     * @param first number of the oldest row; 0 if there is none
+     * @param result the operation's recorded result; null if the operation has not been recorded
+     * @param nowMillis the current time by the database's clock, because the clocks of two leaders' machines may differ
+     * @param first the operation number of the resource's oldest row; 0 if there is none
      * @param firstMillis the oldest row's {@code recorded_millis}, which includes its {@link Retention}
-     * @param last number of the latest row; 0 if there is none
+     * @param last the operation number of the resource's latest row; 0 if there is none
      */
     public record Found(@Nullable String result, long nowMillis, long first, long firstMillis, long last) {}
 
@@ -55,7 +54,7 @@ public record OperationTable(FenceTable fence, String name) {
         return fence.resource();
     }
 
-    /** The part of a statement that names the resource's rows. */
+    /** Returns the FROM and WHERE clauses that select the resource's rows. */
     Sql rows() {
         return Sql.of(" FROM " + name + " WHERE " + dialect().resource() + " = ?", resource());
     }
@@ -86,7 +85,10 @@ public record OperationTable(FenceTable fence, String name) {
                 .plus(resultValue() + ")", result);
     }
 
-    /** Some modes of H2 and MariaDB turn an empty parameter into NULL, which the column refuses. */
+    /**
+     * Returns the SQL placeholder for an operation's result. It keeps an empty result from becoming NULL, which the
+     * column refuses: some modes of H2 and MariaDB turn an empty parameter into NULL.
+     */
     String resultValue() {
         return switch (dialect()) {
             case H2 -> "COALESCE(?, CHR(0))";
@@ -107,7 +109,10 @@ public record OperationTable(FenceTable fence, String name) {
         return stored == null || stored.equals(EMPTY_ON_H2) ? "" : stored;
     }
 
-    /** Selects from the fence's row, which is always there: not every database has a SELECT without a table. */
+    /**
+     * Returns the lookup query for databases other than PostgreSQL. It selects from the fence's row, which always
+     * exists, because not every database has a SELECT without a table.
+     */
     private Sql finding(String operationId) {
         String resource = dialect().resource();
         return Sql.of("SELECT " + dialect().now() + ", oldest.operation_number, oldest.recorded_millis,")
@@ -122,10 +127,10 @@ public record OperationTable(FenceTable fence, String name) {
     }
 
     /**
-     * Returns the lookup for PostgreSQL, which reuses a plan made for the average resource. If the average resource has
-     * one operation, the plan may use either index, and then reads all operations of a large resource. ORDER BY with
-     * LIMIT forces the right index. OFFSET hides the resource's name from the planner, which would otherwise plan each
-     * call anew, and planning takes three times as long as the query.
+     * Returns the lookup query for PostgreSQL, which reuses a plan that it has made for the average resource. If the
+     * average resource has one operation, that plan may use either index, and the wrong index reads all operations of a
+     * large resource. ORDER BY with LIMIT forces the right index. OFFSET hides the resource's name from the planner,
+     * which would otherwise plan each call anew, and planning takes three times as long as the query.
      */
     private Sql findingByOrder(String operationId) {
         return Sql.of(

@@ -34,8 +34,9 @@ public final class Operations {
     /**
      * The result of an operation.
      *
-     * @param postponed the INSERT that records it, if that is left to {@code Fencing.unmark} to save a request. That
-     *     happens only on PostgreSQL
+     * @param postponed the INSERT that records it, if the caller still has to pass that INSERT to
+     *     {@code Fencing.unmark}; null if nothing remains to be written. The INSERT is postponed only on PostgreSQL, to
+     *     save a request
      */
     public record Outcome(String result, @Nullable Sql postponed) {}
 
@@ -57,10 +58,11 @@ public final class Operations {
     }
 
     /**
-     * Returns the result of an operation, which is run and recorded unless it was before.
+     * Returns the recorded result of an operation, or else runs the operation and records its result.
      *
-     * @param mayPostpone whether the transaction has no further operation, and cannot commit without its confirmation
-     * @throws IllegalStateException if the operation runs within itself
+     * @param mayPostpone whether the INSERT may be {@linkplain Outcome postponed}. Pass true only if the transaction
+     *     has no further operation, and cannot commit without confirming its fence
+     * @throws IllegalStateException if the operation's work starts an operation with the same id
      */
     public Outcome unlessDone(
             Connection connection,
@@ -108,8 +110,8 @@ public final class Operations {
         try {
             insert.write(table.connection(), Sql.UNTIMED);
         } catch (SQLException failure) {
-            // Without the DELETE privilege, the lookup has read from the snapshot. The unique keys then detect an
-            // operation that the snapshot lacks.
+            // If the user lacks the DELETE privilege, the lookup has read from the transaction's snapshot. An operation
+            // that was recorded after that snapshot then shows up as a violation of a unique key.
             throw passage.mayHaveSnapshot() && SqlFailures.isIntegrityViolation(failure)
                     ? new SQLTransactionRollbackException(
                             "another transaction has recorded an operation of " + options.resource() + " since this"
@@ -122,10 +124,11 @@ public final class Operations {
     }
 
     /**
-     * Whether the lookup needs the brackets of {@link MySqlOperations}. A transaction that the caller manages always
-     * needs them, because a plain read would start its snapshot, too early for a later fence. The guard's own
-     * transactions need them if they may have a snapshot, or at SERIALIZABLE. Asking for the isolation level costs a
-     * round trip, and these transactions all have the same level, so a lower level is remembered for the term.
+     * Whether the lookup needs the temporary rows that {@link MySqlOperations} calls brackets. A transaction that the
+     * caller manages always needs them, because a plain read would start its snapshot, too early for a later fence. The
+     * guard's own transactions need them if they may have a snapshot, or at SERIALIZABLE. Asking for the isolation
+     * level costs a round trip, and the guard's own transactions all have the same level, so a level below SERIALIZABLE
+     * is remembered for the rest of the term.
      */
     private boolean needsBrackets(Connection connection, Passage passage) throws SQLException {
         if (passage.mayHaveSnapshot() || !passage.isGuardsOwn()) {

@@ -10,8 +10,8 @@ import java.util.stream.LongStream;
  * How long, and up to what count, the records of completed {@code once} operations are kept. Each record carries the
  * retention of the guard that wrote it, so that a guard with a shorter retention does not delete it.
  *
- * <p>The table has no column for it, so it is stored in the high bits of {@code recorded_millis}. Earlier releases take
- * such a time for the far future. In rows that they write, the high bits are 0.
+ * <p>The table has no column for it, so it is stored in the high bits of {@code recorded_millis}. Earlier releases read
+ * such a value as a time in the far future. In rows that they write, the high bits are 0.
  *
  * <pre>
  * 51..62  the age, as an index of {@link #AGES_MILLIS}
@@ -20,14 +20,14 @@ import java.util.stream.LongStream;
  * </pre>
  */
 public record Retention(long ageMillis, long count) {
-    /** The time is the remainder of a division of {@code recorded_millis} by this. */
+    /** The modulus that extracts the time: {@code recorded_millis % TIMES} is the milliseconds since 1970. */
     public static final long TIMES = 1L << 42;
 
     private static final int COUNT_BITS = 9;
 
     /**
-     * Whole seconds up to 2 minutes, minutes up to 2 hours, hours up to 5 days, and days. The indexes are stored in the
-     * database, so only append values.
+     * The ages that can be stored: whole seconds up to 2 minutes, minutes up to 2 hours, hours up to 5 days, and then
+     * days. The indexes are stored in the database, so only append values.
      */
     private static final long[] AGES_MILLIS = Arrays.stream(
                     new long[][] {{1_000, 0, 120}, {60_000, 3, 120}, {3_600_000, 3, 120}, {86_400_000, 6, 3_653}})
@@ -35,8 +35,8 @@ public record Retention(long ageMillis, long count) {
             .toArray();
 
     /**
-     * Every count below 200, then the counts whose first two digits form an even number and whose other digits are 0.
-     * The indexes are stored in the database, so only append values.
+     * The counts that can be stored: every count below 200, then the counts whose first two digits form an even number
+     * and whose other digits are 0. The indexes are stored in the database, so only append values.
      */
     private static final long[] COUNTS = LongStream.concat(
                     LongStream.range(0, 200),
@@ -74,11 +74,12 @@ public record Retention(long ageMillis, long count) {
         Retention recorded = code <= 0
                 ? LONGEST.getOrDefault(resource, this)
                 : new Retention(at(AGES_MILLIS, code >> COUNT_BITS), at(COUNTS, code % (1 << COUNT_BITS)));
-        // Frequent operations must not push out those that are to be kept for longer.
+        // Ignore the count limit for a row with a longer age limit than this guard's, so that this guard's frequent
+        // operations do not push the row out early.
         return recorded.ageMillis > ageMillis ? new Retention(recorded.ageMillis, Long.MAX_VALUE) : max(recorded);
     }
 
-    /** Returns {@code recorded_millis} of an operation of this guard at the time 0. */
+    /** Returns this retention encoded in the high bits. Adding a time gives the value of {@code recorded_millis}. */
     long base() {
         return (((long) ceiling(AGES_MILLIS, ageMillis) << COUNT_BITS) | ceiling(COUNTS, count)) * TIMES;
     }

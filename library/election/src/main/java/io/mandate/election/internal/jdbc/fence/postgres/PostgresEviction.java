@@ -28,14 +28,17 @@ import java.util.function.UnaryOperator;
  * <p>If eviction is turned off, transactions take no tags, so that no other guard terminates them. Thread-safe.
  */
 public final class PostgresEviction {
-    /** A tagged transaction, by its virtual id, which no later transaction of the backend has. */
+    /**
+     * A transaction that holds a {@link PostgresTag}. It is identified by its virtual transaction id, which no later
+     * transaction of the same backend reuses.
+     */
     record Tagged(String transaction, long lowKey, Fence fence, boolean isOfBatch) {}
 
     private record Sighting(long transaction, boolean hasOthers) {}
 
     /**
-     * The interval of searches for stale transactions once the row is the term's own. It equals the shortest lock
-     * timeout, so the write after a timeout always searches.
+     * The shortest interval between two searches for stale transactions once the fence row belongs to the term. It
+     * equals the shortest lock timeout, so the first write after a lock timeout always searches.
      */
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
@@ -68,7 +71,11 @@ public final class PostgresEviction {
         return isOn;
     }
 
-    /** Runs an UPDATE around a condition that tags the transaction. Returns whether it has written a row. */
+    /**
+     * Runs an UPDATE that also tags the transaction, and returns whether it has written a row.
+     *
+     * @param update builds the UPDATE from the SQL condition that takes the tag
+     */
     boolean writeTagged(FenceTable table, Claim claim, UnaryOperator<Sql> update) throws SQLException {
         Term term = claim.term();
         if (!isOn) {
@@ -85,8 +92,9 @@ public final class PostgresEviction {
     }
 
     /**
-     * Tags the transaction, and returns whether another one has a tag for the resource, or for a batch of the election.
-     * All statements go in one request, so that no pause of this process can prolong the exclusive locks.
+     * Tags the transaction, and returns whether another transaction has the resource's tag or the election's batch tag
+     * (see {@link TagBudget}). The test takes exclusive locks. All statements go in one request, so that a pause of
+     * this process cannot keep those locks held.
      */
     boolean tagAndFindOthers(FenceTable table, Term term) throws SQLException {
         if (!isOn) {
@@ -104,7 +112,10 @@ public final class PostgresEviction {
         return sighting.hasOthers();
     }
 
-    /** Tags the transaction, and returns the predecessors that remain after {@link Eviction#GRACE}. */
+    /**
+     * Tags the transaction, and waits up to {@link Eviction#GRACE} for the transactions of earlier terms to end.
+     * Returns those that are still open.
+     */
     List<Tagged> awaitPredecessors(FenceTable table, Claim claim) throws SQLException {
         Term term = claim.term();
         if (!isOn) {
@@ -206,9 +217,9 @@ public final class PostgresEviction {
     }
 
     /**
-     * One statement finds the transaction again and ends its backend, because a pool may have lent the backend to
-     * another client since the check. The savepoint keeps a refusal from aborting this transaction, and restores the
-     * role. Returns the server's refusal, if there is one.
+     * Terminates the backend of a predecessor's transaction, and returns the server's refusal if there is one. The same
+     * statement first finds the transaction again, because a pool may have lent the backend to another client since the
+     * search. The savepoint keeps a refusal from aborting this transaction, and restores the role.
      */
     private static Optional<String> end(FenceTable table, Term term, Tagged predecessor, String termination)
             throws SQLException {

@@ -32,7 +32,7 @@ public final class PostgresLock implements FenceLock {
                 && writeIfFree(table, claim, table.renewing(claim), claim.isRenewable(Dialect.POSTGRESQL))) {
             return claim;
         }
-        // A term that the committed row refuses neither waits nor ends a session.
+        // Check the committed row first, so that a stale term is refused before it waits or ends a session.
         Claim judged = claim.judge(table.resource(), table.read(""));
         FenceRow found = judged.found();
         if (found == null) {
@@ -80,7 +80,8 @@ public final class PostgresLock implements FenceLock {
         }
         List<PostgresEviction.Tagged> stale = eviction.awaitPredecessors(table, claim);
         if (stale.stream().anyMatch(PostgresEviction.Tagged::isOfBatch)) {
-            // A batch tag does not name its resources, so its transaction is ended only if the insert is blocked.
+            // A batch tag does not name its resources, so its transaction may not block this insert at all. Try the
+            // insert briefly, and end that transaction only if the insert times out.
             Savepoint before = table.connection().setSavepoint();
             try {
                 boolean created = insert(table, claim, Eviction.GRACE);
@@ -106,8 +107,9 @@ public final class PostgresLock implements FenceLock {
     }
 
     /**
-     * Lowers {@code lock_timeout}, and returns what it was. A query timeout alone needs a cancel request, which some
-     * proxies drop. The setting ends with the transaction, also if the wait fails.
+     * Lowers {@code lock_timeout}, and returns its previous value. A query timeout alone is not enough, because it
+     * relies on a cancel request, which some proxies drop. The setting ends with the transaction, also if the wait
+     * fails.
      */
     private static String limitWaits(FenceTable table, Duration timeout) throws SQLException {
         return Sql.of("SELECT was, set_config('lock_timeout',")

@@ -19,10 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Marks a session of PostgreSQL with a shared advisory lock, which every role can see in {@code pg_locks}. The lock's
- * number combines a hash of the resource, the OID of the fence's table and the stamp, so tenants do not share it.
+ * number combines a hash of the resource, the OID of the fence's table and the stamp of the fence's version, so tenants
+ * with separate tables use different locks.
  */
 public final class PostgresMarks implements SessionMarks {
-    /** The comment keeps Pgpool-II from sending a query to a standby. */
+    /** The start of every query. Its SQL comment keeps Pgpool-II from sending the query to a standby. */
     private static final String SELECT = "/*NO LOAD BALANCE*/ SELECT ";
 
     private static final String READS_COMMITTED = "current_setting('transaction_isolation') LIKE 'read %committed'";
@@ -120,8 +121,8 @@ public final class PostgresMarks implements SessionMarks {
     }
 
     /**
-     * Uses SQL instead of the driver's methods, because Pgpool-II could send the driver's query to a standby, whose
-     * isolation level differs.
+     * Sets the session's default isolation level, and returns the previous level. It uses SQL instead of the driver's
+     * methods, because Pgpool-II could send the driver's query to a standby, whose isolation level differs.
      */
     @Override
     public String replaceIsolation(Connection connection, String level) throws SQLException {
@@ -138,7 +139,10 @@ public final class PostgresMarks implements SessionMarks {
                 .rows(table.connection(), table.timeout(), row -> row.getLong(1));
     }
 
-    /** One statement finds the sessions and ends them, so that none can go back to its pool during a pause. */
+    /**
+     * Terminates the sessions whose marks have this stamp. One statement both finds and terminates them, so that no
+     * session can return to its pool in between if this process pauses.
+     */
     @Override
     public Optional<String> end(FenceTable table, long stamp) throws SQLException {
         Connection connection = table.connection();
@@ -200,7 +204,8 @@ public final class PostgresMarks implements SessionMarks {
 
     @Override
     public boolean isReplica(Connection connection) throws SQLException {
-        // The value from the login counts, and not what the driver has set for a read-only transaction.
+        // Read the value that the session had at login (reset_val), because the driver may have changed the current
+        // value for a read-only transaction.
         return isTrue(
                 connection,
                 "pg_is_in_recovery() OR (SELECT reset_val = 'on' FROM pg_catalog.pg_settings"

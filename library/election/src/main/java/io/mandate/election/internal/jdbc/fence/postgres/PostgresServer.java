@@ -30,14 +30,14 @@ public record PostgresServer(boolean isPostgres, boolean showsLocks, Route route
      */
     static final String PGPOOL_ROW = " pgpool";
 
-    /** Why no session is ended on the route {@link Route#UNKNOWN}. */
+    /** The explanation for the log of why no session is ended if the route is {@link Route#UNKNOWN}. */
     static final String ROUTE_UNKNOWN =
             "the connection does not unwrap to PostgreSQL's driver, which can check for Pgpool-II";
 
     /**
-     * The expressions that end the backend {@code pid}, to be tried in turn. A session belongs to its login, so after
-     * {@code SET ROLE} only the login may have the right. The second expression changes the role until the transaction
-     * ends.
+     * The SQL expressions that terminate the backend {@code pid}, to be tried in order. A session belongs to the role
+     * that has logged in, so after {@code SET ROLE} the current role may lack the right to terminate it. The second
+     * expression therefore switches back to the login role until the transaction ends.
      */
     static final List<String> TERMINATIONS = List.of(
             "pg_terminate_backend(pid)",
@@ -49,7 +49,7 @@ public record PostgresServer(boolean isPostgres, boolean showsLocks, Route route
         DIRECT,
         /** Pgpool-II ignores an ended session. */
         UNAFFECTED,
-        /** Pgpool-II takes an ended session for a shutdown of the server, and detaches the primary. */
+        /** Pgpool-II mistakes a terminated session for a shutdown of the server, and detaches the primary. */
         FAILS_OVER,
         UNKNOWN
     }
@@ -71,12 +71,15 @@ public record PostgresServer(boolean isPostgres, boolean showsLocks, Route route
         return ASKED.computeIfAbsent(asked.route == Route.UNKNOWN ? ofKind : login, first -> asked);
     }
 
-    /** Whether a transaction is in PostgreSQL itself, and may read {@code pg_locks}. */
+    /** Whether the connection leads to real PostgreSQL, and its user may read {@code pg_locks}. */
     public static boolean showsLocksTo(Connection connection) throws SQLException {
         return Dialect.of(connection) == Dialect.POSTGRESQL && of(connection, Sql.UNTIMED).showsLocks;
     }
 
-    /** Whether a table is in PostgreSQL itself, for whose planner some statements are shaped. */
+    /**
+     * Whether the table is in real PostgreSQL, and not in a product that only speaks its protocol. Some statements are
+     * written for PostgreSQL's planner.
+     */
     public static boolean has(FenceTable table) throws SQLException {
         return table.dialect() == Dialect.POSTGRESQL
                 && of(table.connection(), table.timeout()).isPostgres();

@@ -30,7 +30,10 @@ record PostgresTag(long highKey, long lowKey, long originKey) {
                 hash.getInt() & (HALF - 3), (hash.getInt() & (HALF - 3)) + 1, (hash.getInt() & (HALF - 3)) + 2);
     }
 
-    /** Returns the tag that stands for all further resources of a transaction that has fenced many. */
+    /**
+     * Returns the batch tag of the term's election. A transaction that has fenced many resources takes this one tag in
+     * place of the tags of all further resources.
+     */
     static PostgresTag ofBatch(Term term) {
         return ofResource(" batch " + term.election());
     }
@@ -50,14 +53,17 @@ record PostgresTag(long highKey, long lowKey, long originKey) {
                 ofAnyTerm());
     }
 
-    /** An SQL condition: no other session has this tag. It takes exclusive locks, which must be released at once. */
+    /**
+     * Returns an SQL condition that is true if no other session has this tag. The condition takes exclusive locks,
+     * which the caller must release at once.
+     */
     Sql isNobodyElses(Term term) {
         return Sql.of("pg_try_advisory_xact_lock(?) AND pg_try_advisory_xact_lock(?)", ofAnyTerm(), high(term));
     }
 
     /**
-     * Decodes a tag into a fence. A tag has only a hash of its election's name, so any other election is assumed to be
-     * the term's former election.
+     * Decodes a tag into a fence. A tag has only a hash of its election's name. If that hash differs from the hash of
+     * the term's election, the tag is assumed to belong to the election's name before a move.
      */
     static Fence fenceOf(long token, long origin, Term term) {
         List<String> former = TermAccess.stateOf(term).origin().formerElections();

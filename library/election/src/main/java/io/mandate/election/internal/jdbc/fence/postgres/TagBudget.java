@@ -21,12 +21,13 @@ final class TagBudget {
     static final int RESOURCES_MAX = 8;
     private static final int BATCHES_MAX = 4;
 
-    /** More transactions than a process has open at a time. */
+    /** The limit of transactions whose tags are counted. It is more than a process has open at a time. */
     private static final int TRANSACTIONS_MAX = 1_024;
 
     /**
-     * How many transactions with an exhausted budget a statement lists, which is more than PostgreSQL's default number
-     * of connections. A transaction that drops off the list takes another tag, and is listed again.
+     * The most transactions with an exhausted budget that the SQL condition of {@link #take} lists. It is more than
+     * PostgreSQL's default number of connections. A transaction that drops off the list takes one more tag, and is then
+     * listed again.
      */
     private static final int NAMED_MAX = 128;
 
@@ -48,7 +49,7 @@ final class TagBudget {
                 .plus(" ELSE true END");
     }
 
-    /** Notes that a transaction has evaluated {@link #take}. */
+    /** Counts the tag that a transaction has taken by evaluating the condition from {@link #take}. */
     synchronized void count(long transaction, String resource, Term term) {
         Tags tags = taken.computeIfAbsent(transaction, first -> new Tags(new HashSet<>(), new HashSet<>()));
         if (tags.resources().size() < RESOURCES_MAX) {

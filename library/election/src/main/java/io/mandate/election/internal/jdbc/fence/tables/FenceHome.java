@@ -24,14 +24,17 @@ public final class FenceHome {
         this.connection = connection;
     }
 
-    /** To be called before anything that may change the schema. */
+    /**
+     * Remembers the current schema as the fence's schema, unless one is remembered already. Call it before anything
+     * that may change the schema.
+     */
     public void remember() throws SQLException {
         if (home == null) {
             home = current();
         }
     }
 
-    /** Goes to the fence's schema until {@link #leave}. */
+    /** Switches the connection to the fence's schema until {@link #leave} is called. */
     public void enter() throws SQLException {
         String current = home == null ? null : current();
         if (home != null && !home.equals(current)) {
@@ -40,7 +43,7 @@ public final class FenceHome {
         }
     }
 
-    /** Goes back to the schema that the work has chosen. */
+    /** Switches the connection back to the schema that the work has chosen. */
     public void leave() throws SQLException {
         if (ofWork != null) {
             moveTo(ofWork);
@@ -56,7 +59,10 @@ public final class FenceHome {
         };
     }
 
-    /** On PostgreSQL the move ends with the transaction, so that the session keeps what the work has set. */
+    /**
+     * Sets the connection's schema. On PostgreSQL the change lasts only until the transaction ends, so that the session
+     * keeps the search path that the work has set.
+     */
     private void moveTo(String schema) throws SQLException {
         switch (Dialect.of(connection)) {
             case POSTGRESQL -> value(Sql.of("SELECT set_config('search_path', ?, true)", schema));

@@ -20,7 +20,10 @@ public final class MySqlHome {
     /** Limits the wait for another database's table, which may be locked for a long time and is then skipped. */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /** The other databases with a fence, and whether each has the guard's procedures, as a tenant's database does. */
+    /**
+     * The query for the other databases that have a fence table. It also says whether each has the guard's procedures,
+     * which suggests that the database is a tenant's.
+     */
     private static final String OTHERS = """
             SELECT t.table_schema, EXISTS (SELECT 1 FROM information_schema.routines r
                   WHERE r.routine_schema = t.table_schema AND r.routine_name = 'mandate_fence') AS is_tenant
@@ -74,10 +77,10 @@ public final class MySqlHome {
 
     private final Connection connection;
 
-    /** Empty if the connection has no database. */
+    /** The name of the connection's current database; empty if it has none. */
     private final String own;
 
-    /** @param connection without auto-commit */
+    /** @param connection a connection with auto-commit off */
     MySqlHome(Connection connection) throws SQLException {
         this.connection = connection;
         this.own = Sql.of("SELECT DATABASE()")
@@ -90,19 +93,27 @@ public final class MySqlHome {
         return "`" + database.replace("`", "``") + "`";
     }
 
-    /** Returns the statements with which a script that names no database begins. */
+    /**
+     * Returns the statements that run the check in a migration script. A script begins with them if it does not name
+     * the guard's database.
+     */
     public static List<String> refusal() {
         String drop = "DROP PROCEDURE IF EXISTS mandate_internal_place";
         return List.of(drop, PROCEDURE, "CALL mandate_internal_place()", drop);
     }
 
-    /** Returns the statement that leaves the note in the fence table of a named database. */
+    /**
+     * Returns the statement that inserts the {@linkplain SecondFence note} into the fence table of the named database.
+     */
     public static String note(SqlName schema) {
         return "INSERT IGNORE INTO " + quoted(schema.text()) + ".mandate_fence (resource, election, token, version)"
                 + " SELECT " + OWN_NOTE + ", '-', 0, 0 FROM DUAL WHERE DATABASE() IS NOT NULL";
     }
 
-    /** Leaves the note in a named database, and returns a warning if the connection's own database has a fence too. */
+    /**
+     * Inserts the {@linkplain SecondFence note} into the named database, and returns a warning if the connection's own
+     * database has a fence table too.
+     */
     Optional<String> surveyNamed(SqlName schema) throws SQLException {
         if (own.isEmpty() || own.equalsIgnoreCase(schema.text())) {
             return Optional.empty();
@@ -119,9 +130,11 @@ public final class MySqlHome {
     }
 
     /**
-     * Returns a warning if another database has a fence that may be meant instead of the connection's own.
+     * Returns a warning if another database has a fence table that may guard the same data as the fence table of the
+     * connection's own database.
      *
-     * @param installs whether procedures are about to be installed; otherwise only a note counts
+     * @param installs true if procedures are about to be installed; if false, only a fence table with the
+     *     {@linkplain SecondFence note} causes a warning
      * @throws SQLException if the procedures would get a new fence table although another fence table has the note
      */
     Optional<String> surveyOwn(boolean installs) throws SQLException {

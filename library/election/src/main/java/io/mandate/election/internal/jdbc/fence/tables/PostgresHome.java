@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * the same code. It leaves the schema in the variable {@code home regnamespace} of the enclosing block.
  */
 public final class PostgresHome {
-    /** The SQLState of the warning of a second fence. */
+    /** The SQLState of the warning that the block raises if it finds a second fence table. */
     static final String WARNING_STATE = "01M11";
 
     private static final String FIND = """
@@ -37,7 +37,11 @@ public final class PostgresHome {
               is_new := is_new OR to_regclass(home::text || '.mandate_fence') IS NULL;
             """;
 
-    /** A schema looks like a tenant's if it has the guard's functions, or tables that its own fence enforces. */
+    /**
+     * Sets the variable {@code rival} to another schema whose fence table may guard the same data. A schema that looks
+     * like a tenant's counts only if it has the {@linkplain SecondFence note}. A schema looks like a tenant's if it has
+     * the guard's functions, or tables that its own fence enforces.
+     */
     private static final String FIND_RIVAL = """
               IF schema_names <> '{}' THEN
                 rival := nullif(visible, home);
@@ -117,10 +121,11 @@ public final class PostgresHome {
     private PostgresHome() {}
 
     /**
-     * Returns a nested block that also creates missing tables, or refuses to create a second fence.
+     * Returns a nested block that finds the schema and creates the missing tables. The block fails instead if it would
+     * create a conflicting second fence table.
      *
-     * @param schema null for the one that the search path finds
-     * @param needsOperations whether the table of operations is also created beside a fence that exists
+     * @param schema the schema of the tables; null for the schema that the search path finds
+     * @param needsOperations whether a missing table of operations is created even if the fence table exists already
      */
     public static String creating(@Nullable SqlName schema, boolean needsOperations) {
         TableDefinitions tables = new TableDefinitions(Dialect.POSTGRESQL);
@@ -132,7 +137,10 @@ public final class PostgresHome {
                 + FIND + FIND_RIVAL + (Compatibility.names("0.0.4") ? "" : REFUSE) + CREATE + NOTE_AND_WARN;
     }
 
-    /** Returns a statement that leaves the note and warns, for tables that exist. */
+    /**
+     * Returns a {@code DO} statement for tables that exist already. It inserts the {@linkplain SecondFence note}, and
+     * raises a warning if it finds a second fence table.
+     */
     static String surveying(@Nullable SqlName schema, boolean isNew) {
         return "DO $mandate$\nDECLARE\n  home regnamespace;\nBEGIN\n" + declare(schema, isNew) + FIND + FIND_RIVAL
                 + FIND_FUNCTIONS + NOTE_AND_WARN + "END\n$mandate$";

@@ -41,12 +41,15 @@ public final class SecondFence {
     /** The limit of other fence tables to search for a note. With a schema for each tenant, there can be very many. */
     static final int TABLES_MAX = 100;
 
-    /** A format string for both Java and PostgreSQL. Its arguments are this schema and the other schema. */
+    /**
+     * The text of the warning, as a format string for both Java and PostgreSQL. Its arguments are this schema and the
+     * other schema.
+     */
     static final String WARNING = "the tables %1$s.mandate_fence and %2$s.mandate_fence do not fence each other: if"
             + " they guard the same data, stop the writers, drop one pair of tables, and name the schema of the other"
             + " in every guard, installation and enforcement";
 
-    /** A format like {@link #WARNING}. */
+    /** The text of the refusal, as a format string with the same arguments as {@link #WARNING}. */
     static final String REFUSAL = "the guard has the table %2$s.mandate_fence, and a second one in %1$s would not"
             + " refuse its stale terms: name the schema %2$s (--schema), or %1$s if that guards other data";
 
@@ -60,7 +63,8 @@ public final class SecondFence {
     private SecondFence() {}
 
     /**
-     * Leaves the note and warns, for a guard whose tables exist. A guard works without this, so it never fails.
+     * Leaves the note in a guard's existing tables, and logs a warning if there is a second fence table. It never
+     * throws, because the guard works without this check.
      *
      * @param isNew whether the fence has just been created
      */
@@ -92,7 +96,7 @@ public final class SecondFence {
         }
     }
 
-    /** Logs what a block of {@link PostgresHome} has found. */
+    /** Logs the warning about a second fence table, if a {@link PostgresHome} block has raised one. */
     public static void report(Connection connection, List<SQLWarning> warnings) throws SQLException {
         Optional<String> problem = warnings.stream()
                 .filter(warning -> PostgresHome.WARNING_STATE.equals(warning.getSQLState()))

@@ -105,7 +105,10 @@ public final class TableCheck {
         }
     }
 
-    /** The savepoint keeps a server that does not show its catalogue from aborting the write. */
+    /**
+     * Throws if one of the guard's tables is UNLOGGED. The query runs after a savepoint, so that the write is not
+     * aborted if the server refuses access to its catalogue.
+     */
     private static void requireLogged(Connection connection, String prefix) throws SQLException {
         Sql query = Sql.of(
                 "SELECT relname FROM pg_catalog.pg_class WHERE relpersistence = 'u'"

@@ -21,7 +21,10 @@ import javax.sql.DataSource;
  * transaction, as most databases require. Thread-safe.
  */
 public final class TableCreation {
-    /** When several processes start together, all but one may lose a race in the catalogue, each time. */
+    /**
+     * The limit of tries to create the tables. When several processes start together, each DDL statement may fail in
+     * all of them but one.
+     */
     private static final int TRIES_MAX = 20;
 
     private interface Text {
@@ -36,7 +39,7 @@ public final class TableCreation {
         this.schema = schema;
     }
 
-    /** Also warns of a {@link SecondFence}. */
+    /** Creates the missing tables, and warns if there is a {@link SecondFence}. */
     public void run() throws SQLException {
         for (int tries = 1; ; tries++) {
             try {
@@ -51,7 +54,7 @@ public final class TableCreation {
         }
     }
 
-    /** Returns whether the fence was missing. */
+    /** Creates the missing tables and the index, and returns whether the fence table was missing. */
     private boolean createMissing() throws SQLException {
         TableDefinitions definitions;
         try (Connection connection = dataSource.getConnection()) {
@@ -71,8 +74,10 @@ public final class TableCreation {
     }
 
     /**
-     * PostgreSQL creates a table in the first schema of the search path, where it would hide a table in a later schema
-     * that this user could not read. So both tables go where the search path finds a fence.
+     * Returns the name under which to create a table. On PostgreSQL without a named schema, the table goes into the
+     * schema in which the search path finds a fence table, if it finds one. By default PostgreSQL would use the first
+     * schema of the search path, where the new table would hide a table in a later schema that this user could not
+     * read.
      */
     private String newTable(Connection connection, String table) throws SQLException {
         if (schema.name() != null || Dialect.exactlyOf(connection) != Dialect.POSTGRESQL) {

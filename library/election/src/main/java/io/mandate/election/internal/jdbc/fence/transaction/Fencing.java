@@ -42,7 +42,10 @@ final class Fencing {
      */
     private static final int ROUNDS_MAX = 4;
 
-    /** MariaDB's error under {@code innodb_snapshot_isolation}, which has the state of a general error. */
+    /**
+     * MariaDB's error code for a row that has changed since the snapshot, under {@code innodb_snapshot_isolation}. The
+     * code is needed because the SQLState is only that of a general error.
+     */
     private static final int CHANGED_SINCE_SNAPSHOT = 1020;
 
     private final DataSource dataSource;
@@ -51,7 +54,7 @@ final class Fencing {
     private final FenceExpiry expiry;
     private final TableCheck check;
 
-    /** Null until a connection has shown which database it is. */
+    /** The locking strategy for the database; null until a connection has shown which database it is. */
     private volatile @Nullable FenceLock way;
 
     Fencing(DataSource dataSource, JdbcGuardOptions options, GuardSchema schema) {
@@ -80,7 +83,8 @@ final class Fencing {
     }
 
     /**
-     * Locks the row until the transaction ends, and writes the term into it. A mark of the same term stays.
+     * Locks the fence row until the transaction ends, and writes the term into it. If the row has a {@code Mark} of the
+     * same term, that mark is kept.
      *
      * @throws io.mandate.election.guard.GuardException as {@link Fence#admit} does
      * @throws SQLTransactionRollbackException if another writer made the row at the same time, or if the transaction's
@@ -91,7 +95,10 @@ final class Fencing {
         passInCallers(connection, term, Marking.NONE);
     }
 
-    /** As {@link #advance}, as the first statement of the guard's own transaction, which it marks. */
+    /**
+     * As {@link #advance}, but also marks the row. It must be the first statement of a transaction that the guard has
+     * begun.
+     */
     Passage advanceAndMark(Transaction transaction, Term term) throws SQLException {
         FenceTable table = FenceTable.of(transaction.connection(), schema, options);
         // Some pools without auto-commit lend a connection with the snapshot of its last borrower.
@@ -102,7 +109,7 @@ final class Fencing {
         return pass(table, term, Marking.FIRST, mayHaveSnapshot, null);
     }
 
-    /** As {@link #advance}, and marks a transaction that may have a mark already. */
+    /** As {@link #advance}, but also marks the row. The caller's transaction may have marked the row before. */
     Passage enter(Connection connection, Term term) throws SQLException {
         return passInCallers(connection, term, Marking.NESTED);
     }
@@ -114,10 +121,11 @@ final class Fencing {
     }
 
     /**
-     * Removes a mark. Returns false if the row does not have the mark.
+     * Removes the passage's mark from the fence row. Returns false if the row does not have that mark.
      *
-     * @param postponed as in {@code Operations.Outcome}
-     * @param mayWait false if no statement has failed or may have committed, so that the transaction has the lock
+     * @param postponed an operation's INSERT to send in the same statement, or null: see {@code Operations.Outcome}
+     * @param mayWait whether the statement needs a lock timeout. Pass false only if no statement has failed or may have
+     *     committed, because the transaction then still has the row lock
      */
     boolean unmark(Connection connection, Passage passage, @Nullable Sql postponed, boolean mayWait)
             throws SQLException {
@@ -171,8 +179,9 @@ final class Fencing {
     }
 
     /**
-     * Locks the row, and retries if it changes in between. Only the first round requires the row to be exactly as it
-     * was read, because a busy predecessor must not starve its successor.
+     * Locks the row, and retries if the row changes between the read and the write. Even with {@code readsRow}, only
+     * the first round requires the row to be exactly as it was read, because a predecessor that keeps writing must not
+     * starve its successor.
      */
     private Claim lock(FenceTable table, Term term, Marking marking, boolean mayHaveSnapshot, boolean readsRow)
             throws SQLException {

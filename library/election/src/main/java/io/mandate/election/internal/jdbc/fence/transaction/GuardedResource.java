@@ -24,11 +24,11 @@ import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
 
 /**
- * A resource in a database, with its fence and its record of operations. It is the inside of a {@code JdbcGuard}, and
- * creates the {@link GuardedTransaction}s. Thread-safe.
+ * A resource in a database, with its fence and its record of operations. It is the implementation behind a
+ * {@code JdbcGuard}, and creates the {@link GuardedTransaction}s. Thread-safe.
  */
 public final class GuardedResource {
-    /** How often a write that has lost its session asks whether a successor has come. */
+    /** The most times that a write whose session was lost checks whether a successor has taken over. */
     private static final int PROBES_MAX = 5;
 
     final DataSource dataSource;
@@ -77,7 +77,7 @@ public final class GuardedResource {
         }
     }
 
-    /** See {@link LaterWrites#observe}. */
+    /** Takes a snapshot for the application's following reads: see {@link LaterWrites#observe}. */
     public boolean observe() throws SQLException {
         try (Transaction neverCommitted = Transaction.begin(dataSource, null)) {
             return LaterWrites.observe(FenceTable.of(neverCommitted.connection(), schema, options));
@@ -94,7 +94,7 @@ public final class GuardedResource {
         return new GuardedTransaction(this, fence, term);
     }
 
-    /** Passes the fence in the caller's transaction, and leaves nothing to confirm. */
+    /** Passes the fence in the caller's transaction. It sets no mark, so nothing is confirmed before the commit. */
     public void fence(Term term, Connection connection) throws SQLException {
         prepare(term, connection);
         fence.advance(connection, term);
@@ -121,15 +121,16 @@ public final class GuardedResource {
                     + product + "; omit it, and have the server end idle transactions or sessions by its own settings");
         }
         try (Statement statement = connection.createStatement()) {
-            // The setting ends with the transaction. Pgpool-II would send a SET to its standby too, which then idles.
+            // Use set_config, which ends with the transaction. Pgpool-II would send a SET to its standby too, where the
+            // transaction would then be idle.
             statement.execute("/*NO LOAD BALANCE*/ SELECT set_config('idle_in_transaction_session_timeout', '"
                     + timeout.toMillis() + "', true)");
         }
     }
 
     /**
-     * Checks on a new connection whether a successor has taken over. If so, throws the refusal with the failure added
-     * as suppressed.
+     * Checks on a new connection whether a successor has taken over. If so, throws the guard's refusal, with
+     * {@code failure} added as suppressed.
      */
     void throwIfEvicted(Term term, Exception failure) {
         if (!fence.evicts()) {
@@ -146,7 +147,10 @@ public final class GuardedResource {
         }
     }
 
-    /** Throws if the fence refuses a term, and writes nothing. Returns whether it is worth asking again. */
+    /**
+     * Passes the fence in a transaction that is rolled back, and so throws if the fence refuses the term. Returns
+     * whether another probe is worthwhile, which it is not if connecting has failed or the probe has timed out.
+     */
     private boolean probe(Term term) {
         term.requireValid(Duration.ZERO);
         boolean connected = false;

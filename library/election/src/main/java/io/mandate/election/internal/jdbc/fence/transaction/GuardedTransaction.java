@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  * transaction's thread.
  *
  * <pre>
+ * State      Event                  Next state
  * Open       enter, begin           Fenced
- * Fenced     undone                 Open        a rollback to a savepoint has taken the fence back
+ * Fenced     undone                 Open        a rollback to a savepoint has undone the fence
  * Fenced     confirm                Confirmed   the commit may be sent
  * Fenced     any failure, abandon   Doomed      only a rollback may follow
  * Confirmed  commit that is refused Doomed
@@ -37,7 +38,7 @@ public final class GuardedTransaction {
 
     private record Open() implements State {}
 
-    /** @param postponed as in {@link Operations.Outcome} */
+    /** @param postponed an operation's INSERT that has yet to be sent, or null: see {@link Operations.Outcome} */
     private record Fenced(
             Connection connection,
             Passage passage,
@@ -53,7 +54,7 @@ public final class GuardedTransaction {
     private State state = new Open();
     private @Nullable LaterWrites later;
 
-    /** @param fence of the resource, or of one of its {@link Lanes} */
+    /** @param fence the fence of the resource, or of one of the resource's {@link Lanes} */
     GuardedTransaction(GuardedResource resource, Fencing fence, Term term) {
         this.resource = resource;
         this.fence = fence;
@@ -78,7 +79,10 @@ public final class GuardedTransaction {
         }
     }
 
-    /** As {@link #enter}. Returns false if no guarded write of the resource can have committed since the reads. */
+    /**
+     * As {@link #enter}, and returns whether the application's reads may be outdated. False means that no guarded write
+     * of the resource can have committed since those reads.
+     */
     public boolean enterAfter(ReadPoint reads, Connection connection) throws SQLException {
         if (state instanceof Fenced) {
             enter(connection);
@@ -92,7 +96,7 @@ public final class GuardedTransaction {
         return passage.mayOutdateReads();
     }
 
-    /** Notes that the caller has committed, so that later reads are known to have this write. */
+    /** Notes that the caller has committed, so that later reads of this process are known to include this write. */
     public void committed() {
         if (later != null && state instanceof Confirmed) {
             later.committed();
@@ -113,7 +117,10 @@ public final class GuardedTransaction {
         return once(operationId, operation, fenced().passage.isGuardsOwn());
     }
 
-    /** As {@link #once}, for the only operation of a transaction that cannot commit without {@link #confirm}. */
+    /**
+     * As {@link #once}, but the INSERT that records the operation may be postponed until the confirmation. Use it only
+     * for the sole operation of a transaction that cannot commit without {@link #confirm}.
+     */
     public void onceAlone(String operationId, GuardedWork<Connection, String> operation) throws Exception {
         once(operationId, operation, true);
     }
@@ -149,7 +156,7 @@ public final class GuardedTransaction {
         return new OperationTable(table, resource.schema.table(connection, OperationTable.NAME)).find(operationId);
     }
 
-    /** Notes a rollback to a savepoint that is older than the fence. */
+    /** Notes that the fence was undone by a rollback to a savepoint that was set before the fence. */
     public void undone() {
         state = new Open();
     }
@@ -179,9 +186,10 @@ public final class GuardedTransaction {
     }
 
     /**
-     * Returns whether the transaction still has its fence, and so may commit.
+     * Removes the transaction's mark, and returns whether the transaction still had its fence and so may commit.
      *
-     * @param mayHaveLostLock false if no statement has failed or may have committed
+     * @param mayHaveLostLock false if no statement has failed or may have committed, so that the row is certainly still
+     *     locked
      */
     public boolean tryConfirm(boolean mayHaveLostLock) throws SQLException {
         Fenced fenced = fenced();
@@ -209,7 +217,7 @@ public final class GuardedTransaction {
     public void beforeCommit(Connection connection) throws SQLException {
         requireTerm();
         if (state instanceof Doomed) {
-            throw new SQLException("a commit or a rollback of this transaction has failed before");
+            throw new SQLException("a commit or a rollback of this transaction has failed before: roll it back");
         }
         if (!(state instanceof Fenced)) {
             enter(connection);

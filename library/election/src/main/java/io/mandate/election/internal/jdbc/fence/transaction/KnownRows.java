@@ -12,17 +12,26 @@ import io.mandate.election.internal.jdbc.sql.Recent;
  * Thread-safe.
  */
 final class KnownRows {
-    /** Amounts to about 3 MB. */
+    /** The limit of remembered resources. At the limit, the entries take about 3 MB. */
     private static final int RESOURCES_MAX = 10_000;
 
-    /** @param stamps {@link FenceVersion#stampsIssued} before the row was written or read */
+    /**
+     * A committed fence row.
+     *
+     * @param tick the value of {@link Ticks} when the row was noted
+     * @param stamps the value of {@link FenceVersion#stampsIssued} before the row was written or read
+     */
     private record Known(FenceRow row, long tick, long stamps) {}
 
     private static final Recent<String, Known> ROWS = new Recent<>(RESOURCES_MAX);
 
     private KnownRows() {}
 
-    /** @param place names the resource and its database */
+    /**
+     * Remembers that a fence row is committed.
+     *
+     * @param place names the resource and its database
+     */
     static void note(String place, FenceRow committed, long stampsBefore) {
         ROWS.put(place, new Known(committed, Ticks.next(), stampsBefore));
     }

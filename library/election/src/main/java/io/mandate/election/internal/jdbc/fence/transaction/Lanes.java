@@ -93,8 +93,8 @@ public final class Lanes {
     }
 
     /**
-     * Returns true if an operation is known to have committed, and writes nothing. The transaction has done nothing but
-     * its settings, and may be committed and begun again.
+     * Returns true if an operation is known to have committed, and writes nothing. The connection's transaction must
+     * have done nothing but apply its {@link Settings}, because this method may commit it and begin a new one.
      */
     public boolean isKnownAsDone(String operationId, Term term, Connection connection, List<Settings> settings)
             throws SQLException {
@@ -104,7 +104,10 @@ public final class Lanes {
                 && new OperationLookup(fence, resource.schema, settings).isDone(term, operationId);
     }
 
-    /** Fences a transaction that has done nothing but its settings, and so can be committed and begun again. */
+    /**
+     * Fences a transaction that has done nothing but apply its {@link Settings}. If the term takes the lane over, this
+     * method commits that transaction and begins a new one.
+     */
     public GuardedTransaction enterFirst(int lane, Term term, Connection connection, List<Settings> settings)
             throws SQLException {
         GuardedTransaction transaction = new GuardedTransaction(resource, fences.get(lane), term);
@@ -138,7 +141,10 @@ public final class Lanes {
         }
     }
 
-    /** Fences a transaction that has done some work. Where possible, {@link #takeOver} should have come before. */
+    /**
+     * Fences a transaction that has already done some work, and so cannot be committed here. Where possible, call
+     * {@link #takeOver} before that transaction begins.
+     */
     public GuardedTransaction enterLate(int lane, Term term, Connection connection) throws SQLException {
         GuardedTransaction transaction = new GuardedTransaction(resource, fences.get(lane), term);
         transaction.enter(connection);
@@ -153,7 +159,8 @@ public final class Lanes {
     public void takeOver(int lane, Term term) throws SQLException {
         try (Transaction transaction = Transaction.begin(resource.dataSource, null)) {
             Connection connection = transaction.connection();
-            // A needless write would make a transaction fail whose snapshot is older.
+            // Write only if the term does not own the lane yet, because a write makes every transaction with an older
+            // snapshot fail.
             if (!has(lane, term, connection)) {
                 connection.rollback();
                 enterFirst(lane, term, connection, List.of()).confirm();
@@ -212,7 +219,10 @@ public final class Lanes {
                 .toList();
     }
 
-    /** Uses the given connection, because no other connection is sure to lead to the same tenant. */
+    /**
+     * Creates the guard's tables on the given connection, because another connection may lead to another tenant's
+     * database or schema.
+     */
     private void createTables(Connection connection, List<Settings> settings) throws SQLException {
         Connection kept = Proxies.of(Connection.class, (method, arguments) -> {
             String name = method.getName();

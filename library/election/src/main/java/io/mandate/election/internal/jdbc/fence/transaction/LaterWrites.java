@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The fence had no row, and none can have expired since the reads.
- *   <li>This process knew the row before the reads: see {@link KnownRows}.
+ *   <li>This process knew the fence row to be committed before the reads: see {@link KnownRows}.
  *   <li>On PostgreSQL, the row's writer had committed in a {@link PostgresSnapshot} from before the reads.
  *   <li>The reads came from this transaction's snapshot, so that reading again would find nothing newer.
  * </ul>
@@ -40,7 +40,10 @@ final class LaterWrites {
     private final String place;
     private final long stampsBefore = FenceVersion.stampsIssued();
 
-    /** The row as it was before the lock, if PostgreSQL has shown that it precedes the reads. */
+    /**
+     * The fence row as read before the lock, if PostgreSQL has shown that it was committed before the application's
+     * reads; otherwise null.
+     */
     private @Nullable FenceRow earlier;
 
     private @Nullable FenceRow written;
@@ -66,12 +69,18 @@ final class LaterWrites {
         return true;
     }
 
-    /** Whether the answer depends on the row that the transaction replaces. */
+    /**
+     * Whether {@link #mayExist} needs the fence row that the transaction replaces. False if the age of the reads is
+     * unknown.
+     */
     boolean needsRow() {
         return reads.tick != Ticks.NEVER;
     }
 
-    /** Called before the fence is locked, because the transaction's own write hides the row's writer. */
+    /**
+     * Checks on PostgreSQL whether the fence row's writer had committed before the application's reads. Call it before
+     * the fence is locked, because this transaction's own write replaces the row's {@code xmin}.
+     */
     void beforeLock() throws SQLException {
         PostgresSnapshot then = reads.snapshotOf(nameOf(table));
         if (then == null) {
@@ -100,7 +109,7 @@ final class LaterWrites {
         boolean lacksNone = claim.readsRow()
                 && !LockReleases.mayHaveReleasedAfter(reads.tick, term.election())
                 && precedesReads(found, term, expiry);
-        // If this transaction fails, its repetition finds the same row.
+        // Remember the committed row, because a retry finds the same row if this transaction fails.
         if (found != null) {
             KnownRows.note(place, found, stampsBefore);
         }
@@ -108,7 +117,7 @@ final class LaterWrites {
         return mayReadFromStandby(table) || !(lacksNone || areOfSnapshot());
     }
 
-    /** Notes the row that the transaction has left. */
+    /** Adds the fence row that the transaction has written to the {@link KnownRows}. Called after the commit. */
     void committed() {
         if (written != null) {
             KnownRows.note(place, written, stampsBefore);
@@ -128,7 +137,10 @@ final class LaterWrites {
                 && table.connection().getTransactionIsolation() >= Connection.TRANSACTION_REPEATABLE_READ;
     }
 
-    /** Pgpool-II sends a transaction's first reads to a standby, which can lack a write of any age. */
+    /**
+     * Whether the application's reads may have come from a standby, which can lack a write of any age. That is the case
+     * behind Pgpool-II, which sends a transaction's first reads to a standby.
+     */
     private static boolean mayReadFromStandby(FenceTable table) throws SQLException {
         return table.dialect() == Dialect.POSTGRESQL
                 && PostgresServer.of(table.connection(), table.timeout()).route() != PostgresServer.Route.DIRECT;

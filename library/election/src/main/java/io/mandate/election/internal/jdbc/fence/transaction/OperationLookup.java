@@ -13,13 +13,14 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * Finds out by reading alone that an operation has committed, so that skipping it needs no writing transaction.
+ * Checks with plain reads whether an operation has committed, so that the caller can skip the operation without a
+ * writing transaction.
  *
  * <p>Only a yes is certain: a record that has committed stays, whereas a missing record may be about to commit. The
- * answer is also no until the term has the fence. So in each database, the first operation still shuts the predecessor
- * out, and a replaced term is still refused.
+ * answer is also no as long as the fence row does not belong to the term. So a term's first operation in each database
+ * always passes the fence, which shuts the predecessor out, and a replaced term is still refused.
  *
- * @param fence on the connection of a transaction that has done nothing but its settings
+ * @param fence the fence table, on a connection whose transaction has done nothing but apply its settings
  */
 record OperationLookup(FenceTable fence, GuardSchema schema, List<Lanes.Settings> settings) {
     /**
