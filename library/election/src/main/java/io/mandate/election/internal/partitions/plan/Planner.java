@@ -45,8 +45,8 @@ import java.util.stream.IntStream;
  * <p><b>Rolling restarts.</b> A member that restarts gets its own partitions back, or all but one: that one stays with
  * a member whose share was rounded up, and returns when that member restarts. So a rolling restart of equal members
  * moves each partition at most twice, also after members joined or left for good. With weights, capacities and pins, a
- * few sets of members in a thousand have a partition that moves three times. To keep moves this rare, shares are rounded
- * up first for the members that would otherwise have to give up a partition that has no previous owner.
+ * few sets of members in a thousand have a partition that moves three times. To keep moves this rare, shares are
+ * rounded up first for the members that would otherwise have to give up a partition that has no previous owner.
  *
  * <p>Confined to one thread, and used once. The time grows with partitions × members when all partitions are spread,
  * and with their sum when few are.
