@@ -2,10 +2,10 @@ package io.mandate.raft;
 
 /** The result of proposing an entry: accepted by the leader, or the reason why not. */
 public enum Admission {
-    /** It is in the leader's log. It may still be lost if the leader changes. */
+    /** The entry is in the leader's log. It may still be lost if the leader changes. */
     ACCEPTED,
 
-    /** Another member leads, or none. */
+    /** This member is not the leader. */
     NOT_LEADER,
 
     /** The leader is handing over. The next one will be known within an election timeout. */
@@ -23,6 +23,6 @@ public enum Admission {
      */
     TOO_EARLY,
 
-    /** One voter at a time can be added or removed (§4.1). */
+    /** The change adds or removes more than one voter, which is not allowed (§4.1). */
     TOO_MANY_CHANGES
 }

@@ -8,8 +8,8 @@ final class Candidate implements Role {
     private final Poll poll;
 
     /**
-     * The election of this term, if the member has stood in it. A pre-vote does not change the term, so votes that slow
-     * disks have delayed beyond the timeout still count during the pre-votes that follow.
+     * The real election of this term; null if the member has only asked for pre-votes. It stays open during later
+     * pre-votes, which do not change the term, so votes that slow disks have delayed beyond the timeout still count.
      */
     private final @Nullable Poll election;
 
@@ -41,12 +41,12 @@ final class Candidate implements Role {
         dueNanos += nanos;
     }
 
-    /** What it has asked for last. */
+    /** Returns the latest poll, which is a pre-vote or an election. */
     Poll poll() {
         return poll;
     }
 
-    /** The poll that an answer of the present term belongs to. */
+    /** Returns the poll that a response of the present term belongs to; empty if no poll of that kind is open. */
     Optional<Poll> pollOf(boolean preVote) {
         return preVote ? Optional.of(poll).filter(Poll::isPreVote) : Optional.ofNullable(election);
     }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param details what the caller keeps with the members
  */
 public record Configuration(List<Long> voters, List<Long> learners, Details details) implements Content {
-    /** The leader sends every entry to each member. */
+    /** The maximum number of members. It is small because the leader sends every entry to each member. */
     public static final int MEMBERS_MAX = 32;
 
     /** What the caller keeps with the members, such as their addresses. The core replicates it. */
@@ -98,8 +98,10 @@ public record Configuration(List<Long> voters, List<Long> learners, Details deta
     }
 
     /**
-     * The learners that an election by abstentions needs. If an even number of voters has grown by one, the new voter
-     * and a minority that has forgotten are a majority. With an odd number, any majority has another of these voters.
+     * Returns the learners that must also agree before abstentions can win an election, because their promotion may be
+     * among the lost entries. If an even number of voters has grown by one, the new voter and a minority that has lost
+     * entries form a majority. With an odd number the list is empty, because every majority after a promotion includes
+     * an old voter outside that minority.
      */
     List<Long> possibleVoters() {
         return voters.size() % 2 == 0
@@ -107,7 +109,10 @@ public record Configuration(List<Long> voters, List<Long> learners, Details deta
                 : List.of();
     }
 
-    /** The members that must all agree in an election that needs abstentions. */
+    /**
+     * Returns the members that must all agree in an election that needs abstentions: the voters, and the
+     * {@code possibleVoters}.
+     */
     public List<Long> unanimity() {
         return Stream.concat(voters.stream(), possibleVoters().stream()).toList();
     }
@@ -170,7 +175,7 @@ public record Configuration(List<Long> voters, List<Long> learners, Details deta
         return "voters " + inHex(voters) + (learners.isEmpty() ? "" : " learners " + inHex(learners));
     }
 
-    /** As etcd's tools print the ids of members. */
+    /** Formats member ids in hexadecimal, as etcd's tools print them. */
     private static List<String> inHex(List<Long> members) {
         return members.stream().map(Long::toHexString).toList();
     }

@@ -5,28 +5,30 @@ import java.util.random.RandomGenerator;
 
 /** How long a member waits before it campaigns. */
 final class ElectionTiming {
-    /** The delay of the first candidate after a leader has died: the others must have noticed it too. */
+    /**
+     * How long the first candidate waits after a leader has died, so that the other members have noticed the death too.
+     */
     private static final long FIRST_CANDIDATE_NANOS = 10_000_000;
 
     /**
-     * The delay between two candidates, so that the first has won before the second stands, also on a busy machine,
-     * where it waits for a core.
+     * The delay between two candidates, so that the first has won before the second campaigns, even on a busy machine
+     * where it must wait for a CPU.
      */
     private static final long NEXT_CANDIDATE_NANOS = 200_000_000;
 
-    /** How many election timeouts a member allows for the others' disks, after its own has hung for longer. */
+    /** Caps, in election timeouts, the extra time that {@link #extensionNanos} allows for the other members' disks. */
     private static final int SLOW_VOTE_TIMEOUTS_MAX = 10;
 
     private final RaftOptions options;
     private final RandomGenerator random;
 
-    /** Until then the member stands after a short time, as there is known to be no leader. */
+    /** Until this time the member campaigns after only a short wait, because it knows that there is no leader. */
     private long hastyUntilNanos;
 
     /** When the member has last learned of a new term. */
     private long termBeganNanos;
 
-    /** When the hard state has changed that is not durable yet, or the first of several. */
+    /** The time of the earliest change of the hard state that is not durable yet. */
     private long writeBeganNanos;
 
     ElectionTiming(RaftOptions options, RandomGenerator random, long nowNanos) {
@@ -36,25 +38,28 @@ final class ElectionTiming {
         this.termBeganNanos = nowNanos;
     }
 
-    /** A new random wait (§3.4). */
+    /** Returns a new random election timeout (§3.4), which is short after {@link #hasten}. */
     long nextWaitNanos(long nowNanos) {
         return hastyUntilNanos - nowNanos > 0
                 ? FIRST_CANDIDATE_NANOS + random.nextLong(NEXT_CANDIDATE_NANOS)
                 : options.electionTimeoutNanos() + random.nextLong(options.electionTimeoutNanos());
     }
 
-    /** There is known to be no leader, so waits are short for an election timeout. */
+    /** Shortens the waits for the duration of one election timeout, because there is known to be no leader. */
     void hasten(long nowNanos) {
         hastyUntilNanos = nowNanos + options.electionTimeoutNanos();
     }
 
-    /** The wait of one of these candidates, who stand one after the other so that they do not split the vote. */
+    /**
+     * Returns how long {@code member} waits before it campaigns. The candidates campaign one after the other, so that
+     * they do not split the vote.
+     */
     long staggeredNanos(List<Long> candidates, long member) {
         int rank = Math.floorMod(candidates.indexOf(member) - options.candidateOffset(), candidates.size());
         return FIRST_CANDIDATE_NANOS + rank * NEXT_CANDIDATE_NANOS;
     }
 
-    /** Whether the member is not in a hurry already, and no election has just begun. */
+    /** Whether {@link #hasten} should be called: the waits are not short already, and no term has just begun. */
     boolean mayHasten(long nowNanos) {
         return nowNanos - hastyUntilNanos >= 0 && nowNanos - termBeganNanos >= NEXT_CANDIDATE_NANOS;
     }
@@ -72,8 +77,8 @@ final class ElectionTiming {
     }
 
     /**
-     * What to add to the wait now that the hard state is durable. The write does not count against the timeout, and the
-     * others may need as long for their votes.
+     * Returns how much to extend the election timeout now that the hard state is durable. The duration of the write is
+     * added twice: it must not count against the timeout, and the other members may need as long to write their votes.
      */
     long extensionNanos(long nowNanos) {
         long writeNanos = nowNanos - writeBeganNanos;

@@ -9,7 +9,10 @@ import java.util.Set;
  * The wait ends when a leader is known, or after a few election timeouts. Members that are down are not waited for.
  */
 final class FirstWords {
-    /** Enough for a member that has started at the same time to load its data, unless these are very large. */
+    /**
+     * The longest wait, in election timeouts. It is enough for a member that started at the same time to load its data,
+     * unless the data are very large.
+     */
     private static final int WAIT_TIMEOUTS_MAX = 5;
 
     private final Set<Long> heard = new HashSet<>();

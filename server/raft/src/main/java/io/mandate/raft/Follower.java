@@ -34,12 +34,15 @@ final class Follower implements Role {
         heardNanos = nowNanos;
     }
 
-    /** Whether the leader was heard so recently that no other one can be needed (§4.2.3). */
+    /**
+     * Whether the leader was heard within the last election timeout, in which case other candidates are not supported
+     * (§4.2.3).
+     */
     boolean hears(long electionTimeoutNanos, long nowNanos) {
         return leader != HardState.NOBODY && nowNanos - heardNanos < electionTimeoutNanos;
     }
 
-    /** The log is equal to the leader's up to this index. */
+    /** Records that this member's log matches the leader's up to an index. */
     void verified(long index) {
         verifiedIndex = Math.max(verifiedIndex, index);
     }
@@ -48,7 +51,7 @@ final class Follower implements Role {
         return verifiedIndex;
     }
 
-    /** Returns whether a request belongs to a later read round than all before. */
+    /** Records the read round of a leader's request, and returns whether it is later than all rounds seen before. */
     boolean joins(long requestedRound) {
         boolean later = requestedRound > round;
         round = Math.max(round, requestedRound);

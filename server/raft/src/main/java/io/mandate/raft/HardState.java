@@ -19,7 +19,7 @@ public record HardState(long term, long vote, Position possiblyLost) {
      */
     public static final Position UNBOUNDED = new Position(Long.MAX_VALUE, Long.MAX_VALUE);
 
-    /** The hard state of a member that has never taken part. */
+    /** The hard state of a new member, which has seen no term and cast no vote. */
     public static final HardState FIRST = new HardState(0, NOBODY);
 
     public HardState {
@@ -58,7 +58,10 @@ public record HardState(long term, long vote, Position possiblyLost) {
         return vote == NOBODY || vote == candidate;
     }
 
-    /** Whether a candidate whose log ends here has all that this member may have lost, if it was committed. */
+    /**
+     * Whether a candidate whose log ends at {@code last} certainly has every committed entry that this member may have
+     * lost.
+     */
     boolean vouchesFor(Position last) {
         return last.isUpToDateWith(possiblyLost);
     }

@@ -16,8 +16,8 @@ import java.util.function.ToLongFunction;
 
 /**
  * A member that leads: it replicates its log to the others, and learns from them what is committed and whether it still
- * leads. What is to be sent is decided once in each iteration, when the caller asks for it: all that was proposed in
- * between travels together.
+ * leads. Messages are built once in each iteration, when the caller asks for them, so all entries that were proposed
+ * since the last time are sent together.
  *
  * <p>ReadIndex rounds are counted anew in each term. So the refusal of an earlier term's append carries no round, and a
  * leader ignores a round that it has not begun.
@@ -119,7 +119,10 @@ final class Leader implements Role {
         return knowsCommitted();
     }
 
-    /** Hands over to a voter, or gives up after an election timeout (§3.10). */
+    /**
+     * Begins a transfer of leadership, which is abandoned after an election timeout (§3.10). Returns false if the
+     * member is not another voter.
+     */
     boolean transfer(long member) {
         if (member == self || !log.configuration().isVoter(member)) {
             return false;
@@ -137,7 +140,7 @@ final class Leader implements Role {
     /** Sends heartbeats with the next messages. */
     void beat() {
         long nowNanos = core.nowNanos();
-        // The beats of all groups fall together, so that they travel together.
+        // Aligns heartbeats to multiples of the interval, so that those of all groups are sent together.
         heartbeatNanos = nowNanos + options.heartbeatNanos() - Math.floorMod(nowNanos, options.heartbeatNanos());
         heartbeat = true;
         candidacyRequested = false;
@@ -165,20 +168,28 @@ final class Leader implements Role {
         }
     }
 
-    /** Only what is committed is a promise: a later leader may replace the rest. */
+    /**
+     * Returns the part of an acknowledged index that rollback checks may rely on, which is the committed part. A later
+     * leader may legitimately replace the rest.
+     */
     private long promisedIndex(long acknowledgedIndex) {
         return Math.min(acknowledgedIndex, log.committedIndex());
     }
 
-    /** Whether it may go on leading: a majority has answered within an election timeout (§6.2). */
+    /**
+     * Whether this member may go on leading: a majority has answered within an election timeout (§6.2), or
+     * {@link #canEndRecoveries} holds.
+     */
     boolean hearsMajority() {
         return log.configuration().hasMajority(member -> member == self || isRecent(member, Progress::heardNanos))
                 || canEndRecoveries();
     }
 
     /**
-     * Members that are recovering keep a leader while every voter answers, because they count as soon as they have
-     * caught up, however long that takes. Otherwise they would only keep the others from electing a leader that works.
+     * Whether every voter that was not given up has answered recently, and these are a majority, counting members that
+     * are recovering. The leader then stays in office, because those members count again as soon as they have caught
+     * up, however long that takes. If a voter is silent, the recoveries cannot end, and staying would only keep the
+     * others from electing a leader that works.
      */
     private boolean canEndRecoveries() {
         return log.configuration().hasMajority(member -> member == self || answers(member))
@@ -258,8 +269,8 @@ final class Leader implements Role {
     }
 
     /**
-     * The next entry for a log that is equal to this one up to {@code possible} at most; one that this log no longer
-     * has if only a snapshot helps.
+     * Returns the next index to send to a member whose log matches this one at most up to {@code possible}. If only a
+     * snapshot can help the member, the result is an index that has been compacted away.
      */
     private long nextAfter(Position possible) {
         if (possible.index() < log.start().index()) {
@@ -284,12 +295,18 @@ final class Leader implements Role {
         return index >= firstIndex;
     }
 
-    /** Whether it knows all that is committed: it does once an entry of its own term is (§6.4). */
+    /**
+     * Whether this leader knows everything that is committed, which it does once an entry of its own term is committed
+     * (§6.4).
+     */
     private boolean knowsCommitted() {
         return log.committedIndex() >= firstIndex;
     }
 
-    /** This member counts itself only when its own disk has the entry (§10.2.1). */
+    /**
+     * Returns the index up to which a member counts towards a commit. The leader counts itself only for entries that
+     * are on its own disk (§10.2.1).
+     */
     private long durableIndex(long member) {
         if (member == self) {
             return log.durableIndex();
@@ -378,7 +395,10 @@ final class Leader implements Role {
         return sent;
     }
 
-    /** A probe is sent even without entries. */
+    /**
+     * Whether another append may be sent to a member: there are unsent entries, and the limit of bytes in flight is not
+     * reached. A probe may always be sent, even without entries.
+     */
     private boolean hasRoom(Progress progress) {
         if (progress.state() == Progress.State.PROBE) {
             return true;
@@ -388,8 +408,9 @@ final class Leader implements Role {
     }
 
     /**
-     * A heartbeat follows the last entry that was sent, so that a member that has missed one rejects it. Every log
-     * matches the start.
+     * Returns the previous position for a heartbeat. It is the last entry that was sent, so that a member that has
+     * missed an entry rejects the heartbeat. If a snapshot is needed, it is {@link Position#ZERO}, which matches every
+     * log.
      */
     private Position heartbeatPosition(Progress progress) {
         long index = progress.nextIndex() - 1;
@@ -401,7 +422,7 @@ final class Leader implements Role {
 
     private void send(long member, Progress progress, Position previous, List<Entry> entries) {
         if (progress.state() != Progress.State.REPLICATE && (heartbeat || progress.isReady())) {
-            // The member must compare its disk with its promises before this leader fills the gap.
+            // Sends the rollback checks first, because the entries that follow would fill the gap and hide a rollback.
             notePromises();
             promises.tell(member);
         }
@@ -411,7 +432,10 @@ final class Leader implements Role {
         core.send(request);
     }
 
-    /** Entries from the caller's log, for a member that is far behind; none if the log begins later by now. */
+    /**
+     * Sends a lagging member the entries that the caller has read from its log. The list is empty if they have been
+     * compacted meanwhile.
+     */
     void sendRead(long member, List<Entry> entries) {
         Progress progress = others.get(member);
         if (progress == null) {
@@ -444,14 +468,18 @@ final class Leader implements Role {
     }
 
     /**
-     * The member may have restarted on an older disk, and rollback checks name only committed entries. So it must
-     * acknowledge the others again before they are committed on its word.
+     * Stops counting a member's uncommitted entries until it acknowledges them again. It may have restarted on a
+     * rolled-back disk, which rollback checks would not reveal for these entries, because they name only committed
+     * ones.
      */
     private void recount(Progress progress) {
         progress.hasAtMost(log.committedIndex());
     }
 
-    /** Asks the first of these voters that has the most of the log to campaign, so that nobody waits for a timeout. */
+    /**
+     * Asks the voter among {@code members} with the most of the log to campaign at once, so that nobody waits for an
+     * election timeout. In a tie, the first in the list is asked.
+     */
     void askSuccessor(List<Long> members) {
         members.stream()
                 .filter(member -> member != self && log.configuration().isVoter(member))
@@ -459,12 +487,12 @@ final class Leader implements Role {
                 .ifPresent(successor -> core.send(new TimeoutNow(self, successor, term)));
     }
 
-    /** Whether a member that answers waits for entries or a snapshot from the caller. */
+    /** Whether a responsive member waits for entries or a snapshot that the caller must read from disk. */
     boolean awaitsCaller() {
         return others.entrySet().stream().anyMatch(other -> other.getValue().awaitsCaller() && answers(other.getKey()));
     }
 
-    /** Whether it must step down, as it was removed and that is committed (§4.2.2). */
+    /** Whether this leader must step down, because its removal from the voters is committed (§4.2.2). */
     boolean isRemoved() {
         return !log.configuration().isVoter(self) && log.isConfigurationCommitted();
     }

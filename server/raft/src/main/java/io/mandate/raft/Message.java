@@ -54,11 +54,15 @@ public sealed interface Message {
     record VoteRequest(long from, long to, long term, Position last, Purpose purpose) implements Message {
         public enum Purpose {
             /**
-             * To learn whether an election could be won: the term is the present one, the vote is for the next (§9.6).
+             * A pre-vote, which asks whether an election could be won. The request has the present term, but asks about
+             * a vote in the next one (§9.6).
              */
             PRE_VOTE,
             ELECTION,
-            /** An election that the leader has asked for: nobody needs to wait until the leader is silent (§4.2.3). */
+            /**
+             * An election that the leader has asked for. Voters take part even though they still hear that leader
+             * (§4.2.3).
+             */
             TRANSFER
         }
 
@@ -84,7 +88,7 @@ public sealed interface Message {
      * Replicates entries (§3.5). Without entries it is a heartbeat.
      *
      * @param previous the position before the first entry
-     * @param committedIndex up to which the leader knows entries to be committed
+     * @param committedIndex the leader's commit index
      * @param round the leader's latest read round (§6.4)
      */
     record AppendRequest(
@@ -99,7 +103,10 @@ public sealed interface Message {
             return previous.index() + entries.size();
         }
 
-        /** Up to which the receiver then knows entries to be committed: what follows may differ in its log. */
+        /**
+         * Returns the index that the receiver may commit if it accepts. It is capped at this request's last entry,
+         * because later entries in the receiver's log may differ from the leader's.
+         */
         long committedInBoth() {
             return Math.min(committedIndex, lastIndex());
         }
@@ -111,11 +118,12 @@ public sealed interface Message {
     }
 
     /**
-     * The receiver's log has what an {@link AppendRequest} said, up to {@code matchIndex}, on its disk.
+     * Accepts an {@link AppendRequest}: the follower's log matches the leader's up to {@code matchIndex}, and is
+     * durable that far.
      *
      * @param requestedIndex the index before the entries of the request
      * @param round the request's round
-     * @param wantsCommits whether this member wants to know at once what is committed
+     * @param wantsCommits whether the follower wants to be told of each commit at once
      */
     record AppendResponse(
             long from, long to, long term, long requestedIndex, long matchIndex, long round, boolean wantsCommits)
@@ -127,7 +135,8 @@ public sealed interface Message {
     }
 
     /**
-     * The receiver's log does not have the entry before the entries of an {@link AppendRequest}, or its term is later.
+     * Rejects an {@link AppendRequest}, because the follower's log lacks the entry that precedes the request's entries,
+     * or the follower is in a later term.
      *
      * @param requestedIndex the index of that entry
      * @param lastPossible the last position at which both logs may be equal
@@ -229,7 +238,7 @@ public sealed interface Message {
     }
 
     /**
-     * Ends a recovery: no vote that the receiver has forgotten can count any more.
+     * The leader ends a member's recovery, because no vote that the member has forgotten can count any more.
      *
      * @param last the end of the leader's log, beyond which the receiver has acknowledged nothing that matters
      */

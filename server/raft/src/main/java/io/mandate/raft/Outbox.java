@@ -47,12 +47,15 @@ final class Outbox {
         return hardState == null && persistedNumber >= hardStateNumber;
     }
 
-    /** Sends a message when all that this member has been given so far is durable. */
+    /** Sends a message once everything that was collected so far, including entries, is durable. */
     void sendWhenDurable(Message message) {
         durableMessages.add(message);
     }
 
-    /** Drops the messages that wait for the disk: in a later term, what they acknowledge may be replaced unwritten. */
+    /**
+     * Drops the messages that wait for the disk, because the term has changed. The new term's leader may replace the
+     * entries that they acknowledge before those are ever written.
+     */
     void termEnded() {
         durableMessages.clear();
     }
@@ -85,7 +88,7 @@ final class Outbox {
         log.persisted(persisted);
     }
 
-    /** All that was collected since the last call, if anything. */
+    /** Returns everything that was collected since the last call, or empty if there is nothing. */
     Optional<Ready> take() {
         boolean changed = restored != null
                 || hardState != null

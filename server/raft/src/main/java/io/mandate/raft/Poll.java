@@ -57,8 +57,9 @@ final class Poll {
     }
 
     /**
-     * The member may have restarted since this election began. It may have won this term meanwhile and forgotten that,
-     * so it can only abstain in the next one.
+     * Records a new connection to a member, whose abstention is then ignored in this poll. The member may have
+     * restarted since the poll began, and may have won this very term and forgotten that. Its abstention counts again
+     * in the next poll.
      */
     void reconnected(long member) {
         reconnected.add(member);
@@ -70,7 +71,7 @@ final class Poll {
                         && configuration.possibleVoters().stream().allMatch(this::yields));
     }
 
-    /** The learners that must be asked now: once, when nothing else is missing. */
+    /** Returns the learners that must be asked now. They are returned only once, when all voters have agreed. */
     List<Long> learnersToAsk(Configuration configuration) {
         if (askedLearners || !haveVotersAgreed(configuration)) {
             return List.of();
@@ -92,9 +93,10 @@ final class Poll {
     }
 
     /**
-     * Abstentions count if every voter agrees. A voter that still has a committed entry would have refused a candidate
-     * without it, so what the candidate lacks was never committed, or is on no disk any more (Alagappan et al.,
-     * "Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018).
+     * Whether every voter has voted for the candidate, has abstained, or was given up, so that abstentions may count. A
+     * voter that still has a committed entry would have refused a candidate without it. So whatever the candidate lacks
+     * was never committed, or is on no disk any more (Alagappan et al., "Protocol-Aware Recovery for Consensus-Based
+     * Storage", FAST 2018).
      */
     private boolean isUnopposed(Configuration configuration) {
         return configuration.voters().stream().allMatch(this::yields);

@@ -24,10 +24,13 @@ final class Progress {
 
     private State state = State.PROBE;
 
-    /** Up to which the member's log is durable and equal to the leader's. */
+    /** The index up to which the member's log is durable and matches the leader's. */
     private long matchIndex;
 
-    /** The most that it has acknowledged in this term, except while it was recovering. It never falls. */
+    /**
+     * The highest index that the member has acknowledged in this term, not counting responses while it was recovering.
+     * It never decreases.
+     */
     private long acknowledgedIndex;
 
     /** The next entry to send. */
@@ -36,12 +39,15 @@ final class Progress {
     /** A probe was sent, and not answered yet. */
     private boolean probing;
 
-    /** The caller reads the next entries from its log. */
+    /** Whether the caller is reading the next entries for this member from disk. */
     private boolean reading;
 
     private long heardNanos;
 
-    /** As {@link #heardNanos}, with the answers of a member that is recovering. */
+    /**
+     * When the member last responded. Unlike {@link #heardNanos}, it includes responses that do not count towards a
+     * majority because the member is recovering.
+     */
     private long answeredNanos;
 
     private long round;
@@ -72,12 +78,12 @@ final class Progress {
         return acknowledgedIndex;
     }
 
-    /** Up to which the member counts towards a majority. */
+    /** Returns the index up to which the member counts towards a majority. */
     long countedIndex() {
         return Math.min(matchIndex, acknowledgedIndex);
     }
 
-    /** The member vouches for its log up to here. */
+    /** Records an acknowledgement up to an index from a member that is not recovering. */
     void acknowledged(long index) {
         acknowledgedIndex = Math.max(acknowledgedIndex, index);
     }
@@ -100,8 +106,9 @@ final class Progress {
     }
 
     /**
-     * Whether the member must be told now of a read round, or of committed entries. While later entries are under way,
-     * only a member that waits is told: the others learn of all commits together, at the latest with the last one.
+     * Whether the member must be sent a message now, to learn of a new read round or a new commit index. While later
+     * entries are still uncommitted, only a member that has asked for it is told of each commit. The others learn of
+     * several commits at once, at the latest when the whole log is committed.
      */
     boolean lacks(long currentRound, long committedIndex, boolean allCommitted) {
         return sentRound < currentRound || ((wantsCommits || allCommitted) && toldCommittedIndex < committedIndex);
@@ -112,7 +119,7 @@ final class Progress {
         return state != State.SNAPSHOT && !probing && !reading;
     }
 
-    /** The answer to a probe may be lost: it is sent again. */
+    /** Allows the probe to be sent again, because its response may have been lost. */
     void repeatProbe() {
         probing = false;
     }
@@ -137,14 +144,17 @@ final class Progress {
     }
 
     /**
-     * The member's log may differ after this index. That is before an entry that it acknowledged only if its disk has
-     * lost it: it must get those entries again.
+     * Lowers the match index, because the member's log may differ after {@code index}. This goes below an acknowledged
+     * entry if the member's disk has, or may have, lost it. The member must then get those entries again.
      */
     void hasAtMost(long index) {
         matchIndex = Math.min(matchIndex, index);
     }
 
-    /** Probes from the next heartbeat on: the member may not be reachable now. */
+    /**
+     * Switches to probing at {@code index}, but only from the next heartbeat on, because the member may be unreachable
+     * now.
+     */
     void probeLater(long index) {
         check(state == State.SNAPSHOT, "a snapshot was sent to a member that is at entry %d and needs none", nextIndex);
         probe(index);
@@ -181,7 +191,7 @@ final class Progress {
         }
     }
 
-    /** Any answer shows that the member lives. */
+    /** Records a response of any kind, which shows that the member is alive. */
     void answered(long nowNanos) {
         answeredNanos = nowNanos;
     }
@@ -193,7 +203,7 @@ final class Progress {
         round = Math.max(round, answeredRound);
     }
 
-    /** Returns whether the member has more entries than was known. */
+    /** Records a successful response, and returns whether it has advanced the match index. */
     boolean accepted(Message.AppendResponse response) {
         wantsCommits = response.wantsCommits();
         boolean answersProbe = response.requestedIndex() == nextIndex - 1 || response.matchIndex() >= nextIndex - 1;

@@ -27,7 +27,7 @@ final class Promises {
     private final Map<Long, Promise> known = new TreeMap<>();
     private boolean hasNews;
 
-    /** Null if it must be computed anew. */
+    /** The cached result of {@link #ofAll()}; null if it must be computed again. */
     private @Nullable Position ofAll;
 
     Promises(RaftCore core, RaftLog log, long self) {
@@ -36,7 +36,7 @@ final class Promises {
         this.self = self;
     }
 
-    /** A member has had this term and this committed entry on its disk. */
+    /** Records that a member has had this term and this committed entry on its disk. */
     void note(long member, long term, Position acknowledged) {
         Promise before = known.getOrDefault(member, NONE);
         boolean longer = acknowledged.index() > before.acknowledged().index();
@@ -51,7 +51,10 @@ final class Promises {
         }
     }
 
-    /** A committed entry that all who were members as of that entry have acknowledged, or {@link Position#ZERO}. */
+    /**
+     * Returns a committed entry that all members have acknowledged, and since which the members have not changed;
+     * otherwise {@link Position#ZERO}.
+     */
     Position ofAll() {
         if (ofAll == null) {
             Position least = log.position(log.committedIndex());
@@ -64,20 +67,22 @@ final class Promises {
         return ofAll;
     }
 
-    /** Takes what {@link #ofAll} was before a restart. */
+    /**
+     * Restores the value that {@link #ofAll()} had before a restart, unless the members have changed since that entry.
+     */
     void noteOfAll(Position acknowledged) {
         if (log.hasSameMembersSince(acknowledged)) {
             log.configuration().members().forEach(member -> note(member, acknowledged.term(), acknowledged));
         }
     }
 
-    /** Tells a member what is known of it, and of all others. */
+    /** Sends a member the rollback checks for all members on record, including itself. */
     void tell(long to) {
         known.forEach((member, promise) ->
                 core.send(new RollbackCheck(self, to, core.term(), member, promise.term(), promise.acknowledged())));
     }
 
-    /** Tells the other voters, if there is news since the last time. */
+    /** Sends the rollback checks to all other voters, if anything has changed since the last time. */
     void share() {
         if (hasNews) {
             hasNews = false;

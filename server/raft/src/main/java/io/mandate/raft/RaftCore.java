@@ -107,9 +107,9 @@ public final class RaftCore {
         return nowNanos;
     }
 
-    // What happens.
+    // Input: time, messages, proposals and completed I/O.
 
-    /** An iteration begins: what happens next happens at this moment of the caller's monotonic clock. */
+    /** Sets the current time, from the caller's monotonic clock. The calls that follow take place at this time. */
     public void advanceTo(long now) {
         nowNanos = now;
     }
@@ -119,12 +119,18 @@ public final class RaftCore {
         return waitsForDisk() ? nowNanos + options.electionTimeoutNanos() : role.dueNanos();
     }
 
-    /** No election times out while this member writes its term or vote: nobody can have heard of them yet. */
+    /**
+     * Whether this member does not lead and is still writing its term or vote. No election times out meanwhile, because
+     * no other member can have heard of them yet.
+     */
     private boolean waitsForDisk() {
         return !(role instanceof Leader) && !outbox.isHardStateDurable();
     }
 
-    /** Whether this member has given a vote, to another or to itself, that it cannot send yet. */
+    /**
+     * Whether this member has voted, for another member or for itself, and cannot send the vote yet because it is not
+     * durable.
+     */
     boolean isWritingVote() {
         return hardState.vote() != HardState.NOBODY && waitsForDisk();
     }
@@ -157,8 +163,9 @@ public final class RaftCore {
     }
 
     /**
-     * The last entry on the disk that is known to be committed. The caller may store it too, and give it back, so that
-     * this member still keeps such entries from a leader that lacks them.
+     * Returns the index of the last durable entry that is known to be committed. The caller may store it, and pass it
+     * to {@link #recallKeptIndex} after a restart, so that a leader that lacks those entries still cannot overwrite
+     * them.
      */
     public long keptIndex() {
         return Math.min(log.lastCommitted().index(), log.durableIndex());
@@ -174,8 +181,9 @@ public final class RaftCore {
     }
 
     /**
-     * This member's disk has been rolled back, as another group on it may have found out. The member counts towards no
-     * majority until a leader has ended its recovery, or all voters have elected it.
+     * Begins recovery because this member's disk has been rolled back, which another group on the same disk may have
+     * detected. The member counts towards no majority until a leader has ended its recovery, or all voters have elected
+     * it.
      */
     public void beginRecovery() {
         if (!hardState.isRecovering()) {
@@ -185,7 +193,10 @@ public final class RaftCore {
         }
     }
 
-    /** Proposes a command on the leader. It is committed when it is among {@link #committed}, or never. */
+    /**
+     * Proposes a command on the leader. An accepted command may still be lost; it is known to be committed only when
+     * {@link #committed} returns it.
+     */
     public Admission propose(Command command) {
         return role instanceof Leader leader ? leader.propose(command) : Admission.NOT_LEADER;
     }
@@ -199,16 +210,17 @@ public final class RaftCore {
     }
 
     /**
-     * Hands the leadership over to another voter once that has the whole log; until then proposals are refused, for an
-     * election timeout at most. Returns false if this member does not lead or that one is no other voter.
+     * Transfers leadership to another voter as soon as that voter has the whole log. Until then proposals are refused,
+     * for an election timeout at most. Returns false if this member does not lead, or {@code member} is not another
+     * voter.
      */
     public boolean transferLeadership(long member) {
         return role instanceof Leader leader && leader.transfer(member);
     }
 
     /**
-     * Stops leading at once, and asks a successor to campaign: of these members, the first among the voters that have
-     * the most of the log. No effect on a member that does not lead.
+     * Stops leading at once, and asks the voter among {@code successors} with the most of the log to campaign; in a
+     * tie, the first in the list. Has no effect on a member that does not lead.
      */
     public void resign(List<Long> successors) {
         if (role instanceof Leader leader) {
@@ -217,37 +229,48 @@ public final class RaftCore {
         }
     }
 
-    /** Whether this member refrains from campaigning, even if its leader asks it to. It still votes. */
+    /** Sets whether this member refrains from campaigning, even if its leader asks it to. It still votes. */
     public void refrainFromCampaigns(boolean refrain) {
         refrains = refrain;
     }
 
-    /** Whether this member leads, and another one waits for entries or a snapshot that the caller must read. */
+    /**
+     * Whether this member leads, and a follower waits for entries or a snapshot that the caller must read from disk.
+     */
     public boolean awaitsCaller() {
         return role instanceof Leader leader && leader.awaitsCaller();
     }
 
     /**
-     * Begins a linearizable read. It may be served when {@link Ready#reads} has this ticket or a later one; that takes
-     * as long as there is no leader.
+     * Begins a linearizable read, and returns its ticket. The read may be served when {@link Ready#reads} has this
+     * ticket or a later one. Without a leader it waits indefinitely.
      */
     public long requestRead() {
         return reads.request();
     }
 
-    /** Another member has applied this entry. If this log has it too, all up to it is committed (§3.5). */
+    /**
+     * Tells a follower that another member has applied an entry. If the follower's log has that entry too, it commits
+     * everything up to it (§3.5).
+     */
     public void learnCommitted(Position applied) {
         if (role instanceof Follower && log.has(applied)) {
             log.commit(applied.index());
         }
     }
 
-    /** Whether this member is told at once what is committed, also while later entries are under way. */
+    /**
+     * Sets whether this member asks the leader to report each commit at once, even while later entries are still
+     * uncommitted.
+     */
     public void wantCommits(boolean atOnce) {
         wantsCommits = atOnce;
     }
 
-    /** There is a new connection to a member. Without a leader that hastens an election, unless one is under way. */
+    /**
+     * Reports a new connection to a member. If no leader is known and no election is under way, this member campaigns
+     * soon.
+     */
     public void connected(long member) {
         firstWords.connected(member);
         if (role instanceof Candidate candidate) {
@@ -264,7 +287,10 @@ public final class RaftCore {
         }
     }
 
-    /** A member's process is known to be dead. If it led, the others campaign one after the other, at once. */
+    /**
+     * Reports that a member's process is dead. If it was the leader, the other voters campaign one after the other,
+     * without waiting for the election timeout.
+     */
     public void died(long member) {
         if (role.leader() == member) {
             standSoon(member);
@@ -274,8 +300,8 @@ public final class RaftCore {
 
     /**
      * The operator has given up the disks of these members, with any entry that only they have. Elections and
-     * recoveries that need every voter do not wait for them. The caller says so before the first message, and passes on
-     * none of theirs.
+     * recoveries that need every voter do not wait for them. The caller must call this before it delivers the first
+     * message, and must deliver no message from these members.
      */
     public void giveUp(Set<Long> members) {
         givenUp = Set.copyOf(members);
@@ -291,7 +317,7 @@ public final class RaftCore {
         }
     }
 
-    /** What {@link Ready} of this number and all before said is on the disk. */
+    /** Reports that everything in the {@link Ready} with this number, and in all earlier ones, is durable. */
     public void persisted(long persisted) {
         boolean waited = waitsForDisk();
         outbox.persisted(persisted);
@@ -310,14 +336,20 @@ public final class RaftCore {
         }
     }
 
-    /** Entries that the caller has read from its log; none if it does not have them any more. */
+    /**
+     * Delivers the entries that the caller has read from its log for a request. The list is empty if the log does not
+     * have them any more.
+     */
     public void read(LogRead request, List<Entry> entries) {
         if (role instanceof Leader leader && isOfThisTerm(request)) {
             leader.sendRead(request.member(), entries);
         }
     }
 
-    /** Another leader may have replaced the entries that were read in an earlier term. */
+    /**
+     * Whether a read was requested in the present term. Entries that were read for an earlier term may have been
+     * replaced by another leader since.
+     */
     private boolean isOfThisTerm(LogRead request) {
         return request.term() == hardState.term();
     }
@@ -334,9 +366,12 @@ public final class RaftCore {
         log.compact(index);
     }
 
-    // What to do about it.
+    // Output: the work for the caller.
 
-    /** What is to be done, or nothing. The caller does it, and asks again until there is nothing more. */
+    /**
+     * Returns the next work for the caller, or empty if there is none. The caller does it, and asks again until the
+     * result is empty.
+     */
     public Optional<Ready> ready() {
         if (nowNanos - dueNanos() >= 0) {
             timeOut();
@@ -345,7 +380,10 @@ public final class RaftCore {
         return outbox.take();
     }
 
-    /** Runs after the messages of the iteration, so a member that was paused hears them first. */
+    /**
+     * Handles the expiry of the role's timer: sends heartbeats, or campaigns. It runs after the iteration's messages,
+     * so that a member that was paused first hears from the others.
+     */
     private void timeOut() {
         if (role instanceof Leader leader) {
             leader.beat();
@@ -386,12 +424,12 @@ public final class RaftCore {
         return log.committed(firstIndex);
     }
 
-    /** Up to which this member's log is on its disk. */
+    /** Returns the index up to which this member's log is durable. */
     public long durableIndex() {
         return log.durableIndex();
     }
 
-    /** The latest members, of which others may not know yet. */
+    /** Returns the latest configuration in the log, which may not be committed yet. */
     public Configuration configuration() {
         return log.configuration();
     }
@@ -425,7 +463,7 @@ public final class RaftCore {
         return log.last();
     }
 
-    /** A member's state, for people and for the caller's decisions. */
+    /** Returns this member's state, for display and for the caller's decisions. */
     public Status status() {
         Map<Long, Long> matchIndexes = new TreeMap<>();
         if (role instanceof Leader leader) {
@@ -468,7 +506,7 @@ public final class RaftCore {
         return recoveryNonce;
     }
 
-    /** Sends a message when all that this member has been given so far is durable. */
+    /** Sends a message once everything that this member has accepted so far, including entries, is durable. */
     void sendWhenDurable(Message message) {
         outbox.sendWhenDurable(message);
     }

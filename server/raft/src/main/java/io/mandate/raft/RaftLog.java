@@ -32,7 +32,7 @@ final class RaftLog {
     private long durableIndex;
     private long handedIndex;
 
-    /** An entry that was known to be committed before the member's start. */
+    /** The index up to which the log was known to be committed before the member restarted. */
     private long recalledIndex;
 
     private final Deque<Write> writes = new ArrayDeque<>();
@@ -54,7 +54,7 @@ final class RaftLog {
         this.handedIndex = lastIndex;
     }
 
-    /** What holds between any two calls. */
+    /** Asserts the invariants of the log's indexes, which hold between any two calls. */
     private void checkIndexes() {
         check(
                 start.index() <= committedIndex,
@@ -118,7 +118,7 @@ final class RaftLog {
         return committedIndex;
     }
 
-    /** Up to which the log is on this member's disk. */
+    /** Returns the index up to which the log is durable. */
     long durableIndex() {
         return durableIndex;
     }
@@ -127,7 +127,7 @@ final class RaftLog {
         return index <= durableIndex;
     }
 
-    /** The position of an entry from the log's start to its end. */
+    /** Returns the position of the entry at an index, which must be between the log's start and its end. */
     Position position(long index) {
         check(index <= lastIndex, "the term of entry %d is asked for, but the log ends at %d", index, lastIndex);
         return new Position(index, terms.termAt(index));
@@ -144,8 +144,9 @@ final class RaftLog {
     }
 
     /**
-     * Whether a member votes, or did before the latest configuration, while that is not committed: the others may need
-     * it until then, as it may be the only one that has the entry (§4.2.2).
+     * Whether a member may campaign: it is a voter, or it was one before the latest configuration and that
+     * configuration is not committed yet. Until then the others may need it, because it may be the only member that has
+     * the entry (§4.2.2).
      */
     boolean mayStand(long member) {
         int latest = configurations.size() - 1;
@@ -167,7 +168,7 @@ final class RaftLog {
         return configurations.get(configurations.size() - 1).index() <= committedIndex;
     }
 
-    /** Whether the log has an entry, and is known to have had the same members ever since. */
+    /** Whether the log has the entry at a position, and no configuration after it. */
     boolean hasSameMembersSince(Position position) {
         return has(position) && configurations.get(configurations.size() - 1).index() <= position.index();
     }
@@ -186,7 +187,7 @@ final class RaftLog {
         return recent.bytes(committedIndex + 1, lastIndex + 1);
     }
 
-    /** Appends an entry of this member, which leads. */
+    /** Appends a new entry, which only a leader does. */
     void append(long term, Content content) {
         add(new Entry(lastIndex + 1, term, content));
     }
@@ -209,7 +210,10 @@ final class RaftLog {
         return position(Math.max(committedIndex, recalledIndex));
     }
 
-    /** Whether a log with this entry must lack a committed entry of this log. Terms never fall within a log. */
+    /**
+     * Whether another log that has an entry at {@code other} must lack a committed entry of this log. Before this log's
+     * start only the term can be compared, which works because terms never decrease within a log.
+     */
     boolean isContradictedBy(Position other) {
         if (other.index() > Math.max(committedIndex, recalledIndex)) {
             return false;
@@ -240,7 +244,10 @@ final class RaftLog {
         }
     }
 
-    /** Whether this log has another entry at that index. What follows an equal one stays: the message may be old. */
+    /**
+     * Whether this log has a different entry at the same index. Only then is the log truncated: the entries after a
+     * matching one stay, because the leader's message may be an old one.
+     */
     private boolean conflicts(Entry entry) {
         return terms.termAt(entry.index()) != entry.term();
     }
@@ -262,8 +269,8 @@ final class RaftLog {
     }
 
     /**
-     * The last position that may be equal in a log that ends at, or differs at, {@code other}: it skips a whole term at
-     * a time (§3.5).
+     * Returns the last position at which this log may match another log that ends at {@code other}, or differs from
+     * this one there. It skips a whole term at a time (§3.5).
      */
     Position lastWithin(Position other) {
         long index = Math.min(other.index(), lastIndex);
@@ -275,7 +282,10 @@ final class RaftLog {
         committedIndex = Math.max(committedIndex, index);
     }
 
-    /** The entries that the caller was not told yet to persist. They replace all that it has from the first one on. */
+    /**
+     * Returns the entries that the caller has not yet been told to persist, and assigns them to the {@link Ready} with
+     * this number. They replace everything in the caller's log from the first one's index on.
+     */
     List<Entry> handEntries(long number) {
         if (handedIndex == lastIndex) {
             return List.of();
@@ -310,7 +320,10 @@ final class RaftLog {
         return recent.range(from, lastIndex + 1, bytesMax);
     }
 
-    /** The committed and durable entries in memory from {@code from} on; none if an earlier one is not in memory. */
+    /**
+     * Returns the committed and durable entries from {@code from} on; empty if the entry at {@code from} is not in
+     * memory.
+     */
     List<Entry> committed(long from) {
         long end = Math.min(committedIndex, durableIndex) + 1;
         return isInMemory(from) && from < end ? recent.range(from, end, Long.MAX_VALUE) : List.of();

@@ -6,13 +6,13 @@ package io.mandate.raft;
  * @param electionTimeoutNanos how long a follower waits for its leader before it campaigns; each wait is longer by a
  *     random part, up to twice this time (Raft thesis §3.4)
  * @param heartbeatNanos the interval of a leader's heartbeats
- * @param candidateOffset which member stands first when there is known to be no leader: the group's number, so that the
- *     groups of a dead node get different leaders
- * @param messageBytesMax the entries in one message; a larger entry travels alone
- * @param inFlightBytesMax the entries that are sent to a member before it answers
- * @param memoryBytesMax the newest entries that are kept in memory, besides those that are not committed; older ones
- *     are read from the log
- * @param uncommittedBytesMax the entries of a leader that wait to be committed; more are refused
+ * @param candidateOffset determines which member campaigns first when there is known to be no leader. It is the group's
+ *     number, so that the groups of a dead node get different leaders
+ * @param messageBytesMax the maximum bytes of entries in one message; a larger entry is sent alone
+ * @param inFlightBytesMax the maximum bytes of entries that are sent to a member and not yet acknowledged
+ * @param memoryBytesMax the maximum bytes of recent entries in memory, which uncommitted entries may exceed; older
+ *     entries are read from the log
+ * @param uncommittedBytesMax the maximum bytes of a leader's uncommitted entries; further proposals are refused
  */
 public record RaftOptions(
         long electionTimeoutNanos,
@@ -49,10 +49,10 @@ public record RaftOptions(
     }
 
     /**
-     * These options for a member with less memory.
+     * Returns these options with their size limits lowered to fit a member's memory.
      *
      * @param entryBytesMax the memory for the group's entries
-     * @param unsentBytesMax what the connection to a member holds; it loses messages beyond that
+     * @param unsentBytesMax the size of the outbound buffer for one member; messages beyond it are lost
      */
     public RaftOptions within(long entryBytesMax, long unsentBytesMax) {
         long half = Math.max(1, entryBytesMax / 2);

@@ -49,14 +49,17 @@ final class ReadRounds {
         }
     }
 
-    /** Gives the present round a new number, so that an answer with it was sent after this call; returns it. */
+    /**
+     * Advances the round number without beginning a new round, and returns it. A response with this number was
+     * certainly sent after this call.
+     */
     long skip() {
         return ++round;
     }
 
     /**
-     * The round that the refusal of an earlier term's request confirms: none. Its sender may lead the present term by
-     * now, and would take the old round for one of this term's.
+     * Returns the round to put into the rejection of a request from an earlier term, which is always {@link #NONE}. The
+     * request's sender may lead the present term by now, and would mistake the old round for one of this term.
      */
     static long confirmedBy(Message.AppendRequest refused) {
         return NONE;

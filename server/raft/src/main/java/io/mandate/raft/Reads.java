@@ -15,7 +15,7 @@ final class Reads {
     private boolean forgotten;
 
     /**
-     * Creates the reads of a member that has just started.
+     * Creates the tracker of a member that has just started.
      *
      * @param origin the number before the first ticket: a random one, so that late answers from before a restart are
      *     not taken for new ones
@@ -40,7 +40,7 @@ final class Reads {
         return requested > sent || (sent > answered && (forgotten || nowNanos - sentNanos >= repeatNanos));
     }
 
-    /** The ticket to send now. */
+    /** Records that the latest ticket is sent now, and returns it. */
     long send(long nowNanos) {
         check(requested > answered, "ticket %d is sent, but %d is answered", requested, answered);
         check(requested - sent <= 1, "ticket %d is sent after ticket %d", requested, sent);
@@ -55,7 +55,7 @@ final class Reads {
         forgotten = true;
     }
 
-    /** Returns whether a ticket that was sent was not answered before. */
+    /** Records the response to a ticket. Returns true if the ticket was sent and had not been answered before. */
     boolean answer(long ticket) {
         if (ticket <= answered || ticket > sent) {
             return false;

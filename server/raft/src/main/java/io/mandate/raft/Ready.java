@@ -13,11 +13,11 @@ import java.util.Optional;
  *   <li>applies the entries up to {@code committedIndex}, and serves {@code reads}.
  * </ol>
  *
- * The second and the third step may lag behind, but are done in the order of the numbers. The leader's disk so works at
- * the same time as the followers' (Raft thesis §10.2.1). A message may be sent when its term is over: entries that a
- * majority had in that term are in the log of each later leader (§3.6.3).
+ * The second and the third step may lag behind, but are done in the order of the numbers. In this way the leader writes
+ * its disk in parallel with the followers (Raft thesis §10.2.1). It is safe to send a message after its term is over,
+ * because entries that a majority had in that term are in the log of each later leader (§3.6.3).
  *
- * @param number grows by one
+ * @param number the sequence number, which grows by one with each Ready
  * @param messages to send at once
  * @param restored the snapshot, received before, that replaces the whole log and the state machine
  * @param hardState the new term or vote
@@ -43,8 +43,8 @@ public record Ready(
     /**
      * All reads up to a ticket may be served when the entry at {@code index} is applied.
      *
-     * @param leaderTerm the Raft term in which this member itself led after the reads were requested, which a majority
-     *     has confirmed; 0 if another member has
+     * @param leaderTerm the Raft term in which a majority confirmed this member as the leader after the reads were
+     *     requested; 0 if the leader that confirmed the reads is another member
      */
     public record ReadsReady(long ticket, long index, long leaderTerm) {}
 
@@ -56,13 +56,13 @@ public record Ready(
     public record LogRead(long member, long term, long firstIndex, int bytesMax) {}
 
     /**
-     * A member needs a snapshot, with which it gets a {@link Message.SnapshotReceived} of the leader's Raft term. The
-     * caller tells {@link RaftCore#snapshotSent} when it is sent. A transfer to that member that is still under way,
-     * also from an earlier term, serves this request too.
+     * Asks the caller to send a snapshot to a member, whose own caller then delivers a {@link Message.SnapshotReceived}
+     * with the leader's Raft term. The caller calls {@link RaftCore#snapshotSent} when the transfer has ended. A
+     * transfer to that member that is still under way, even from an earlier term, serves this request too.
      */
     public record SnapshotRequest(long member, long term) {}
 
-    /** Whether there is something to write, or to send after the writes before. */
+    /** Whether this Ready has something to write, or messages that must wait for earlier writes. */
     public boolean needsDisk() {
         return restored.isPresent() || hardState.isPresent() || !entries.isEmpty() || !durableMessages.isEmpty();
     }

@@ -37,14 +37,18 @@ final class Receiver implements Message.Handler {
         this.electionTimeoutNanos = electionTimeoutNanos;
     }
 
-    /** Only rollback checks, and messages of the present term, reach their handlers. */
+    /**
+     * Dispatches a message, and first adopts its term if that is later. Only rollback checks, and messages of the
+     * present term, reach their handlers.
+     */
     void receive(Message message) {
         if (message instanceof RollbackCheck) {
             message.accept(this);
             return;
         }
         if (message instanceof VoteRequest) {
-            // The answer can raise the candidate's term or elect it, and then it would be too late.
+            // Sends the rollback checks before the response. The response can raise the candidate's term or elect it,
+            // and a rollback of its disk could then go undetected.
             promises.tell(message.from());
         }
         if (message.term() < core.term()) {
@@ -75,7 +79,8 @@ final class Receiver implements Message.Handler {
             core.send(new AppendRejection(
                     self, request.from(), core.term(), request.previous().index(), log.last(), round));
         } else if (message instanceof SnapshotReceived received && !(core.role() instanceof Leader)) {
-            // It has only committed entries, which hold in every term. The leader's next probe finds them.
+            // A snapshot has only committed entries, which are valid in every term, so it is installed anyway. The
+            // leader's next probe finds them.
             install(received.from(), received.snapshot());
             if (core.role() instanceof Candidate) {
                 core.follow(core.term(), HardState.NOBODY);
@@ -96,7 +101,8 @@ final class Receiver implements Message.Handler {
             return; // the answer would arrive with the vote that decides the present term, and begin another one
         }
         boolean upToDate = request.last().isUpToDateWith(logToDefend());
-        // Nothing was committed by a learner's answers, and it cannot campaign with its longer log. So it abstains.
+        // A learner with a longer log abstains instead of refusing, because its responses have committed nothing, and
+        // it cannot campaign itself.
         boolean granted = (upToDate || log.configuration().learners().contains(self))
                 && (preVote ? !hearsLeader() : core.hardState().allows(request.from()));
         if (granted && !preVote) {
@@ -117,7 +123,10 @@ final class Receiver implements Message.Handler {
                         : new VoteResponse(self, request.from(), core.term(), preVote, granted));
     }
 
-    /** A member that is recovering may have the only copy of an entry too. */
+    /**
+     * Returns the position that a candidate's log must reach to get this member's vote. It is the end of the log even
+     * while this member is recovering, because it may still have the only copy of an entry.
+     */
     private Position logToDefend() {
         return log.last();
     }
@@ -170,8 +179,9 @@ final class Receiver implements Message.Handler {
     }
 
     /**
-     * Whether the answer must not wait for a slow disk. A repeated probe takes the place of a heartbeat, and under load
-     * it has more entries each time.
+     * Whether a request serves as a heartbeat, so that its response must not wait for a slow disk. That includes a
+     * repeated probe, which replaces the heartbeat. It is recognized by its first entry, because under load it has more
+     * entries each time.
      */
     private boolean isHeartbeat(AppendRequest request) {
         return request.entries().isEmpty() || log.has(request.entries().get(0).position());
@@ -193,7 +203,9 @@ final class Receiver implements Message.Handler {
         return mayBeCounted() ? response : new RecoveryRequest(core.recoveryNonce(), response);
     }
 
-    /** The role after a message that only the term's leader sends. */
+    /**
+     * Makes this member a follower of the sender of a message that only the term's leader sends, and returns that role.
+     */
     private Follower followed(long leader) {
         if (core.role() instanceof Leader) {
             throw new AssertionError("members " + self + " and " + leader + " both lead in term " + core.term());
@@ -252,7 +264,7 @@ final class Receiver implements Message.Handler {
                     "the log was equal to the leader's up to %d, and now ends at %d",
                     follower.verifiedIndex(),
                     log.lastIndex());
-            // Spares the wait for a message that says what is committed.
+            // The read index is committed, so the follower need not wait for the next append to learn that.
             log.commit(Math.min(response.index(), follower.verifiedIndex()));
         }
         core.answerReads(response.ticket(), response.index(), 0);

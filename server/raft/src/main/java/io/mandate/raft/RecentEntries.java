@@ -13,7 +13,7 @@ final class RecentEntries {
     /** The entry with index i is at position i modulo the length, which is a power of two. */
     private @Nullable Entry[] entries = new Entry[CAPACITY_FIRST];
 
-    /** At the same positions, the bytes of all entries before that one, counted from an arbitrary origin. */
+    /** For the entry in the same slot, the total bytes of all entries before it, counted from an arbitrary origin. */
     private long[] bytesBefore = new long[CAPACITY_FIRST];
 
     private long first;

@@ -34,7 +34,7 @@ final class Recoveries {
     private final Map<Long, Recovery> recoveries = new HashMap<>();
 
     /**
-     * Creates the recoveries of a term.
+     * Creates the tracker of recoveries for one term of a leader.
      *
      * @param others the leader's own map of the other members
      * @param isAwaited false for the leader, and for members that the operator has given up
@@ -48,7 +48,7 @@ final class Recoveries {
         this.firstIndex = firstIndex;
     }
 
-    /** Takes the request of a member; returns whether it may count again. */
+    /** Records a member's recovery request, and returns whether the member may count towards majorities again. */
     boolean request(RecoveryRequest request) {
         recoveries.keySet().retainAll(others.keySet());
         Recovery known = recoveries.get(request.from());
@@ -63,8 +63,8 @@ final class Recoveries {
     }
 
     /**
-     * Whether a member has responded in this read round or a later one, and has an entry of this term. With that entry
-     * it also refuses any candidate that only an earlier leader's configuration made a voter.
+     * Whether a member has responded in this read round or a later one, and has an entry of this term. That entry also
+     * makes the member refuse any candidate that is a voter only in an earlier leader's configuration.
      */
     private boolean hasFollowedIn(long member, long round) {
         Progress progress = others.get(member);

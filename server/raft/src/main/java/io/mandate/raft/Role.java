@@ -8,9 +8,9 @@ sealed interface Role permits Follower, Candidate, Leader {
     /** The known leader, or {@link HardState#NOBODY}. */
     long leader();
 
-    /** When something is due; the caller then calls {@link RaftCore#ready}. */
+    /** Returns when the next heartbeat or election is due. The caller must then call {@link RaftCore#ready}. */
     long dueNanos();
 
-    /** Gives an election more time, because this member's disk has held it up for so long. */
+    /** Extends the election timeout by {@code nanos}, because this member's disk has delayed the election. */
     default void postpone(long nanos) {}
 }

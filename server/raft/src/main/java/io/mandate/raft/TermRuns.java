@@ -10,7 +10,7 @@ import java.util.List;
  * stays in memory when the entries do not.
  */
 final class TermRuns {
-    /** In ascending order of both index and term; the first one covers the start of the log. */
+    /** The first position of each run, in ascending order of index and term. The first run covers the log's start. */
     private final List<Position> firsts = new ArrayList<>();
 
     TermRuns(Position start) {

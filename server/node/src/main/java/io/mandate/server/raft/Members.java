@@ -19,18 +19,25 @@ import java.util.stream.Stream;
  * copy the result. Who votes in a group at this moment is the group's {@link Configuration}, which moves towards this
  * target one step at a time: see {@code ReconfigurationSteps}.
  *
- * @param version grows by one with each decision; 0 before a node knows any
+ * @param version grows by one with each committed change, which comments call a decision; 0 while a node knows no
+ *     members
  * @param list the members, in the order of their unsigned ids
- * @param removed the ids of earlier members, the latest last, which are never given again
+ * @param removed the ids of removed members, the most recent last. These ids are never assigned again
  */
 public record Members(long version, List<ClusterMember> list, List<Long> removed) implements Configuration.Details {
-    /** Half of what a group can have: all members can be replaced at the same time. */
+    /**
+     * The maximum number of members. It is half of a group's limit, so that all members can be replaced at the same
+     * time.
+     */
     public static final int MEMBERS_MAX = Configuration.MEMBERS_MAX / 2;
 
-    /** A node that was removed longer ago is rejected as unknown, and not told to end. */
+    /**
+     * How many ids of removed members are kept. A node whose id has been dropped from that list is rejected as unknown,
+     * and is not told to stop.
+     */
     public static final int REMOVED_MAX = 1_000;
 
-    /** What a node knows that waits to be added to a cluster. */
+    /** The empty membership of a node that is still waiting to be added to a cluster. */
     public static final Members NONE = new Members(0, List.of(), List.of());
 
     private static final int HEADER_BYTES = Long.BYTES + 1 + 2;
@@ -47,7 +54,7 @@ public record Members(long version, List<ClusterMember> list, List<Long> removed
         removed = List.copyOf(removed.subList(Math.max(0, removed.size() - REMOVED_MAX), removed.size()));
     }
 
-    /** The members that a node knows first: those with which a cluster begins. */
+    /** Returns version 1 of the membership, in which all members in the options are voters, as in a new cluster. */
     public static Members initial(ReplicaOptions options) {
         return new Members(
                 1,
@@ -72,7 +79,7 @@ public record Members(long version, List<ClusterMember> list, List<Long> removed
         return list.stream().filter(member -> member.id() == id).findFirst();
     }
 
-    /** Whether a member only receives the data. */
+    /** Whether the id belongs to a learner, which receives the data but does not vote. */
     public boolean isLearner(long id) {
         return find(id).filter(member -> !member.voter()).isPresent();
     }
@@ -91,7 +98,7 @@ public record Members(long version, List<ClusterMember> list, List<Long> removed
         return address(one).equalsIgnoreCase(address(other));
     }
 
-    /** Without the scheme, and without the dot that ends an absolute name. */
+    /** Returns a URL without its scheme, and without the trailing dot of a fully qualified host name. */
     private static String address(String url) {
         return url.substring(url.indexOf(':') + 1).replace(".:", ":");
     }
@@ -105,7 +112,7 @@ public record Members(long version, List<ClusterMember> list, List<Long> removed
         return list.stream().filter(ClusterMember::voter).toList();
     }
 
-    /** The next decision: these members with one that is new or has changed. */
+    /** Returns the next version, in which {@code changed} is added, or replaces the member with the same id. */
     public Members with(ClusterMember changed) {
         return new Members(
                 version + 1,
@@ -114,7 +121,7 @@ public record Members(long version, List<ClusterMember> list, List<Long> removed
                 removed);
     }
 
-    /** The next decision: these members without one. */
+    /** Returns the next version, in which the member with this id is removed. */
     public Members without(long id) {
         return new Members(
                 version + 1,
@@ -150,7 +157,7 @@ public record Members(long version, List<ClusterMember> list, List<Long> removed
     /**
      * Reads the members from their bytes.
      *
-     * @throws IllegalArgumentException if there are no members
+     * @throws IllegalArgumentException if the bytes are truncated or malformed
      */
     public static Members read(ByteBuffer in) {
         try {

@@ -11,19 +11,19 @@ public interface NodeLoop {
     long nanoTime();
 
     /**
-     * Runs a task after those that wait.
+     * Runs a task after the tasks that are already queued.
      *
      * @throws java.util.concurrent.RejectedExecutionException if the loop is shutting down
      */
     void execute(Runnable task);
 
-    /** As {@link #execute}, but after all that has arrived from other members by then was received. */
+    /** As {@link #execute}, but runs the task only after the loop has read what has arrived from other members. */
     void executeAfterReading(Runnable task);
 
     /**
-     * Makes a call that is quick as a rule, but may block, without a change of threads; {@code then} runs on the loop
-     * after it. The call must not touch what is confined to the loop, which may go on meanwhile. Called on the loop,
-     * and not again before {@code then} runs.
+     * Makes a call that is usually quick but may block, on the loop's own thread, and afterwards runs {@code then} on
+     * the loop. Another thread may run the loop during the call, so the call must not touch state that is confined to
+     * the loop. This method must be called on the loop, and not again before {@code then} runs.
      */
     default void executeBlocking(Runnable call, Runnable then) {
         execute(() -> {

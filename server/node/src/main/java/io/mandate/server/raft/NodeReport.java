@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 /**
  * The status that a node reports about itself and its groups, for display to operators.
  *
- * @param freeBytes of the disk of its data directory
- * @param groups indexed by their numbers
+ * @param freeBytes the free space on the disk of the node's data directory
+ * @param groups the node's replicas, indexed by group number
  */
 public record NodeReport(long logBytes, long freeBytes, List<Group> groups) {
     private static final int GROUP_BYTES = 1 + 4 * Long.BYTES;
@@ -22,7 +22,7 @@ public record NodeReport(long logBytes, long freeBytes, List<Group> groups) {
 
     /** Asks members for their reports. */
     public interface Source {
-        /** Fails if the member does not answer. */
+        /** Requests a member's report. The future fails if the member does not answer. */
         CompletableFuture<NodeReport> reportOf(long member);
     }
 
@@ -60,7 +60,7 @@ public record NodeReport(long logBytes, long freeBytes, List<Group> groups) {
         return bytes.array();
     }
 
-    /** Throws an {@link IllegalArgumentException} if the bytes are no report. */
+    /** Decodes a report. Throws an {@link IllegalArgumentException} if the bytes are not a valid report. */
     public static NodeReport decode(byte[] encoded) {
         if (encoded.length < 2 * Long.BYTES || (encoded.length - 2 * Long.BYTES) % GROUP_BYTES != 0) {
             throw new IllegalArgumentException("a node's report of " + encoded.length + " bytes is incomplete");

@@ -29,10 +29,10 @@ public interface Replica {
     CompletableFuture<Outcome> propose(Request request, int bytes);
 
     /**
-     * As {@link #propose(Request, int)}, for a caller that may leave. If it has left before the request is appended or
-     * forwarded, the request is dropped, and the future fails with TIMED_OUT.
+     * As {@link #propose(Request, int)}, for a caller that may cancel. If the caller cancels before the request is
+     * appended or forwarded, the request is dropped, and the future fails with TIMED_OUT.
      *
-     * @param abandoned whether the caller has left; is asked on the node's loop
+     * @param abandoned returns whether the caller has cancelled; it is called on the node's loop
      */
     default CompletableFuture<Outcome> propose(Request request, int bytes, BooleanSupplier abandoned) {
         return propose(request, bytes);
@@ -55,8 +55,8 @@ public interface Replica {
     }
 
     /**
-     * Whether a {@link #readBarrier} has passed since the node started. Until then its keyspace can be of any age, also
-     * older than it was before.
+     * Whether a {@link #readBarrier} has completed since the node started. Until then the local keyspace can be
+     * arbitrarily stale, even older than it was before the restart.
      */
     default boolean hasCaughtUp() {
         return true;
@@ -69,8 +69,8 @@ public interface Replica {
     CompletableFuture<Long> proveLeadership();
 
     /**
-     * Calls the handler of {@code kind} on the leader, which is another node, and completes with its response. Fails
-     * with NO_LEADER, also if this node leads, TIMED_OUT or LEADER_CHANGED.
+     * Calls the handler of {@code kind} on a leader that is another node, and completes with its response. Fails with
+     * NO_LEADER if no leader is known or this node leads. The call itself can fail with TIMED_OUT or LEADER_CHANGED.
      */
     CompletableFuture<byte[]> callLeader(LeaderCall kind, byte[] request);
 
@@ -88,17 +88,23 @@ public interface Replica {
 
     ReplicaStatus status();
 
-    /** The cluster id for clients, which also tells two restores of one file apart. Cheap enough for every response. */
+    /**
+     * Returns the cluster id that clients see, which differs even between two restores of the same backup. It is cheap
+     * enough to call for every response.
+     */
     default long clusterIdForClients() {
         return status().clusterId();
     }
 
-    /** Whether all members are known to read batch format 2, so that its commands may be proposed. */
+    /**
+     * Whether all members are known to read format 2 of {@code RequestBatch}, so that commands which need this format
+     * may be proposed.
+     */
     default boolean mayProposeFormat2() {
         return true;
     }
 
-    /** Whether all members are known to handle {@link LeaderCall#BOUND_LEASES}, which came with that format. */
+    /** Whether all members are known to handle {@link LeaderCall#BOUND_LEASES}, which came with batch format 2. */
     default boolean mayBindLeases() {
         return mayProposeFormat2();
     }
@@ -108,12 +114,18 @@ public interface Replica {
         return MemoryBudget.ofThisJvm();
     }
 
-    /** Whether a bug or the disk has ended the node. Its keyspace may then be half changed, and must not be served. */
+    /**
+     * Whether the node has failed because of a bug or a disk error. Its keyspace may then be half changed, and must not
+     * be served.
+     */
     default boolean hasFailed() {
         return false;
     }
 
-    /** The thread of this node that makes no progress, if there is one. */
+    /**
+     * Returns the stall of one of this node's threads that matters most to clients, or empty if all threads make
+     * progress.
+     */
     default Optional<Stall> stall() {
         return Optional.empty();
     }
@@ -147,7 +159,10 @@ public interface Replica {
     enum LeaderCall {
         RENEW_LEASES(1),
         LEASE_TIME_TO_LIVE(2),
-        /** Renewals on a numbered connection, and ends of such connections. From protocol 3 on. */
+        /**
+         * Renews leases and binds them to their holders' connections, or reports that such a connection has closed. It
+         * needs peer protocol 3.
+         */
         BOUND_LEASES(3);
 
         private final int code;

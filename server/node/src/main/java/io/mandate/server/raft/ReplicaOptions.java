@@ -32,7 +32,7 @@ public record ReplicaOptions(
         RaftSettings settings,
         String peerScheme,
         @Nullable PortTls security) {
-    /** What stands between the name and the cluster token in {@link #node}. */
+    /** The separator between the name and the cluster token in {@link #node}. */
     public static final String OF_CLUSTER = " of cluster ";
 
     /**

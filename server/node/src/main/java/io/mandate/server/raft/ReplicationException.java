@@ -29,13 +29,13 @@ public final class ReplicationException extends RuntimeException {
         MEMBER_NOT_FOUND(9, false),
         /** Another member has the peer URL. */
         PEER_URL_EXISTS(10, false),
-        /** The cluster has as many members as it can. */
+        /** The cluster already has the maximum number of members. */
         TOO_MANY_MEMBERS(11, false),
-        /** The cluster has as many learners as it can. */
+        /** The cluster already has the maximum number of learners. */
         TOO_MANY_LEARNERS(12, false),
         /** Only a learner can be promoted. */
         NOT_A_LEARNER(13, false),
-        /** The learner that shall be promoted has not caught up. */
+        /** The learner to be promoted has not caught up. */
         LEARNER_NOT_READY(14, false),
         /** After the change of members, too few of them would have started. */
         NOT_ENOUGH_STARTED(15, false),

@@ -13,14 +13,14 @@ import java.util.function.Supplier;
 public interface StateMachineListener {
 
     /**
-     * Requests were applied, perhaps only a part of an entry; their revisions are visible to readers. The outcome of a
-     * request that asks for key-values is only its revision, and the events of a large change are
-     * {@linkplain Applied#omitted omitted}.
+     * Called after requests were applied and their revisions are visible to readers. The batch may be only a part of a
+     * log entry. If a request asks for key-values, its outcome here has only the revision. The events of a large change
+     * are {@linkplain Applied#omitted omitted}.
      */
     default void applied(long term, List<Applied> batch) {}
 
     /**
-     * A step of a comparison was applied just now.
+     * Called right after a command of the check that all replicas have equal data was applied.
      *
      * @param capture captures the keyspace as it is at this step; may only be used during this call
      */
@@ -33,8 +33,8 @@ public interface StateMachineListener {
     default void leadershipGained(long term) {}
 
     /**
-     * Whether somebody waits for changes, who must be notified as soon as they are committed. If nobody does, a
-     * follower may learn of them with the next heartbeat.
+     * Whether this listener has clients, such as watchers, that must be notified of changes as soon as they are
+     * committed. If no listener has, a follower may learn of a commit only with the next heartbeat.
      */
     default boolean isWaiting() {
         return false;

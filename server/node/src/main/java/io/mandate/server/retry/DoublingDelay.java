@@ -1,8 +1,8 @@
 package io.mandate.server.retry;
 
 /**
- * An exponential back-off without jitter, in the unit of its two times. The node has its own, because only its console
- * may use the election library.
+ * An exponential back-off without jitter. Its delays are in whatever unit {@code first} and {@code longest} are. The
+ * node does not use the election library's back-off, because only the node's console may depend on that library.
  *
  * @param first the delay after the first failure; above zero
  * @param longest the delay at which the doubling stops

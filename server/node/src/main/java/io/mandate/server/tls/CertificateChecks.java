@@ -38,7 +38,10 @@ final class CertificateChecks extends X509ExtendedTrustManager {
         return lists;
     }
 
-    /** A client need not present an intermediate CA that is among the trusted ones, which may be revoked too. */
+    /**
+     * Returns the chain together with its issuers among the trusted CAs, for the revocation check. A client need not
+     * present a trusted intermediate CA, but that CA may be revoked too.
+     */
     private List<X509Certificate> withTrustedIssuers(X509Certificate[] chain) {
         List<X509Certificate> all = new ArrayList<>(List.of(chain));
         for (int i = 0; i < all.size(); i++) {

@@ -60,7 +60,7 @@ public final class CertificateNames {
                                 : Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(name)));
     }
 
-    /** A wildcard stands for exactly the first label. */
+    /** Whether a DNS name in a certificate matches a host. A wildcard matches exactly one label, the first. */
     private static boolean matches(String name, String host) {
         int dot = host.indexOf('.');
         return name.equalsIgnoreCase(host) || (dot > 0 && name.equalsIgnoreCase("*" + host.substring(dot)));

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A new key on the curve P-256 with its certificate, for nodes without one, for the demo and for tests. Immutable. */
 public record CertifiedKey(PrivateKey key, X509Certificate certificate) {
-    /** As etcd's. */
+    /** How long a certificate is valid: one year, as in etcd. */
     private static final Duration VALIDITY = Duration.ofDays(365);
 
     /** Certificates are valid from before they were made, for clocks that are behind. */
@@ -126,7 +126,7 @@ public record CertifiedKey(PrivateKey key, X509Certificate certificate) {
         return "-----BEGIN " + label + "-----\n" + lines + "\n-----END " + label + "-----\n";
     }
 
-    /** Without the key. */
+    /** Returns the certificate's subject, and never the private key. */
     @Override
     public String toString() {
         return certificate.getSubjectX500Principal().getName();

@@ -20,14 +20,18 @@ import javax.net.ssl.SSLEngine;
  */
 final class PacedSslHandler extends SslHandler {
     /**
-     * A few milliseconds until the JVM has compiled the cipher, and less than one afterwards. Less would starve large
-     * answers on a loop that has an fsync in each iteration.
+     * The most bytes that are encrypted in one iteration of the loop. That takes a few milliseconds until the JVM has
+     * compiled the cipher, and less than one afterwards. A smaller value would starve large answers on a loop that has
+     * an fsync in each iteration.
      */
     static final int ITERATION_BYTES_MAX = 256 << 10;
 
     private final CoalescingBufferQueue waiting;
 
-    /** Counted since the last pause, over any number of iterations, so that a small answer needs no timer. */
+    /**
+     * The bytes passed on for encryption since the last pause. They are counted across iterations, so that a small
+     * answer needs no timer to reset the count.
+     */
     private int passedBytes;
 
     PacedSslHandler(Channel channel, SSLEngine engine, Executor handshakes) {
@@ -50,7 +54,10 @@ final class PacedSslHandler extends SslHandler {
         }
     }
 
-    /** A timer runs after the loop has read its sockets. A plain task would run before that. */
+    /**
+     * Schedules the next piece with a timer, which runs after the loop has read its sockets. A plain task would run
+     * before that.
+     */
     private void resumeInNextIteration(ChannelHandlerContext context) {
         context.executor().schedule(() -> resume(context), 0, TimeUnit.NANOSECONDS);
     }

@@ -43,13 +43,16 @@ import org.slf4j.LoggerFactory;
 public final class PortTls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PortTls.class);
 
-    /** A few seconds of work; a connection beyond it is closed. */
+    /** How many handshakes may wait for a thread, which is a few seconds of work. Further connections are closed. */
     private static final int HANDSHAKES_WAITING_MAX = 1_024;
 
     private static final List<String> TLS13_SUITES =
             List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
-    /** HTTP/2 carries only gRPC here, whose clients offer nothing else. Browsers and curl offer both. */
+    /**
+     * The ALPN settings, which prefer HTTP/1.1. Here HTTP/2 carries only gRPC, whose clients offer nothing else, while
+     * browsers and curl offer both and must get HTTP/1.1.
+     */
     private static final ApplicationProtocolConfig HTTP1_FIRST = new ApplicationProtocolConfig(
             ApplicationProtocolConfig.Protocol.ALPN,
             ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
@@ -57,12 +60,16 @@ public final class PortTls implements AutoCloseable {
             ApplicationProtocolNames.HTTP_1_1,
             ApplicationProtocolNames.HTTP_2);
 
-    /** New contexts know no earlier session, so a revoked certificate cannot resume one. */
+    /**
+     * The TLS contexts from one load of the files. New contexts know no earlier session, so a revoked certificate
+     * cannot resume one.
+     */
     private record Loaded(SslContext listening, SslContext connecting, Instant expiry) {}
 
     static {
-        // The JDK ends a handshake in which the client names a host with an underscore, as Go and curl do. A port has
-        // one certificate, so it needs no name. The JDK reads this once, when it first acts as a server.
+        // Turns off SNI for servers, because the JDK aborts a handshake whose host name has an underscore, which Go and
+        // curl send. A port has one certificate, so it needs no name. The JDK reads this property once, when it first
+        // acts as a server.
         System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
     }
 
@@ -102,7 +109,10 @@ public final class PortTls implements AutoCloseable {
                 WorkerPools.bounded(port + "-handshakes", WorkerPools.HALF_OF_PROCESSORS, HANDSHAKES_WAITING_MAX);
     }
 
-    /** One file with certificate and key, which is made again when it has expired or lacks a host. */
+    /**
+     * Returns the file with the port's self-signed certificate and key. It is created anew if it is missing, has
+     * expired, or lacks one of the hosts.
+     */
     private static Path selfSigned(String port, Path dataDirectory, List<String> hosts) throws IOException {
         Path file = dataDirectory.resolve("self-signed-" + port + ".pem");
         LOG.warn("certificate-self-signed port={} effect=\"connections are encrypted, not authenticated\"", port);

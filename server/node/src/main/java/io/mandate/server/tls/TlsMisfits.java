@@ -22,7 +22,8 @@ public final class TlsMisfits {
     private TlsMisfits() {}
 
     /**
-     * The first reason for which a node would not start. The other methods need files that pass here.
+     * Returns the first reason for which the port would not open, or empty if it would. The other methods must be given
+     * only options that pass this check.
      *
      * @param port "client" or "peer"
      */
@@ -55,7 +56,7 @@ public final class TlsMisfits {
         }
     }
 
-    /** The hosts of URLs for which the certificate is not valid. */
+    /** Reports each host of an https URL for which the certificate is not valid. */
     public static List<String> ofHosts(TlsOptions options, List<URI> urls) {
         Path file = options.certificate();
         return file == null
@@ -70,14 +71,17 @@ public final class TlsMisfits {
                         .toList();
     }
 
-    /** Why a member with the same CAs and revocation lists would refuse this one. */
+    /**
+     * Returns the reasons for which a member with the same CAs and revocation lists would refuse this node's
+     * certificates.
+     */
     public static List<String> amongMembers(TlsOptions options) {
         Path listening = options.certificate();
         TlsOptions.Trust trust = options.trust();
         if (listening == null || trust == null) {
             return List.of();
         }
-        // A member's allowed names need not include its own.
+        // The allowed names are not checked, because a member's list need not include its own name.
         CertificateChecks checks =
                 new CertificateChecks(new TlsOptions.Trust(trust.authorities(), trust.revoked(), List.of(), List.of()));
         TlsOptions.KeyFiles own = options.connecting();

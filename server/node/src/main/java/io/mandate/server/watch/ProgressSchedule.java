@@ -6,8 +6,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /**
- * The schedule of progress notifications. An event only moves a watcher's due time; its position in the queue is
- * updated when it comes up. Confined to the hub's thread.
+ * The schedule of progress notifications. An event only postpones a watcher's due time. The watcher is moved in the
+ * queue later, when the time under which it was queued arrives. Confined to the hub's thread.
  */
 final class ProgressSchedule {
     private final TreeSet<Watcher> queue =
@@ -40,7 +40,7 @@ final class ProgressSchedule {
         }
     }
 
-    /** The time at which the first watcher comes up; {@link Long#MAX_VALUE} if there is none. */
+    /** The earliest time under which a watcher is queued; {@link Long#MAX_VALUE} if the queue is empty. */
     long nextNanos() {
         return queue.isEmpty() ? Long.MAX_VALUE : queue.first().progressQueuedNanos;
     }

@@ -96,7 +96,7 @@ final class SyncedWatchers {
             if (watcher.nextRevision > currentRevision || events.isEmpty()) {
                 continue;
             }
-            // History has the last word on events that are too large.
+            // A watcher with oversized events becomes unsynced too: reading the history decides what happens to them.
             if (watcher.stream.isReady() && selections.bytesOf(watcher.spec) <= messageBytesMax) {
                 watcher.nextRevision = currentRevision + 1;
                 watcher.stream.send(sink -> sink.events(watcher.id, currentRevision, events));

@@ -13,14 +13,17 @@ import java.util.function.Supplier;
 /**
  * The watchers that are behind, and catch up by reading the history. Streams are served round robin, and so are the
  * watchers within a stream: each time one page of bounded size, and a bounded number of pages before the synced
- * watchers are served again. So a slow client, or one that is far behind, delays no other (etcd #15402, #16839,
+ * watchers are served again. So a slow client, or one that is far behind, delays no other client (etcd #15402, #16839,
  * #17529). Confined to the thread of the {@link WatchHub}.
  */
 final class UnsyncedWatchers {
-    /** Events that one run reads: some milliseconds, by which a synced watcher may be delayed. */
+    /**
+     * The most events that one run of the hub reads. They take some milliseconds, by which synced watchers may be
+     * delayed.
+     */
     private static final int EVENTS_PER_RUN_MAX = 4_000;
 
-    /** The size at which a message is sent; it ends with a whole revision. */
+    /** The size at which a message is sent. A message may be larger, because a revision is never split. */
     private static final long MESSAGE_BYTES_AIM = 1 << 20;
 
     /** Notified of a watcher's transitions. */
@@ -68,7 +71,10 @@ final class UnsyncedWatchers {
         }
     }
 
-    /** While a snapshot is loaded there is no history to read; the hub is woken when it is there. */
+    /**
+     * Whether a watcher can read history now. None can while a snapshot is being loaded; the hub is woken when the load
+     * ends.
+     */
     boolean hasWork() {
         return !readyStreams.isEmpty() && !keyspace.get().isReleased();
     }

@@ -53,7 +53,7 @@ public final class WatchHub implements StateMachineListener, AutoCloseable {
     /** Tasks per run, so that unsynced watchers are served even under constant load. */
     private static final int TASKS_PER_RUN_MAX = 1_000;
 
-    /** The objects of a watcher, here and in its call, beside its keys. */
+    /** The estimated heap for one watcher's objects, in the hub and in its gRPC call, without its keys. */
     private static final int WATCHER_BYTES = 480;
 
     private final Supplier<Keyspace> keyspace;
@@ -96,10 +96,10 @@ public final class WatchHub implements StateMachineListener, AutoCloseable {
     }
 
     /**
-     * As above, with the bounds of a budget.
+     * Creates a hub with explicit memory limits.
      *
-     * @param messageBytesMax the {@linkplain AnswerSize size} of a watcher's events of one revision
-     * @param memory counts the watchers of all groups of the node
+     * @param messageBytesMax the maximum {@linkplain AnswerSize size} of a watcher's events of one revision
+     * @param memory the memory that the watchers of all groups of the node share
      */
     public WatchHub(
             Supplier<Keyspace> keyspace,
@@ -154,7 +154,7 @@ public final class WatchHub implements StateMachineListener, AutoCloseable {
         }
     }
 
-    /** Starts the hub; tasks from before wait until then. */
+    /** Starts the hub. Tasks that were submitted earlier run only now. */
     public void start(WorkerLoop loop) {
         registration = loop.register(new LoopWorker());
     }
@@ -235,8 +235,9 @@ public final class WatchHub implements StateMachineListener, AutoCloseable {
 
     /**
      * Schedules a task that makes all watchers read what they have not received from history. Calls before the task
-     * runs coalesce: the task uses the revisions at its own time. Without watchers the hub is not woken: watchers are
-     * counted after the task is queued, and a watcher that is created later is counted before it wakes the hub.
+     * runs coalesce: the task uses the revisions at its own time. The hub is woken only if there are watchers. No
+     * wake-up is lost, because the count is read after the task is queued, and a watcher that is created later wakes
+     * the hub itself.
      */
     private void unsyncAll() {
         if (overflowed.compareAndSet(false, true)) {
@@ -317,7 +318,8 @@ public final class WatchHub implements StateMachineListener, AutoCloseable {
     }
 
     /**
-     * A watcher with a later start must not receive progress below it; etcd then sends no progress to the whole stream.
+     * Whether a watcher of the stream starts at a future revision. It must not be sent progress below its start, so the
+     * whole stream then gets no progress response, as in etcd.
      */
     private boolean hasFutureWatcher(HubStream stream) {
         return stream.watchers.values().stream().anyMatch(watcher -> watcher.spec.startRevision() > synced.revision());

@@ -36,8 +36,9 @@ public record WatchLimits(
      */
     public WatchLimits {
         if (watchersPerStreamMax < 1 || watchersMax < 1 || eventsQueuedMax < 1 || bytesQueuedMax < 1) {
-            throw new IllegalArgumentException("watch limits must be 1 or more: " + watchersPerStreamMax + ", "
-                    + watchersMax + ", " + eventsQueuedMax + ", " + bytesQueuedMax);
+            throw new IllegalArgumentException("watch limits must be 1 or more: " + watchersPerStreamMax
+                    + " watchers per stream, " + watchersMax + " watchers in total, " + eventsQueuedMax
+                    + " queued events, " + bytesQueuedMax + " queued bytes");
         }
         if (progressInterval.toMillis() < 100) {
             throw new IllegalArgumentException(

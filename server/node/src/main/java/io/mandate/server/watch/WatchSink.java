@@ -37,16 +37,17 @@ public interface WatchSink {
     void compacted(long watchId, long compactedRevision);
 
     /**
-     * Offers the sink to read and send the events of a revision that is above the bound of {@link #events}. If it
-     * accepts, it must not be ready until they are sent, and must cancel the watcher if they cannot be.
+     * Asks the sink to read and send by itself the events of a revision that is too large for {@link #events}, and
+     * returns whether it will. If so, it must report not being ready until they are sent, and must cancel the watcher
+     * if they cannot be sent.
      */
     default boolean sendsLargeRevision(long watchId, long revision, HistoryQuery query) {
         return false;
     }
 
     /**
-     * The watcher was removed: its events of one revision are above the bound, and the sink does not send them. As
-     * after a compaction, its client must read the keys again.
+     * The watcher was removed, because its events of one revision exceed {@code bytesMax} and the sink does not send
+     * them by itself. As after a compaction, its client must read the keys again.
      */
     default void tooLarge(long watchId, long revision, long bytesMax) {
         compacted(watchId, revision + 1);

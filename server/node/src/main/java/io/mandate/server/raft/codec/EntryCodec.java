@@ -36,7 +36,7 @@ public final class EntryCodec {
 
     public static byte[] write(Entry entry) {
         if (entry.content() instanceof RequestBatch batch) {
-            // It is always in the same term, so writing this again changes nothing.
+            // Fills in the batch's own header. An entry's term never changes, so doing this again is harmless.
             ByteBuffer.wrap(batch.entry()).putLong(entry.term()).put(BATCH);
             return batch.entry();
         }
@@ -54,7 +54,7 @@ public final class EntryCodec {
     }
 
     /**
-     * Reads an entry, of a batch only the header.
+     * Decodes an entry. If it holds a batch of requests, only the batch's header is checked.
      *
      * @throws UnreadableBatchException if a node that speaks {@code versions} cannot read it
      */
@@ -84,7 +84,10 @@ public final class EntryCodec {
                 + Members.of(configuration).bytes();
     }
 
-    /** Writes the numbers of voters and of learners, a byte each, their ids, and the members of the cluster. */
+    /**
+     * Writes a configuration: the number of voters and the number of learners (one byte each), their ids, and the
+     * cluster's {@link Members}.
+     */
     public static void writeConfiguration(Configuration configuration, ByteBuffer bytes) {
         bytes.put((byte) configuration.voters().size())
                 .put((byte) configuration.learners().size());
@@ -95,7 +98,7 @@ public final class EntryCodec {
     /**
      * Reads a configuration from its bytes.
      *
-     * @throws UnreadableBatchException if there is no configuration
+     * @throws UnreadableBatchException if the bytes are not a valid configuration
      */
     public static Configuration readConfiguration(ByteBuffer bytes) {
         int voters = bytes.remaining() < 2 ? -1 : bytes.get();
@@ -121,14 +124,14 @@ public final class EntryCodec {
         return members;
     }
 
-    /** A group's note in the log that has only a hard state. */
+    /** Encodes a note (see {@link #writeNote}) that has only a hard state. */
     public static byte[] writeHardState(HardState hardState) {
         return writeNote(hardState, Position.ZERO, 0);
     }
 
     /**
-     * Encodes the state that the log keeps for a group beside its entries. A position is an index (8) and a term (8).
-     * Format 2 of the log lacks both positions, and formats 2 and 3 lack the committed index.
+     * Encodes a group's note, which is the state that the log keeps for the group beside its entries. A position is an
+     * index (8) and a term (8). Format 2 of the log lacks both positions, and formats 2 and 3 lack the committed index.
      *
      * <pre>
      *   Raft term (8) | vote (8) | last possibly lost position | position that all members have acknowledged |

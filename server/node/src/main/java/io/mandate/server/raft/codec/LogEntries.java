@@ -36,7 +36,10 @@ public final class LogEntries implements Iterator<Entry> {
         return EntryCodec.read(nextIndex++, entry, versions);
     }
 
-    /** Whether the log goes on after a snapshot; if not, the snapshot replaced it just before the node ended. */
+    /**
+     * Whether the log continues from a snapshot that ends at {@code last}. If not, the node stopped after it had stored
+     * a leader's snapshot and before it could discard the log that this snapshot replaces.
+     */
     public static boolean continues(
             SegmentLog log, int group, Position last, PeerVersions versions, Path dataDirectory) {
         if (log.firstIndex(group) > last.index() + 1) {

@@ -23,13 +23,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Messages between the members of a group, as they follow each other in a frame:
+ * Encodes and decodes the Raft messages between the members of a group. In a frame, messages follow each other in this
+ * format:
  *
  * <pre>
  *   group (2) | type (1) | Raft term (8) | what the type has
  * </pre>
  *
- * The connection tells who sends and who receives them.
+ * The sender and the receiver are not encoded, because the connection identifies them.
  */
 public final class MessageCodec {
     private static final int VOTE_REQUEST = 1;
@@ -45,7 +46,7 @@ public final class MessageCodec {
     private static final int RECOVERY_REQUEST = 11;
     private static final int RECOVERY_RESPONSE = 12;
 
-    /** Each is written as its index. */
+    /** The purposes of a vote request. A purpose is encoded as its index in this list. */
     private static final List<VoteRequest.Purpose> PURPOSES =
             List.of(VoteRequest.Purpose.PRE_VOTE, VoteRequest.Purpose.ELECTION, VoteRequest.Purpose.TRANSFER);
 
@@ -164,9 +165,9 @@ public final class MessageCodec {
     }
 
     /**
-     * Reads a message after its group.
+     * Reads a message whose group number the caller has already read.
      *
-     * @throws TransportException if no member sends such a message
+     * @throws TransportException if the message is malformed or of an unknown type
      */
     public static Message read(long from, long to, ByteBuf in, PeerVersions versions) {
         try {

@@ -24,19 +24,22 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies a group's committed entries to its keyspace, in their order, and completes this node's proposals among them.
- * Runs on the node's loop, except for {@link #restore}, which precedes that; any thread may read the two indexes and
- * the configuration.
+ * Runs on the node's loop, except for {@link #restore}, which is called before the group starts. Any thread may read
+ * the applied index, the committed index and the configuration.
  */
 final class Applier {
     private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
 
-    /** The commands applied in one iteration: a few milliseconds, so that heartbeats are answered in between. */
+    /** How many commands one iteration applies. They take a few milliseconds, so heartbeats are answered in between. */
     private static final int COMMANDS_PER_ITERATION = 4_096;
 
-    /** The same for their bytes. What an iteration has applied stays in memory until its end, whatever is trimmed. */
+    /**
+     * How many bytes of commands one iteration applies. This bounds memory, because what an iteration has applied stays
+     * in memory until the iteration ends, even if history is trimmed.
+     */
     private static final int BYTES_PER_ITERATION = 1 << 20;
 
-    /** The steps of trimming in an iteration in which entries wait for it. */
+    /** How many steps of trimming (freeing compacted history) one iteration takes while entries wait for memory. */
     private static final int TRIMS_PER_ITERATION = 8;
 
     private record Completion(List<Proposal> proposals, List<Outcome> outcomes) {}
@@ -49,17 +52,17 @@ final class Applier {
     private final LeaderAnnouncer announcer;
     private final PinRevoker pins;
 
-    /** Applied, and answered when the listeners have been told. */
+    /** The proposals that were applied, with their outcomes. They are completed after the listeners were notified. */
     private final List<Completion> completions = new ArrayList<>();
 
     private volatile Configuration appliedConfiguration = Configuration.EMPTY;
     private volatile Position applied = Position.ZERO;
     private volatile long committedIndex;
 
-    /** Whether the next entry waits for the holder of a pin. */
+    /** Whether the next entry waits for memory that cannot be freed, because a reader has pinned the old history. */
     private boolean heldUp;
 
-    /** Whether entries are committed and on the disk, and not applied. */
+    /** Whether there are committed and durable entries to apply. It is false while a snapshot is being loaded. */
     private boolean due;
 
     /** Counts the entries that were applied, and the steps of trimming for which they have waited. */
@@ -99,7 +102,7 @@ final class Applier {
         return appliedConfiguration;
     }
 
-    /** Begins after the snapshot that the keyspace has at the start. */
+    /** Sets the applied position and the configuration to those of the snapshot from which the group starts. */
     void restore(Snapshot snapshot) {
         appliedConfiguration = snapshot.configuration();
         applied(snapshot.last());
@@ -107,8 +110,8 @@ final class Applier {
     }
 
     /**
-     * Replaces the keyspace by a leader's snapshot, after which the log on the disk begins now. The old content is
-     * given up first, and nothing is applied until the new one is loaded.
+     * Replaces the keyspace by a leader's snapshot, once the log on disk has been reset to begin after that snapshot.
+     * The old keyspace is released first, and nothing is applied until the new one is loaded.
      */
     void install(Snapshot snapshot) {
         queue.restored(snapshot.last().index());
@@ -174,7 +177,10 @@ final class Applier {
         }
     }
 
-    /** Saves a snapshot if that heals a file, unless one of the leader is about to replace log and keyspace. */
+    /**
+     * Saves a snapshot if one is needed to replace a damaged file, unless a leader's snapshot is about to replace the
+     * log and the keyspace anyway.
+     */
     void healFiles(RaftCore core) {
         if (snapshots.isHealingDue()
                 && applied.index() > 0
@@ -192,7 +198,7 @@ final class Applier {
                 machine.capture().heldBy(Pin.Holder.SNAPSHOT));
     }
 
-    /** Trims if the next entry waits for that; returns whether it can be applied. */
+    /** Frees compacted history if the next entry waits for memory. Returns whether that entry can be applied now. */
     private boolean makeRoom() {
         for (int trims = 0; machine.mustTrimFirst(); trims++) {
             if (trims == TRIMS_PER_ITERATION) {
@@ -215,8 +221,8 @@ final class Applier {
     }
 
     /**
-     * The progress while entries are due, as {@link Watched#task}. The log's writer and the loading of a snapshot are
-     * watched by themselves.
+     * Implements {@link Watched#task}: returns the progress counter while entries are due, and otherwise {@code IDLE}.
+     * Waiting for the log's writer or for a snapshot to load does not count, because those are watched separately.
      */
     long task() {
         return due ? progress : Watched.IDLE;
@@ -227,7 +233,7 @@ final class Applier {
         return applied.index() < committedIndex;
     }
 
-    /** Returns the number of the batch's requests. */
+    /** Applies a batch, and returns the number of its requests. */
     private int applyRequests(Position position, RequestBatch batch) {
         AnswerRules rules =
                 batch.rules(queue.isAwaited(position) ? queue.limits().writeBytesMax() : 0);
@@ -265,7 +271,7 @@ final class Applier {
         completions.clear();
     }
 
-    /** Fails the proposals that were applied but not answered, because a failure came between. */
+    /** Fails the proposals that were applied but not yet answered when the node failed. */
     void stop() {
         machine.stop();
         for (Completion interrupted : completions) {

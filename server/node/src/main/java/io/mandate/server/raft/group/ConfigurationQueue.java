@@ -22,7 +22,7 @@ public final class ConfigurationQueue {
         final CompletableFuture<Configuration> done = new CompletableFuture<>();
         final long deadlineNanos;
 
-        /** What was proposed, and the Raft term of that; null before. */
+        /** The configuration that was proposed in {@link #term}; null until the core has accepted the proposal. */
         @Nullable
         Configuration proposed;
 
@@ -43,7 +43,8 @@ public final class ConfigurationQueue {
     }
 
     /**
-     * Completes with the configuration that {@code change} returns once that is committed.
+     * Queues a change. The future completes with the configuration that {@code change} returns, once that configuration
+     * is committed.
      *
      * @param change returns the next configuration, the present one if there is nothing to change, or throws a
      *     {@link ReplicationException} with which the future fails

@@ -36,13 +36,13 @@ public final class GroupCore {
     private final long self;
     private final PeerNetwork network;
 
-    /** Null until the group starts, which it does on another thread. */
+    /** The Raft core; null until the group starts. It is volatile because another thread starts the group. */
     private volatile @Nullable RaftCore core;
 
-    /** The nonce of the latest recovery of each other member that was logged. */
+    /** For each other member, the nonce of its latest recovery, so that each recovery is logged only once. */
     private final Map<Long, Long> recoveries = new HashMap<>();
 
-    /** Whether the latest hard state says that this member may have lost something. */
+    /** Whether the latest hard state says that this member may have lost entries that it had acknowledged. */
     private boolean possiblyTruncated;
 
     private Set<Long> givenUp = Set.of();
@@ -89,7 +89,7 @@ public final class GroupCore {
         return refuted;
     }
 
-    /** This node's disk has been rolled back. */
+    /** Begins this member's recovery, because the node's disk was found to be rolled back. */
     public void beginRecovery(long nowNanos) {
         get().advanceTo(nowNanos);
         get().beginRecovery();
@@ -100,7 +100,7 @@ public final class GroupCore {
         givenUp = Set.copyOf(members);
     }
 
-    /** Another member says that its disk has been rolled back. */
+    /** Logs, once for each recovery, that another member reports a rollback of its disk. */
     void recoveryRequested(Message.RecoveryRequest request) {
         recoveries.keySet().retainAll(configuration().members());
         Long logged = recoveries.put(request.from(), request.nonce());
@@ -114,7 +114,7 @@ public final class GroupCore {
         }
     }
 
-    /** This member has a new hard state. */
+    /** Takes note of a new hard state, and logs it if this member's log is complete again after a possible loss. */
     void changed(HardState hardState) {
         if (possiblyTruncated && !hardState.isPossiblyTruncated()) {
             LOG.info("log-complete-again group={} last={}", group, get().last());
@@ -140,12 +140,18 @@ public final class GroupCore {
         return get().isConfigurationCommitted();
     }
 
-    /** Whether this member leads, and another one waits for what the background thread must read. */
+    /**
+     * Whether this member leads, and a follower waits for entries or a snapshot that the background thread must read
+     * from disk.
+     */
     public boolean awaitsBackground() {
         return get().awaitsCaller();
     }
 
-    /** Leaves the group to others: one of these members takes over if this one leads, and it does not campaign. */
+    /**
+     * Stops this member from campaigning until {@link #rejoin}. If it leads, it resigns and asks one of the
+     * {@code successors} to take over.
+     */
     public void withdraw(List<Long> successors, long nowNanos) {
         RaftCore raft = get();
         List<Long> inOrder = new ArrayList<>(successors);
@@ -156,7 +162,7 @@ public final class GroupCore {
         raft.resign(inOrder);
     }
 
-    /** Campaigns again when there is no leader. */
+    /** Undoes {@link #withdraw}, so that this member may campaign again. */
     public void rejoin() {
         withdrawn = false;
     }
@@ -176,7 +182,10 @@ public final class GroupCore {
         return get().last().index() == 0;
     }
 
-    /** A member that loads a snapshot does not campaign, because it could serve nobody. Is called in each iteration. */
+    /**
+     * Tells the core whether to refrain from campaigning, and is called in each iteration. This member refrains while
+     * it is withdrawn, waits for the initial members, or loads a snapshot, during which it could serve nobody.
+     */
     void refrainWhileLoading(boolean loading) {
         if (awaitsInitialMembers && !isLogEmpty()) {
             awaitsInitialMembers = false;
@@ -189,7 +198,7 @@ public final class GroupCore {
         return get().acknowledgedByAll();
     }
 
-    /** Who could elect a leader now. */
+    /** Describes which voters are connected and which are missing, to explain why the group has no leader. */
     Electorate electorate() {
         Configuration configuration = configuration();
         Map<Long, String> urls = Members.of(configuration).peerUrls();
@@ -217,7 +226,7 @@ public final class GroupCore {
         return possiblyTruncated ? Electorate.Loss.LAST_WRITE : Electorate.Loss.NONE;
     }
 
-    /** Whether a member has all of the log but the latest entries, as far as this leader knows. */
+    /** Whether a member lacks at most {@code LAG_ENTRIES_MAX} entries of this leader's log. */
     public boolean keepsUp(long member) {
         RaftCore.Status status = get().status();
         return status.last().index() - matchIndex(status, member) <= LAG_ENTRIES_MAX;
@@ -235,8 +244,9 @@ public final class GroupCore {
     }
 
     /**
-     * The first connected voter of a list that keeps up, or else the one that has the most of the log; none if no other
-     * voter is connected.
+     * Chooses the next leader among the other connected voters in a list: the first that
+     * {@linkplain #keepsUp keeps up}, or else the one with the most of the log. Returns empty if the list has no other
+     * connected voter.
      */
     public OptionalLong successor(List<Long> inOrder) {
         RaftCore.Status status = get().status();

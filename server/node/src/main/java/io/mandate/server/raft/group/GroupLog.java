@@ -23,17 +23,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One group's part of the node's log: it turns what the core wants to be durable into changes of the log, and reads the
- * entries that the core no longer has in memory. Runs on the node's loop, except for {@link #open}, which precedes
- * that, and for the reads of {@link #readFor}.
+ * entries that the core no longer has in memory. Runs on the node's loop, except for {@link #open}, which is called
+ * before the group starts, and for the reads of {@link #readFor}. Beside its entries, the log keeps a <em>note</em> for
+ * the group: its hard state, the last entry that all members have acknowledged, and the committed index.
  */
 final class GroupLog {
     /** Entries read at once for a member that is far behind. */
     private static final int READ_ENTRIES_MAX = 1_000;
 
-    /** How long a member waits for a snapshot in place of a damaged entry, before the core asks for the entry again. */
+    /**
+     * The delay before the core may ask again for an entry that was found damaged. Meanwhile a snapshot is saved, which
+     * the lagging member gets instead.
+     */
     private static final long HEALING_NANOS = 200_000_000;
 
-    /** How often the note is written only for its committed index, which would otherwise enlarge each batch. */
+    /**
+     * The minimum interval between notes that are written only to update the committed index. Without it, a note would
+     * enlarge every batch.
+     */
     private static final long COMMIT_NOTE_NANOS = 100_000_000;
 
     private final GroupContext context;
@@ -43,16 +50,19 @@ final class GroupLog {
     /** Null until the group starts. */
     private volatile @Nullable SegmentLog log;
 
-    /** The last entry that was added to a batch, whether that is on the disk yet or not. */
+    /** The index of the last entry that was added to a batch, whether or not that batch is on disk yet. */
     private long writtenIndex;
 
     /** The last hard state that was added to a batch, or else the one on the disk. */
     private HardState hardState = HardState.FIRST;
 
-    /** The latest entry of which the note says that all members have acknowledged it. */
+    /** The last entry that all members have acknowledged, as recorded in the latest note. */
     private Position acknowledgedByAll = Position.ZERO;
 
-    /** The last entry on the disk of which the note says that it is committed, and when that note was made. */
+    /**
+     * The committed index in the latest note, which never exceeds what is on disk. {@link #notedNanos} is when that
+     * note was made.
+     */
     private long committedIndex;
 
     private long notedNanos;
@@ -67,10 +77,11 @@ final class GroupLog {
     }
 
     /**
-     * Makes the log go on after the latest snapshot, and returns the entries that follow it.
+     * Prepares the log to continue from the latest snapshot, and returns the entries after that snapshot. A log that
+     * does not fit the snapshot is emptied.
      *
      * @param last the last entry of that snapshot
-     * @throws DamagedLogException if the log begins later
+     * @throws DamagedLogException if there is a gap between the snapshot and the log's first entry
      */
     Iterable<Entry> open(SegmentLog opened, Position last) {
         if (!LogEntries.continues(
@@ -97,7 +108,7 @@ final class GroupLog {
         return opened == null ? 0 : opened.lastIndex(group);
     }
 
-    /** The latest term and vote, with what the disk may have lost. */
+    /** The latest hard state: the term, the vote, and the entries that the disk may have lost. */
     HardState hardState() {
         return hardState;
     }
@@ -139,7 +150,10 @@ final class GroupLog {
         }
     }
 
-    /** What is committed, and what all have acknowledged, is not worth an fsync, so it only joins other changes. */
+    /**
+     * Adds the group's note to the batch if it is due. The committed index and the entry that all have acknowledged are
+     * not worth an fsync of their own, so the note is written only along with other changes.
+     */
     private void note(LogBatch batch, Ready ready, RaftCore core) {
         Position acknowledged = core.acknowledgedByAll();
         boolean advanced = acknowledged.index() > acknowledgedByAll.index();
@@ -174,8 +188,9 @@ final class GroupLog {
     }
 
     /**
-     * An entry that has been applied is not needed: the member gets a snapshot that contains it. Without any other the
-     * node cannot go on, so it ends, and the other members elect a leader.
+     * Handles a damaged entry that a lagging member needs. If this node has applied the entry, it saves a snapshot,
+     * which the member gets instead. Otherwise this node cannot go on, so it fails, and the other members elect a
+     * leader.
      */
     private void replaceBySnapshot(RaftCore core, Ready.LogRead read, long appliedIndex, RuntimeException damaged) {
         if (read.firstIndex() > appliedIndex) {
@@ -189,7 +204,10 @@ final class GroupLog {
         loop.schedule(() -> loop.execute(() -> core.read(read, List.of())), HEALING_NANOS);
     }
 
-    /** Throws only if the first entry cannot be read; otherwise the entries end before the one that cannot. */
+    /**
+     * Reads the requested entries from disk, and stops before the first unreadable one. Throws only if the very first
+     * entry is unreadable.
+     */
     private List<Entry> read(Ready.LogRead read) {
         List<Entry> entries = new ArrayList<>();
         int bytes = 0;
@@ -212,7 +230,10 @@ final class GroupLog {
         return entries;
     }
 
-    /** The committed entries from {@code index} on that the core has in memory, or else that one from the disk. */
+    /**
+     * Returns the committed entries from {@code index} on if the core has them in memory. Otherwise it reads only the
+     * entry at {@code index} from disk.
+     */
     List<Entry> committed(RaftCore core, long index) {
         List<Entry> inMemory = core.committed(index);
         if (!inMemory.isEmpty()) {

@@ -31,8 +31,9 @@ final class KeyspaceMachine {
     private static final int TRIM_STEPS = 1_000;
 
     /**
-     * The answers to an entry without bounds may together be so many times as large as one. Until they are translated,
-     * they take a 20th of their size.
+     * Limits the answers to a log entry that has no size limits of its own (see {@code RequestBatch}): together they
+     * may be this many times the limit of one answer. Until they are converted to responses for clients, answers take
+     * only a twentieth of their size in memory.
      */
     private static final int ANSWERS_PER_ENTRY = 8;
 
@@ -53,7 +54,7 @@ final class KeyspaceMachine {
     private final int groups;
     private final long dataBytesMax;
 
-    /** Whether the last entry has added to data that were above their share. */
+    /** Whether the last entry has added data, and left the keyspace above its share of the node's memory. */
     private boolean overgrown;
 
     KeyspaceMachine(KeyspaceLimits limits, MemoryBudget memory, int groups) {
@@ -125,14 +126,21 @@ final class KeyspaceMachine {
         return outcomes;
     }
 
-    /** The rules for the next request of an entry. Replicated ones bound each request by what its proposer admitted. */
+    /**
+     * Returns the rules for the next request of an entry, whose earlier answers have {@code answerBytes} in total.
+     * Above the limit of {@link #ANSWERS_PER_ENTRY}, only small answers are built. Replicated rules never change,
+     * because they already limit each answer to what its proposer has room for.
+     */
     private static AnswerRules after(long answerBytes, AnswerRules rules) {
         return answerBytes / ANSWERS_PER_ENTRY <= rules.bytesMax()
                 ? rules
                 : AnswerRules.local(AnswerLimits.UNCOUNTED_BYTES_MAX, true);
     }
 
-    /** Listeners get the events without the key-values of the answer, which their queues would not count. */
+    /**
+     * Keeps a result for the next {@link #publish}. Its answer's key-values are dropped, because the listeners' queues
+     * would not count their memory.
+     */
     private void addUnpublished(Request request, Applied result) {
         boolean isSmall = AnswerSize.isAlwaysZero(request.command()) || result.outcome() instanceof Outcome.Refused;
         applied.add(
@@ -146,9 +154,9 @@ final class KeyspaceMachine {
     }
 
     /**
-     * Whether the next entry must wait until superseded history is removed. The log was admitted by nodes that had
-     * removed it, so a node that replays the log, or whose snapshot pins the history, would hold many times the quota.
-     * Deletions and compactions alone never make it wait.
+     * Whether the next entry must wait until compacted history is freed. The writes in the log were admitted by nodes
+     * that had already freed that history. Without the wait, a node that replays the log, or whose snapshot pins the
+     * history, could hold many times the quota. An entry that only deletes or compacts never causes a wait.
      */
     boolean mustTrimFirst() {
         overgrown &= isAboveShare();
@@ -159,7 +167,10 @@ final class KeyspaceMachine {
         return overgrown;
     }
 
-    /** With the tombstones that they may need, small keys reach the heap limit before the size limit. */
+    /**
+     * Whether the keyspace exceeds its share of the node's memory, by its size or by its use of the heap. Small keys,
+     * with the tombstones that they may need, reach the heap limit before the size limit.
+     */
     private boolean isAboveShare() {
         return keyspace.sizeInQuotaBytes() + keyspace.keyPaddingBytes() > dataBytesMax
                 || keyspace.heapBytes() > dataBytesMax + dataBytesMax / 2;
@@ -185,7 +196,10 @@ final class KeyspaceMachine {
         return keyspace.capture();
     }
 
-    /** Captures the current state; if that has been {@linkplain #release released}, the one that replaces it. */
+    /**
+     * Captures the current state. If the keyspace has been {@linkplain #release released}, waits for the snapshot that
+     * replaces it, and captures that.
+     */
     CompletableFuture<KeyspaceSnapshot> captureWhenLoaded() {
         if (!keyspace.isReleased()) {
             return CompletableFuture.completedFuture(capture());
@@ -195,7 +209,10 @@ final class KeyspaceMachine {
         return later;
     }
 
-    /** Gives up the keys and leases, to make room for a snapshot's data. Returns the keyspace that has them. */
+    /**
+     * Drops this machine's reference to the keys and leases, to make room for a snapshot's data. Returns the old
+     * keyspace, which still has them.
+     */
     Keyspace release() {
         publish();
         Keyspace old = keyspace;

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 final class LeaderAnnouncer {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderAnnouncer.class);
 
-    /** Nobody leads in this term: the first election is for term 1. */
+    /** Stands for no term. Nobody ever leads in term 0, because the first election is for term 1. */
     private static final long NO_TERM = 0;
 
     private final int group;
@@ -23,7 +23,7 @@ final class LeaderAnnouncer {
     private final KnownLeader leader;
     private final KeyspaceMachine machine;
 
-    /** The term in which the listeners know this node as the leader. */
+    /** The term for which the listeners were told that this node leads; {@link #NO_TERM} if it does not lead. */
     private long announcedTerm = NO_TERM;
 
     LeaderAnnouncer(GroupContext context, KnownLeader leader, KeyspaceMachine machine) {
@@ -33,7 +33,7 @@ final class LeaderAnnouncer {
         this.machine = machine;
     }
 
-    /** Takes over the core's term and leader, which may have changed. */
+    /** Reads the core's term and leader, and announces any change. */
     void follow(RaftCore core) {
         if (announcedTerm != NO_TERM && (core.leader() != self || core.term() != announcedTerm)) {
             LOG.info("not-leading group={} term={}", group, announcedTerm);
@@ -51,8 +51,8 @@ final class LeaderAnnouncer {
     }
 
     /**
-     * The first entry of a term is applied, and so is everything that was committed before. If this node leads in that
-     * term, its listeners may now act as the leader's.
+     * Called when the first entry of a term has been applied, and with it everything that was committed before. If this
+     * node leads in that term, tells the listeners that it has gained leadership.
      */
     void termStarted(RaftCore core, long term) {
         if (leader.isSelf() && term == core.term()) {

@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Hands the leadership of a group over to another member (Raft thesis §3.10). Thread-safe. */
 public final class LeaderTransfer {
-    /** Enough for a busy member. One that does not answer is tried all the same. */
+    /**
+     * How long a member may take to say whether it is stalled, which is enough for a busy one. If it does not answer,
+     * the transfer is attempted anyway.
+     */
     private static final long ANSWER_MILLIS_MAX = 2_000;
 
     private final LoopTasks loop;
@@ -29,7 +32,10 @@ public final class LeaderTransfer {
         this.leader = leader;
     }
 
-    /** Completes when the member is known to lead; fails with BAD_TRANSFEREE or TIMED_OUT otherwise. */
+    /**
+     * Transfers leadership to a member. Completes when that member is known to lead, or fails with BAD_TRANSFEREE or
+     * TIMED_OUT.
+     */
     public CompletableFuture<Void> to(long member) {
         return loop.submit(() -> core.get().transferLeadership(member))
                 .thenCompose(begun -> begun

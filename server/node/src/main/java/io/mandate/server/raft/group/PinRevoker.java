@@ -40,15 +40,18 @@ final class PinRevoker {
     /** Caps the time that is counted between two polls, because a pause of the process also stops the readers. */
     private static final long STEP_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-    /** Well below the timeout of a request, so that the writes which wait still succeed. */
+    /** The short limit in the table above. It is well below the request timeout, so waiting writes still succeed. */
     private static final long SHORT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** Enough to write any store that fits into a heap to a local disk. */
+    /** The long limit in the table above. It is enough to write any store that fits into a heap to a local disk. */
     private static final long LONG_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long SNAPSHOT_IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** The buffers of a socket hide the progress of a slow client for seconds. */
+    /**
+     * How long the sending of an answer may make no progress. It is this long because socket buffers hide the progress
+     * of a slow client for seconds.
+     */
     private static final long ANSWER_IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final class Times {
@@ -77,13 +80,19 @@ final class PinRevoker {
         ofReleased.addAll(old.pins());
     }
 
-    /** The node begins a snapshot. Its timeout grows until one succeeds, so that no disk is too slow for it. */
+    /**
+     * Called when the node begins a snapshot. Doubles the snapshot's idle timeout if the previous snapshot was revoked,
+     * and otherwise resets it, so that a snapshot eventually succeeds on any slow disk.
+     */
     void snapshotBegins() {
         snapshotIdleNanosMax = snapshotRevoked ? 2 * snapshotIdleNanosMax : SNAPSHOT_IDLE_NANOS;
         snapshotRevoked = false;
     }
 
-    /** Is called in each iteration, with whether committed entries wait until history is trimmed. */
+    /**
+     * Revokes the pins that have exceeded their limits, and is called in each iteration. {@code entriesWait} says
+     * whether committed entries are waiting for compacted history to be freed.
+     */
     void poll(Keyspace keyspace, boolean entriesWait, long nowNanos) {
         if (nowNanos - polledNanos < POLL_NANOS) {
             return;

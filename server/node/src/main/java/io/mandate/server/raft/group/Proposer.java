@@ -60,7 +60,7 @@ final class Proposer {
         this.leaderCalls = leaderCalls;
     }
 
-    /** Proposes or forwards what waits, in batches. Without a leader that can be reached, it goes on waiting. */
+    /** Proposes or forwards the queued requests, in batches. They stay queued while no leader can be reached. */
     void propose(RaftCore core) {
         int version = network.commonVersion();
         Keyspace keyspace = machine.keyspace();

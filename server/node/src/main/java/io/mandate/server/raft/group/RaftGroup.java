@@ -48,8 +48,8 @@ import java.util.random.RandomGenerator;
  * <p>A write enters by the {@link RaftReplica}, goes through the {@link Proposer} into the core and through the
  * {@link GroupLog} to the disk, and is answered by the {@link Applier}.
  *
- * <p>Runs on the node's loop, except for {@link #handleCalls} and {@link #start}, which precede that. Any thread may
- * ask for the number and the parts; each part says on which thread it runs.
+ * <p>Runs on the node's loop, except for {@link #handleCalls} and {@link #start}, which are called before the loop runs
+ * the group. Any thread may ask for the group's number and its components; each component says on which thread it runs.
  */
 public final class RaftGroup {
     private final GroupContext context;
@@ -69,7 +69,7 @@ public final class RaftGroup {
     private final Applier applier;
     private final RaftReplica replica;
 
-    /** Is replaced only before the group starts. */
+    /** Raises the revision after members were given up. Only {@link #giveUp} replaces it, before the group starts. */
     private RevisionLeap leap;
 
     /** Creates the parts of a group; {@link #start} restores them. */
@@ -127,7 +127,7 @@ public final class RaftGroup {
         return snapshots;
     }
 
-    /** The applying of committed entries, which may stall. */
+    /** Exposes the progress of applying committed entries, so that a stall can be detected. */
     public Watched applying() {
         return applier::task;
     }
@@ -138,7 +138,7 @@ public final class RaftGroup {
         leap = new RevisionLeap(members, clock, queue);
     }
 
-    /** Registers what other nodes ask this group. */
+    /** Registers the handlers of the calls that other nodes make to this group. */
     public void handleCalls() {
         snapshots.handleCalls();
         context.network().handle(number(), PeerMessages.FORWARDED_REQUESTS, proposer::proposeForwarded);
@@ -148,7 +148,7 @@ public final class RaftGroup {
      * Restores the group from the disk.
      *
      * @param initial the members with which the group began, or none if this member must be added to it
-     * @param random spreads elections
+     * @param random randomizes the election timeouts
      * @throws IdentityException if a newer release has written the log
      * @throws DamagedLogException if the snapshot before the log is missing or damaged
      */
@@ -215,7 +215,10 @@ public final class RaftGroup {
         core.get().died(member);
     }
 
-    /** Takes up what was asked for since the last iteration. */
+    /**
+     * Begins an iteration: fails overdue requests, applies pending entries, and passes the queued reads, writes and
+     * configuration changes to the core.
+     */
     public void begin(long nowNanos) {
         RaftCore raft = core.get();
         raft.advanceTo(nowNanos);
@@ -239,14 +242,14 @@ public final class RaftGroup {
         }
     }
 
-    /** Warns if the group has been without a leader for too long at that time, unless that is on purpose. */
+    /** Warns if the group has had no leader for too long, unless it is still waiting for the initial members. */
     public void warnIfLeaderless(long nowNanos) {
         if (!core.awaitsInitialMembers()) {
             noLeaderWarning.tick(nowNanos);
         }
     }
 
-    /** What the core wants to be done now; nothing when the iteration is over. */
+    /** Returns the core's next work, or empty if there is no more in this iteration. */
     public Optional<Ready> next() {
         Optional<Ready> ready = core.get().ready();
         if (ready.isEmpty()) {
@@ -296,7 +299,7 @@ public final class RaftGroup {
         }
     }
 
-    /** When the group needs its next iteration, if nothing happens before. */
+    /** Returns the time at which the group needs its next iteration, if nothing else happens first. */
     public long dueNanos() {
         return core.get().dueNanos();
     }

@@ -262,7 +262,10 @@ public final class RaftReplica implements Replica {
         return reads.failed();
     }
 
-    /** From the proposal of the oldest request of each batch to its outcome, in seconds. */
+    /**
+     * The histogram of the time, in seconds, from a request's proposal to its outcome. Only the oldest request of each
+     * batch is measured.
+     */
     public Histogram proposalDurations() {
         return queue.durations();
     }

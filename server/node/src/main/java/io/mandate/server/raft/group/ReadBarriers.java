@@ -20,15 +20,20 @@ import java.util.function.LongSupplier;
  * ticket number. {@link #join} and the counters are thread-safe; everything else runs on the node's loop.
  */
 final class ReadBarriers {
-    /** etcd's interval of repeating a ReadIndex request: a read that takes longer counts as slow. */
+    /**
+     * A read that takes longer than this counts as slow. It is the interval at which etcd repeats a ReadIndex request.
+     */
     private static final long SLOW_NANOS = 500_000_000;
 
-    /** The term of a read that the leader on another node has confirmed. */
+    /** Takes the place of the term in a read's result if the leader that confirmed the read is another node. */
     private static final long NOT_LEADING = 0;
 
     private record Reader(CompletableFuture<Long> done, boolean leadersOnly, long startNanos) {}
 
-    /** Readers that wait for an answer, or for the entry at {@code index}. */
+    /**
+     * The readers that share a ticket. They first wait for the core's answer, which sets {@code index} and
+     * {@code leaderTerm}, and then until the entry at {@code index} is applied.
+     */
     private record Group(List<Reader> readers, long ticket, long index, long leaderTerm) {}
 
     private final long timeoutNanos;
@@ -72,7 +77,7 @@ final class ReadBarriers {
         readers.forEach(reader -> reader.done.completeExceptionally(failure));
     }
 
-    /** Asks for the reads that were added. */
+    /** Requests a read index from the core for the reads that were added since the last iteration. */
     void begin(RaftCore core, boolean leads) {
         if (added.isEmpty()) {
             return;
@@ -91,7 +96,7 @@ final class ReadBarriers {
         return reader.leadersOnly;
     }
 
-    /** The reads up to a ticket may be served when this node has applied what they must see. */
+    /** Records the read index for all reads up to a ticket. They are served once that index is applied. */
     void answered(ReadsReady ready) {
         while (!asked.isEmpty() && asked.getFirst().ticket() <= ready.ticket()) {
             Group group = asked.removeFirst();
@@ -99,12 +104,16 @@ final class ReadBarriers {
         }
     }
 
-    /** Serves the reads that see what they must. The indexes of answers never decrease. */
+    /**
+     * Completes the reads whose read index has been applied. Read indexes never decrease, so the queue is in their
+     * order.
+     */
     void applied(long appliedIndex) {
         while (!answered.isEmpty() && answered.getFirst().index() <= appliedIndex) {
             Group group = answered.removeFirst();
             long nowNanos = nanoTime.getAsLong();
-            // Renewals wait for the proofs of leadership, and a read is served by the thread that completes it.
+            // Proofs of leadership go first, because lease renewals wait for them, and completing an ordinary read also
+            // executes that read on this thread.
             serve(group, true, nowNanos);
             serve(group, false, nowNanos);
         }
@@ -140,7 +149,7 @@ final class ReadBarriers {
         }
     }
 
-    /** The reads that took longer than etcd waits for one answer. */
+    /** The number of reads that took longer than {@link #SLOW_NANOS}. */
     long slow() {
         return slow.sum();
     }

@@ -26,7 +26,7 @@ final class RevisionLeap {
     private final InstantSource clock;
     private final ProposalQueue queue;
 
-    /** The latest term in which this node has appended the leap. */
+    /** The latest term in which this node has proposed the raise of the revision, or found it unnecessary. */
     private long leaptTerm;
 
     RevisionLeap(Set<Long> givenUp, InstantSource clock, ProposalQueue queue) {
@@ -65,8 +65,9 @@ final class RevisionLeap {
     }
 
     /**
-     * Clears the CORRUPT alarms, which would refuse the leap, and raises them again behind it. The leap cannot wait for
-     * the operator to clear them: a put may follow at once, and the lost member may have been removed by then.
+     * Returns requests that clear the CORRUPT alarms, raise the revision, and set the alarms again, because these
+     * alarms would refuse the raise. The raise cannot wait until the operator clears them: a put may follow at once,
+     * and the lost member may have been removed by then.
      */
     private static List<Request> despiteAlarms(Command leap, Keyspace keyspace) {
         List<Alarm> refusing = keyspace.alarms().stream()

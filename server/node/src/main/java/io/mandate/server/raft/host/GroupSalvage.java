@@ -56,7 +56,8 @@ final class GroupSalvage {
         this.lastKnown = snapshot.lastIndex();
         this.logIsOlder =
                 loaded != null && loaded.stored().origin() == Origin.SAVED && log.lastIndex(group) < last.index();
-        // Otherwise a leader's snapshot has replaced the log just before the node ended.
+        // Replays the log unless it contradicts the snapshot. It does so if a leader's snapshot replaced the log just
+        // before the node stopped.
         if (entry(last.index()).filter(same -> same.term() != last.term()).isEmpty()) {
             lastKnown = Math.max(lastKnown, log.lastIndex(group));
             replay();
@@ -141,12 +142,12 @@ final class GroupSalvage {
         return lastKnown > last.index();
     }
 
-    /** The largest lead of the revision clock that anything readable shows. */
+    /** The largest lead (the offset of the {@code RevisionClock}) found in the readable snapshot and entries. */
     long lead() {
         return lead;
     }
 
-    /** The latest version of the users that anything readable shows. */
+    /** The highest version of the users and roles found in the readable snapshot and entries. */
     long authVersion() {
         return authVersion;
     }

@@ -56,12 +56,15 @@ final class HighWaterMarks {
         return Long.parseLong(marks.getOrDefault(name, "0"));
     }
 
-    /** The lead of a keyspace, also of one that 0.0.2 has restored without recording it. */
+    /**
+     * Returns the lead of a keyspace's revision clock. If release 0.0.2 restored the keyspace, which recorded no lead,
+     * it is inferred from the revision.
+     */
     static long leadOf(Keyspace keyspace) {
         return keyspace.revisionClock().covering(keyspace.revision(), 0).lead();
     }
 
-    /** Follows a replica that has not started yet. */
+    /** Adds a listener that updates the file as the replica changes. Must be called before the replica starts. */
     void follow(Replica replica, Executor background) {
         replica.addListener(new StateMachineListener() {
             private long authVersion;
@@ -75,7 +78,7 @@ final class HighWaterMarks {
                 }
             }
 
-            /** A leap of the revision is reported in this way too. */
+            /** Updates both numbers. This is also called when the revision was raised, which may change the lead. */
             @Override
             public void restored() {
                 raise(LEAD, leadOf(replica.keyspace()), background);
@@ -90,7 +93,7 @@ final class HighWaterMarks {
             try {
                 background.execute(this::write);
             } catch (RejectedExecutionException stopping) {
-                // Closing writes the file.
+                // The node is stopping, and close() writes the file.
             }
         }
     }

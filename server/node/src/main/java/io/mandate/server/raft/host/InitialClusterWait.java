@@ -34,7 +34,7 @@ final class InitialClusterWait {
         this.groups = groups;
     }
 
-    /** Has no effect on a node that has a log. */
+    /** Begins the wait, which lasts at most {@code limit}. Has no effect on a node whose log has entries. */
     void begin(Duration limit) {
         if (limit.isZero() || options.others().isEmpty() || !isNewCluster()) {
             return;

@@ -29,7 +29,7 @@ final class LogWrites implements Watched {
     /** Each fsync contributes an eighth to the moving average of their durations. */
     private static final int AVERAGE_PARTS = 8;
 
-    /** The most steps that may wait for a hanging disk. They take a few megabytes. */
+    /** The maximum number of {@link Step}s that may wait for a hanging disk. They take a few megabytes. */
     private static final int WAITING_MAX = 10_000;
 
     private final LoopTasks loop;
@@ -45,11 +45,13 @@ final class LogWrites implements Watched {
     private long latestNanos;
 
     /**
-     * Creates the writes of a node.
+     * Creates the log writer of a node.
      *
-     * @param sampleNanosMax the most that one write counts for: a hang says little about the disk afterwards
+     * @param sampleNanosMax caps the duration that one write adds to the average, because a hang says little about the
+     *     disk's speed afterwards
      * @param written is given the steps whose changes are on the disk, in their order
-     * @param resumed runs after that, if it was not within {@link #write}
+     * @param resumed runs after {@code written}, except when {@link #write} calls {@code written} directly because
+     *     there was nothing to write
      */
     LogWrites(LoopTasks loop, Executor writer, long sampleNanosMax, Consumer<List<Step>> written, Runnable resumed) {
         this.loop = loop;
@@ -76,7 +78,7 @@ final class LogWrites implements Watched {
         }
     }
 
-    /** Begins no further write. */
+    /** Drops the changes that wait, so that no further write begins. */
     void stop() {
         batch = new LogBatch();
         waiting = new ArrayList<>();
@@ -107,7 +109,7 @@ final class LogWrites implements Watched {
         }
     }
 
-    /** One write, which runs beside the loop and ends on it. */
+    /** One write of a batch. {@code run} executes outside the loop, and {@code end} on the loop afterwards. */
     private final class Write implements Runnable {
         private final SegmentLog log;
         private final LogBatch changes;

@@ -39,14 +39,17 @@ final class PeerAdmission implements PeerRules {
     }
 
     /**
-     * Must be called before the transport listens or connects. The directory cannot be given to the constructor: it is
-     * made with the transport, and the transport with these rules.
+     * Sets the directory of peers, and must be called before the transport listens or connects. The constructor cannot
+     * take it, because the directory needs the transport, and the transport needs this object.
      */
     void consult(PeerDirectory peers) {
         directory = peers;
     }
 
-    /** Refuses these members: the others may have elected a leader that lacks entries which these have applied. */
+    /**
+     * Refuses connections from these given-up members, because the others may have elected a leader that lacks entries
+     * which the given-up members have applied.
+     */
     void giveUp(Set<Long> members) {
         givenUp = Set.copyOf(members);
     }
@@ -67,7 +70,8 @@ final class PeerAdmission implements PeerRules {
         String member = Long.toHexString(id);
         PeerDirectory members = directory();
         if (members.isRemoved(id)) {
-            // A replaced member that comes with yet another disk has been wiped, and must hear that.
+            // The rejection for a changed disk goes first: a replaced member that comes with yet another disk has been
+            // wiped, and must be told so.
             String replaced = members.hasDiskAt(other.peerUrl()) ? JoinHandshake.REPLACED : "";
             return identity.disks()
                     .rejectionOf(other, false)
@@ -95,8 +99,9 @@ final class PeerAdmission implements PeerRules {
     }
 
     /**
-     * The decided URL comes first. A member may have moved without a decision, so the URLs that it has had follow, by
-     * their age: an original is older than its copy.
+     * Ranks the peer URL of a process; the lowest rank wins. The URL in the cluster's membership ranks first. A member
+     * may have moved without a membership change, so the other URLs that it has had follow, the oldest first, because
+     * an original is older than its copy.
      */
     @Override
     public int rankOfUrl(PeerHello process) {
@@ -121,9 +126,11 @@ final class PeerAdmission implements PeerRules {
     }
 
     /**
-     * A restore, a repair or a change of members gives ids that do not follow from the flags. A wiped node that starts
-     * with this node's flags has the ids that do, so only its URL shows which member it was. Flags with which this disk
-     * has never served prove nothing: they may belong to a new cluster at the same addresses.
+     * Rejects a wiped member that tries to bootstrap this cluster again. After a restore, a repair or a membership
+     * change, the cluster's ids differ from those derived from the flags. A wiped node that starts with the same flags
+     * as this node has the derived ids, so only its peer URL shows which member it was. The check is skipped if this
+     * node has a name or cluster token under which its disk has never served, because such flags may belong to a new
+     * cluster at the same addresses.
      */
     private Optional<String> rejectionAsSecondInitialMember(PeerHello other) {
         boolean hasIdsOfTheFlags = identity.formerName().isEmpty()
@@ -140,9 +147,10 @@ final class PeerAdmission implements PeerRules {
     }
 
     /**
-     * A member's certificate must be valid for the host of its peer URL. Only a node that may have missed a change of
-     * members takes the other's word for that URL: it could otherwise never hear of a leader that was added or moved
-     * meanwhile. A removed member is told so.
+     * Whether a certificate is valid for the host of the member's peer URL. The URL that the other node claims in its
+     * hello is trusted in only two cases. This node may have missed a membership change, and could otherwise never hear
+     * from a leader that was added or moved meanwhile. Or the other node is a removed member, which must get far enough
+     * to be told of its removal.
      */
     @Override
     public boolean isCertified(Predicate<String> isValidFor, @Nullable PeerHello hello) {

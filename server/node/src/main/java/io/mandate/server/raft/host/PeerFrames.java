@@ -11,7 +11,9 @@ import java.util.Map;
 
 /** Packs the messages of all groups into one frame for each member. Confined to the node's loop. */
 final class PeerFrames {
-    /** A larger frame is sent before the iteration ends: the receiver can begin with it. */
+    /**
+     * A frame that reaches this size is sent before the iteration ends, so that the receiver can start working on it.
+     */
     private static final int FRAME_BYTES = 1 << 20;
 
     private final PeerNetwork network;
@@ -21,7 +23,10 @@ final class PeerFrames {
         this.network = network;
     }
 
-    /** Adds a group's messages. Those that a member cannot get, or cannot read, are lost, which Raft allows. */
+    /**
+     * Adds a group's messages. A message is dropped, which Raft allows, if its receiver is not connected or speaks too
+     * old a protocol to read it.
+     */
     void add(int group, List<Message> messages) {
         for (Message message : messages) {
             add(group, message);

@@ -61,7 +61,10 @@ public final class RaftDriver {
     /** The interval of checks for overdue requests, while there are requests. */
     private static final long EXPIRY_NANOS = 50_000_000;
 
-    /** The interval of removing superseded history from memory, and of looking after the places of leaders. */
+    /**
+     * The interval of housekeeping: freeing compacted history, balancing the leaders, and reconciling the groups'
+     * members.
+     */
     private static final long HOUSEKEEPING_NANOS = 1_000_000_000;
 
     private final long self;
@@ -79,7 +82,10 @@ public final class RaftDriver {
     private final Scrub scrub;
     private final TransportMeters meters;
 
-    /** A leader runs an iteration in each heartbeat interval. As in etcd, its heartbeats are late after two. */
+    /**
+     * The gap between two iterations above which heartbeats count as late: two heartbeat intervals, as in etcd. A
+     * leader normally runs an iteration in every interval.
+     */
     private final long lateNanos;
 
     // Only the loop uses what follows.
@@ -99,7 +105,7 @@ public final class RaftDriver {
     /** Null until {@link #drain} is called. */
     private @Nullable CompletableFuture<Void> drained;
 
-    /** Makes each part from those before it. */
+    /** Creates the components, in the order of their dependencies. */
     private RaftDriver(
             ReplicaOptions options,
             PeerVersions versions,
@@ -142,7 +148,7 @@ public final class RaftDriver {
      *
      * @param background reads and writes snapshots and old entries, one task at a time
      * @param logWriter writes the log if its disk is slow, one task at a time
-     * @param random spreads elections
+     * @param random randomizes the election timeouts
      */
     public static RaftDriver create(
             ReplicaOptions options,
@@ -169,7 +175,10 @@ public final class RaftDriver {
         return changes;
     }
 
-    /** Waits for the loop to say which members the log has, committed or not; none if the node has failed. */
+    /**
+     * Returns the latest members in the log of group 0, committed or not, or {@link Members#NONE} if the node has
+     * failed. Blocks until the loop has answered.
+     */
     Members latestMembers() {
         return tasks.submit(() -> Members.of(groups.get(0).core().configuration()))
                 .exceptionally(failed -> Members.NONE)
@@ -206,14 +215,14 @@ public final class RaftDriver {
         return tasks.failure();
     }
 
-    /** Ends the node, because it must not take part any more. */
+    /** Makes the node fail with a reason, because it must not take part in the cluster any more. */
     void fail(String reason) {
         tasks.execute(() -> {
             throw new IdentityException(reason);
         });
     }
 
-    /** Is completed with the reason when another node says that no group has this one any more. */
+    /** Completes with the reason when another node reports that this node has been removed from all groups. */
     CompletableFuture<String> removal() {
         return changes.removal();
     }
@@ -222,7 +231,7 @@ public final class RaftDriver {
      * Tells the groups, before they {@link #start}, whose disks the operator has given up. The caller keeps those
      * members from connecting.
      *
-     * @param clock the time of day, to which revisions leap
+     * @param clock the wall clock, from which a new leader derives the revision that it raises the keyspace to
      */
     public void giveUp(Set<Long> members, InstantSource clock) {
         groups.forEach(group -> group.giveUp(members, clock));
@@ -234,8 +243,8 @@ public final class RaftDriver {
     }
 
     /**
-     * Restores all groups from the disk, and begins to run iterations. The caller passes on what happens in the network
-     * from then on.
+     * Restores all groups from the disk, and begins to run iterations. From then on, the caller must report network
+     * events through {@link #connected}, {@link #died} and {@link #receive}.
      *
      * @param initial the members with which the groups began, or none if this member must be added to them
      * @param initialClusterWait how long a new cluster waits for initial members that do not run
@@ -295,7 +304,10 @@ public final class RaftDriver {
         tasks.wake();
     }
 
-    /** All groups share the disk, so a proof in one that it has been rolled back holds for all. */
+    /**
+     * Begins recovery in all groups if a rollback check in one group proves that the disk was rolled back, because all
+     * groups share the disk.
+     */
     private void recoverIfRefuted(RaftGroup onRollbackCheck, Message.RollbackCheck rollbackCheck, long nowNanos) {
         if (onRollbackCheck.core().isRefutedBy(rollbackCheck)) {
             tasks.repairs().add(Repairs.Kind.OLDER_DISK);
@@ -327,7 +339,7 @@ public final class RaftDriver {
         takeSteps(opened, nowNanos);
     }
 
-    /** A write has ended: what follows from it need not wait for the next iteration. */
+    /** Continues the groups' work as soon as a write has ended, without waiting for the next iteration. */
     private void resume() {
         SegmentLog opened = log;
         if (opened != null) {
@@ -351,7 +363,10 @@ public final class RaftDriver {
         }
     }
 
-    /** All that these steps, and those before, have to write is on the disk. */
+    /**
+     * Sends the messages that have waited for the disk, and tells the groups that these steps and all earlier ones are
+     * durable.
+     */
     private static void written(PeerFrames frames, List<Step> steps) {
         for (Step step : steps) {
             frames.add(step.group().number(), step.ready().durableMessages());
@@ -415,7 +430,7 @@ public final class RaftDriver {
         }
     }
 
-    // The end.
+    // Stopping.
 
     /** Transfers the groups that this node leads; completes when other nodes lead them, or cannot. */
     public CompletableFuture<Void> handOver() {
@@ -432,7 +447,7 @@ public final class RaftDriver {
     /** Fails pending requests, and all later ones; the log is not used after that. */
     public CompletableFuture<Void> stop() {
         try {
-            // Not an event: a node that has failed must stop, too.
+            // This bypasses LoopEvents, which runs nothing after a failure: a failed node must stop too.
             return CompletableFuture.runAsync(
                     () -> {
                         stopGroups();

@@ -130,22 +130,24 @@ public final class RaftHost implements AutoCloseable {
         this(options, PeerVersions.SUPPORTED);
     }
 
-    /** Starts as another release. */
+    /** Opens a host that speaks the given versions of the peer protocol, to imitate another release in tests. */
     RaftHost(ReplicaOptions given, PeerVersions versions) {
         this(given, Identity.open(given), versions, MemoryBudget.ofThisJvm());
     }
 
-    /** Starts as if it had another heap. */
+    /** Opens a host with the given memory budget, to imitate another heap size in tests. */
     RaftHost(ReplicaOptions given, MemoryBudget memory) {
         this(given, Identity.open(given), PeerVersions.SUPPORTED, memory);
     }
 
-    /** The node that a data directory belongs to; empty if that cannot be read. */
+    /**
+     * Returns the name and cluster token of the node that a data directory belongs to; empty if they cannot be read.
+     */
     public static Optional<String> ownerOf(Path directory) {
         return Identity.ownerOf(directory);
     }
 
-    /** Whether a node has begun a store in a directory. */
+    /** Whether a directory holds a node's data, even if its files are damaged. */
     public static boolean hasData(Path directory) {
         return Identity.hasData(directory);
     }
@@ -199,7 +201,7 @@ public final class RaftHost implements AutoCloseable {
                 new LoopWatchdog(loop, driver.stalls(), options.settings().electionTimeoutMillis());
     }
 
-    /** One task at a time, on a thread that ends when there is none for a while. */
+    /** Creates a single-threaded executor whose thread ends after 10 idle seconds. */
     private static ThreadPoolExecutor occasionalThread(String name) {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
                 1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DefaultThreadFactory(name, true));
@@ -217,7 +219,10 @@ public final class RaftHost implements AutoCloseable {
         return loop;
     }
 
-    /** Makes the node give way to other members if a thread stalls that serves clients in short tasks. */
+    /**
+     * Watches a thread that serves clients in short tasks. If it stalls, the node leaves leadership and clients to
+     * healthier members.
+     */
     public void watch(String thread, Watched watched) {
         driver.watch(thread, StallDetector.Duty.CLIENTS, watched);
     }
@@ -232,7 +237,7 @@ public final class RaftHost implements AutoCloseable {
         return driver.repairs();
     }
 
-    /** The history of repairs. It only informs, so a damaged one counts as empty. */
+    /** Reads the stored history of repairs. It is purely informational, so a damaged file counts as empty. */
     public Map<String, String> storedRepairs() {
         return DurableProperties.readIfWhole(options.dataDirectory().resolve(REPAIRS));
     }
@@ -285,8 +290,9 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * The node has all that is committed in every group. So the files of its earlier repairs are not the last copy, and
-     * the cluster has taken it with its present name and address.
+     * Called when the node has everything that is committed in every group. The files that earlier repairs set aside
+     * then cannot be the last copy of a write, so the older ones are deleted. The identity also records that the
+     * cluster has accepted the node under its present name and address.
      */
     public void caughtUp() {
         background.execute(() -> DiskRepair.deleteOldCopies(options.dataDirectory()));
@@ -304,7 +310,7 @@ public final class RaftHost implements AutoCloseable {
         return driver.members();
     }
 
-    /** What a member says of itself, this one or another. Fails after a second. */
+    /** Requests the status report of a member, which may be this node. The future fails after a second. */
     public CompletableFuture<NodeReport> reportOf(long member) {
         return member == options.memberId()
                 ? ownReport()
@@ -372,7 +378,7 @@ public final class RaftHost implements AutoCloseable {
         }
     }
 
-    /** Starts on a disk with faults, and with segments of another size. */
+    /** Starts the host with injected disk faults and another size of log segments, for tests. */
     synchronized void start(UnaryOperator<LogDisk> faults, int bytesOfSegments, Duration initialClusterWait) {
         aroundDisk = faults;
         segmentBytes = bytesOfSegments;
@@ -443,8 +449,8 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * The log may be missing only before the directory was initialized; later, a missing log would lose acknowledged
-     * entries.
+     * Opens the log. It is created only if the data directory is fresh, because a log that goes missing later has lost
+     * acknowledged entries.
      */
     private SegmentLog openLog() {
         return SegmentLog.open(
@@ -455,7 +461,7 @@ public final class RaftHost implements AutoCloseable {
                 aroundDisk);
     }
 
-    // The end.
+    // Stopping.
 
     /**
      * Transfers the leadership of every group that this node leads, all at once; returns when other nodes lead, or the
@@ -500,8 +506,9 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * Closing a file waits for the calls on it, so a disk that hangs is left to another thread. The directory stays
-     * locked until the last write has returned: a node that opened it earlier could be overwritten.
+     * Closes the log and unlocks the data directory. This runs on another thread and is awaited only briefly, because
+     * closing a file blocks while I/O on it hangs. The directory stays locked until the last write has returned, or
+     * that write could overwrite the data of the next node that opens it.
      */
     private void releaseDisk() {
         SegmentLog opened = log;
@@ -542,7 +549,7 @@ public final class RaftHost implements AutoCloseable {
         stop();
     }
 
-    /** The note of a group in the log of the started node. */
+    /** Returns the state that the started node's log keeps for a group; see {@code EntryCodec.writeNote}. */
     synchronized byte[] note(int group) {
         return Objects.requireNonNull(log).note(group);
     }
@@ -560,7 +567,7 @@ public final class RaftHost implements AutoCloseable {
         return driver.group(number);
     }
 
-    /** The version of the peer protocol that all members speak, the highest for log entries. */
+    /** The highest version of the peer protocol that all members speak. Log entries must not use a higher one. */
     int commonVersion() {
         return transport.commonVersion();
     }

@@ -137,7 +137,10 @@ final class RestoredMembers implements PeerListener {
         return reached > members.voters().size() / 2;
     }
 
-    /** This node has accepted an initial member that {@link #isUnknown}. */
+    /**
+     * Remembers that this node has accepted an initial member that {@link #isUnknown}. Its disk is recorded once it has
+     * accepted this node too.
+     */
     void accepted(PeerHello initialMember) {
         unconfirmed.put(initialMember.memberId(), initialMember);
     }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class Salvage {
     private static final Logger LOG = LoggerFactory.getLogger(Salvage.class);
 
-    /** A disk that has failed in more places would only flood the log. */
+    /** How many findings of damage are logged. More would only flood the log. */
     private static final int DAMAGE_LOGGED_MAX = 100;
 
     private final ReplicaOptions node;
@@ -45,7 +45,8 @@ final class Salvage {
     /**
      * Reads the directory.
      *
-     * @throws IdentityException if it is another node's
+     * @throws IdentityException if the directory has another number of groups, or a format that this release cannot
+     *     read
      */
     Salvage(ReplicaOptions node) throws IOException {
         this.node = node;
@@ -75,7 +76,10 @@ final class Salvage {
         }
     }
 
-    /** The directory that has a file. What an interrupted repair has left in place of one that it moved is empty. */
+    /**
+     * Returns the directory from which to read a file: the one to which an interrupted repair has moved it, or else the
+     * data directory. What such a repair has created in place of a moved file holds no data.
+     */
     static Path placeOf(Path directory, String name) {
         Path moved = directory.resolve(DiskRepair.UNFINISHED);
         return Files.exists(moved.resolve(name)) ? moved : directory;
@@ -106,7 +110,10 @@ final class Salvage {
         }
     }
 
-    /** Without an identity the files must show the number of groups, on which the place of each election depends. */
+    /**
+     * Checks {@code --groups} against the log and the snapshots, if the identity file is unreadable. The number must be
+     * right, because it determines which group has each election.
+     */
     private void requireGroups(SalvagedLog log) {
         int found = log.groups();
         while (Files.isDirectory(placeOf("snapshots").resolve("snapshots").resolve(Integer.toString(found)))) {
@@ -146,7 +153,7 @@ final class Salvage {
                 && groups.stream().allMatch(group -> group.loss().isEmpty());
     }
 
-    /** Throws an {@link IdentityException} if something is lost, and nothing is left. */
+    /** Throws an {@link IdentityException} if data were lost and all the salvaged keyspaces are empty. */
     void requireData() {
         if (!isWhole() && keyspaces().stream().allMatch(Salvage::isEmpty)) {
             Path copy = directory.resolve(DiskRepair.LATEST);
@@ -173,13 +180,16 @@ final class Salvage {
         return groups.stream().map(GroupSalvage::keyspace).toList();
     }
 
-    /** Gives each group that may have lost entries the largest lead of any: those may have given it that. */
+    /**
+     * Raises the revision of each group that may have lost entries, so that its {@link RevisionClock} has the largest
+     * lead (offset) known from any group. The lost entries may have given it that lead.
+     */
     void keepLead(long nowMicros) {
         long lead = groups.stream().mapToLong(GroupSalvage::lead).reduce(marks.lead(), Math::max);
         for (GroupSalvage group : groups) {
             Keyspace keyspace = group.keyspace();
             if (group.loss().isPresent() && HighWaterMarks.leadOf(keyspace) < lead) {
-                // An alarm would refuse the leap, and the new cluster forgets it anyway.
+                // An alarm would refuse the raise of the revision, and the new cluster forgets alarms anyway.
                 keyspace.alarms().forEach(alarm -> apply(keyspace, new Command.SetAlarm(alarm, false)));
                 long reached = Math.min(new RevisionClock(lead, 0).at(nowMicros) - 1, RevisionClock.ABOVE_MAX);
                 apply(keyspace, new Command.RaiseRevision(reached, nowMicros));
@@ -192,8 +202,8 @@ final class Salvage {
     }
 
     /**
-     * Returns why the store must not start by itself, if it has had authentication and would have none. Logs what may
-     * be wrong with its users otherwise.
+     * Returns the reason not to start the store automatically if authentication was enabled, but is disabled in the
+     * salvaged data. Otherwise returns empty, and logs a warning if changes to users may have been lost.
      */
     Optional<String> checkAuthentication() {
         AuthState salvaged = groups.get(0).keyspace().auth();

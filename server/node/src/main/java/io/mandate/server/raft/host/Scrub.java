@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 final class Scrub {
     private static final Logger LOG = LoggerFactory.getLogger(Scrub.class);
 
-    /** With the pause between steps, this limits a pass to 4 MiB a second. */
+    /** The bytes that one step reads. With the pause between steps, this limits a pass to 4 MiB a second. */
     private static final long STEP_BYTES = 1 << 20;
 
     private static final long STEP_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -78,7 +78,7 @@ final class Scrub {
         later(PASS_PAUSE_NANOS_MIN, () -> run(new Pass(log)));
     }
 
-    /** No file is written after the present step. */
+    /** Stops the scrub. It writes no file after the current step. */
     void stop() {
         stopped = true;
     }
@@ -126,7 +126,7 @@ final class Scrub {
         try {
             submission.run();
         } catch (RejectedExecutionException stopping) {
-            // The scrub ends with the node's threads.
+            // The node's threads are stopping, and the scrub ends with them.
         }
     }
 
@@ -208,7 +208,8 @@ final class Scrub {
                 }
                 logDone = true;
             }
-            // Entries that were not applied yet keep an old segment until the next pass.
+            // Asks for snapshots in every pass while abandoned segments remain, because entries that were not yet
+            // applied at the last snapshot still keep such a segment.
             if (logDone && log.hasAbandonedSegments()) {
                 loop.execute(() -> groups.forEach(group -> group.snapshots().dropLog()));
             }

@@ -74,7 +74,9 @@ final class StallDetector {
         final Duty duty;
         final StallTimer timer;
 
-        /** Until its task ends, also if nobody waits for that any more. */
+        /**
+         * Whether the thread is overdue. It stays so until its task ends, even if nobody waits for that task any more.
+         */
         boolean overdue;
 
         Part(String thread, Duty duty, StallTimer timer) {
@@ -137,7 +139,7 @@ final class StallDetector {
         parts.add(new Part(thread, duty, timer(watched)));
     }
 
-    /** Answers other members. */
+    /** Registers the handler that tells other members this node's {@link Slowness}. */
     void handleCalls() {
         Slowness.answer(
                 network,
@@ -174,12 +176,18 @@ final class StallDetector {
         }
     }
 
-    /** When an iteration is needed for the next poll; an idle node needs none before {@code otherwiseNanos}. */
+    /**
+     * Returns when the next iteration is needed: at the next poll if a watched thread is busy, and at
+     * {@code otherwiseNanos} at the latest.
+     */
     long dueNanos(long otherwiseNanos) {
         return busy && nextPollNanos - otherwiseNanos < 0 ? nextPollNanos : otherwiseNanos;
     }
 
-    /** Whether messages of leaders must be dropped, because their answers have waited for the disk for too long. */
+    /**
+     * Whether messages to the groups that this node does not lead must be dropped, because the log's writer is overdue
+     * and too many responses already wait for it.
+     */
     boolean isCongested() {
         return log.overdue && writes.isFull();
     }
@@ -262,7 +270,7 @@ final class StallDetector {
         }
     }
 
-    /** A stalled member gives way if, and only if, the others can do without it. */
+    /** Whether this node must withdraw, which is the case exactly if the quicker voters are a majority without it. */
     private boolean mustGiveWay(List<Long> quickerVoters) {
         return quickerVoters.size() > voters().size() / 2;
     }

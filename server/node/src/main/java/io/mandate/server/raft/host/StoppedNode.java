@@ -42,7 +42,10 @@ import org.slf4j.LoggerFactory;
  * running. The directory is locked until this object is closed. Used by one thread.
  */
 public final class StoppedNode implements AutoCloseable {
-    /** The file by which {@link #finishRestore} knows that the node's flags still name the lost cluster. */
+    /**
+     * The name of the marker file that tells {@link #finishRestore} that {@code --force-new-cluster} made this cluster,
+     * so that the node's flags still name the lost one.
+     */
     public static final String FORCED = Identity.FORCED;
 
     private static final Logger LOG = LoggerFactory.getLogger(StoppedNode.class);
@@ -52,7 +55,10 @@ public final class StoppedNode implements AutoCloseable {
 
     private static final List<String> DATA = List.of("identity", "members", "log", "snapshots");
 
-    /** A new cluster's log begins after this, so every member that joins later is sent the snapshot. */
+    /**
+     * The position of a restored snapshot. The new cluster's log begins after it, so every member that joins later is
+     * sent the snapshot.
+     */
     static final Position RESTORED = new Position(1, 1);
 
     private final Path directory;
@@ -66,7 +72,7 @@ public final class StoppedNode implements AutoCloseable {
     }
 
     /**
-     * Creates the directory if it is missing.
+     * Locks the data directory, and creates it if it is missing.
      *
      * @throws IdentityException if a node runs on it
      */
@@ -80,7 +86,7 @@ public final class StoppedNode implements AutoCloseable {
         return Files.exists(directory.resolve(Identity.RESTORING));
     }
 
-    /** Throws an {@link IdentityException} if a restore would destroy something */
+    /** Throws an {@link IdentityException} if the directory has data that a restore would destroy. */
     public void requireNoData() {
         if (!isBeingRestored() && DATA.stream().map(directory::resolve).anyMatch(Files::exists)) {
             throw new IdentityException(
@@ -88,7 +94,10 @@ public final class StoppedNode implements AutoCloseable {
         }
     }
 
-    /** When the log was last written, or else a snapshot, by the file system; {@link Instant#EPOCH} without both. */
+    /**
+     * Returns the latest modification time of the log's files, or of the snapshots if there is no log, or
+     * {@link Instant#EPOCH} if there is neither.
+     */
     public Instant lastWritten() throws IOException {
         Instant log = lastWritten("log");
         return log.isAfter(Instant.EPOCH) ? log : lastWritten("snapshots");
@@ -109,7 +118,7 @@ public final class StoppedNode implements AutoCloseable {
     }
 
     /**
-     * Loads every snapshot, and executes every request.
+     * Verifies the directory by loading each group's snapshot and replaying its log in memory.
      *
      * @throws io.mandate.server.files.DamagedFileException if a file is damaged
      */
@@ -121,7 +130,7 @@ public final class StoppedNode implements AutoCloseable {
      * What is readable of a node's data.
      *
      * @param clusterId 0 if it is unknown
-     * @param objection why no cluster may begin with these data by itself; null if one may
+     * @param objection why a new cluster must not start automatically with these data; null if it may
      */
     public record Salvaged(
             long clusterId, List<Keyspace> groups, @Nullable String objection) {}
@@ -143,7 +152,8 @@ public final class StoppedNode implements AutoCloseable {
     }
 
     /**
-     * From now on no node starts on the directory, and {@link #finishSettingAside} must be called, after a crash too.
+     * Marks the directory so that no node starts on it. The caller must then call {@link #finishSettingAside}, also
+     * after a crash.
      */
     public void beginSettingAside() throws IOException {
         Files.createDirectories(directory.resolve(SETTING_ASIDE));
@@ -151,8 +161,8 @@ public final class StoppedNode implements AutoCloseable {
     }
 
     /**
-     * Moves the node's files, its marks and another file into a new directory, which nothing deletes. Does nothing if
-     * that has been done.
+     * Moves the node's data, its marker files and the file {@code other} into a new subdirectory, which is never
+     * deleted automatically. Does nothing if they have been moved already.
      */
     public void finishSettingAside(Path other) throws IOException {
         Path unfinished = directory.resolve(SETTING_ASIDE);
@@ -181,7 +191,7 @@ public final class StoppedNode implements AutoCloseable {
     /**
      * Deletes all data, and gives cluster and members new ids; returns the cluster's id.
      *
-     * @param origin the same on all members of the new cluster
+     * @param origin the seed of the new ids, which must be the same on all members of the new cluster
      */
     public long beginRestore(String origin, Instant now) throws IOException {
         if (isBeingRestored() && Files.exists(directory.resolve(SETTING_ASIDE))) {
@@ -211,7 +221,7 @@ public final class StoppedNode implements AutoCloseable {
         }
     }
 
-    /** Writes what a group begins with. */
+    /** Writes the snapshot from which a group of the new cluster starts. */
     public void restore(int group, Keyspace keyspace) {
         SnapshotFiles.of(options, group)
                 .write(keyspace.capture(), new Snapshot(RESTORED, Members.initialConfiguration(options)));

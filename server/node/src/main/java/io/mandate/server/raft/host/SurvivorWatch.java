@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>It answers a connection that this member has made itself, to the address of an initial member.
  *   <li>That initial member has never accepted this disk.
- *   <li>That initial member is still a member, and has never published itself in this store.
+ *   <li>That initial member is still a member, and has never registered itself in this store, as a member does when it
+ *       serves.
  * </ul>
  */
 final class SurvivorWatch implements PeerListener {
@@ -56,7 +57,7 @@ final class SurvivorWatch implements PeerListener {
         try {
             background.execute(() -> rememberAcceptance(member));
         } catch (RejectedExecutionException stopping) {
-            // The next connection is remembered instead.
+            // The node is stopping. The acceptance is recorded at the next connection instead.
         }
     }
 
@@ -81,8 +82,9 @@ final class SurvivorWatch implements PeerListener {
     }
 
     /**
-     * A member that has accepted this disk cannot have known another one: a node that says so at its address is a stray
-     * one. And a member that joined later is younger than this disk.
+     * Whether a member is an initial member that has never accepted this node's disk. Only such a member can have known
+     * an earlier disk. If the member has accepted this disk, a refusal from its address comes from a stray node. A
+     * member that joined later is younger than this disk.
      */
     private boolean isInitialMemberThatNeverAccepted(long member) {
         return identity.isBootstrapped()
@@ -90,7 +92,9 @@ final class SurvivorWatch implements PeerListener {
                 && !identity.disks().wasAcceptedBy(member);
     }
 
-    /** Whether it is still a member, and has never served in this store, not even while this node was down. */
+    /**
+     * Whether {@code member} is still a member and has never served in this store, not even while this node was down.
+     */
     private boolean isAwaitedInVain(long member) {
         RaftGroup groupZero = driver.group(0);
         return Members.of(groupZero.core().configuration()).contains(member)

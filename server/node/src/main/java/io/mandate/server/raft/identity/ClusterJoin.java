@@ -31,13 +31,14 @@ import org.slf4j.LoggerFactory;
  * cluster one after the other. The node takes the place of the member that has its peer URL.
  *
  * <p>If that member runs, the node is refused. If it has never started, the node gets its id. If it had another disk,
- * one decision removes the old id and assigns a new one, after a read in each group has shown a majority without that
- * member. The node is refused while that member and those replaced before it are half of the voters or more.
+ * one membership change removes the old id and assigns a new one, after a read in each group has shown a majority
+ * without that member. The node is also refused while that member and earlier replaced members that still vote make up
+ * half of the voters or more.
  */
 public final class ClusterJoin {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
 
-    /** Long enough for an election, and for the other members to restart. */
+    /** How long a node tries to join. It is long enough for an election, and for the other members to restart. */
     private static final long MILLIS_MAX = 60_000;
 
     private static final long WARNING_MILLIS = 5_000;
@@ -61,7 +62,7 @@ public final class ClusterJoin {
         /**
          * Reads a request from its bytes.
          *
-         * @throws IllegalArgumentException if there is no request
+         * @throws IllegalArgumentException if the bytes are not a valid request to join
          */
         public static Request decode(ByteBuffer in) {
             if (in.remaining() < Short.BYTES) {
@@ -77,13 +78,17 @@ public final class ClusterJoin {
 
     private ClusterJoin() {}
 
-    /** The request for the place of a disk. If another disk had that place, the node gets the id of the request. */
+    /**
+     * Creates the request to join with a disk at this node's peer URL. The request has a new member id, which the node
+     * gets if the member at that URL had another disk.
+     */
     static MemberRequest request(ReplicaOptions options, UUID disk) {
         return MemberRequest.join(options.peerUrl(options.ownAddress()), disk);
     }
 
     /**
-     * Returns the cluster, in whose members this disk has an id.
+     * Asks the other members in the options to let this node join. Returns the cluster's id and its members, one of
+     * which has this node's disk.
      *
      * @throws IdentityException if the cluster refuses the node, or no member answers within a minute
      * @throws UncheckedIOException if the address for the other members is in use, perhaps by the node that has this
@@ -101,13 +106,16 @@ public final class ClusterJoin {
         return ask(options, join, others, MILLIS_MAX);
     }
 
-    /** As {@link #ask(ReplicaOptions, MemberRequest)}, of the members at these addresses, and with this timeout. */
+    /**
+     * As {@link #ask(ReplicaOptions, MemberRequest)}, but asks the members at the given addresses, with the given
+     * timeout.
+     */
     static MemberResponse ask(
             ReplicaOptions options, MemberRequest join, List<InetSocketAddress> others, long millisMax) {
         EventLoopGroup loops =
                 new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("join", true), NioIoHandler.newFactory());
         try (ServerSocket reserved = new ServerSocket()) {
-            // A node that still runs there must not lose its place.
+            // Binds the peer port first. If a node still runs there, the join fails before it can replace that node.
             reserved.setReuseAddress(true);
             reserved.bind(new InetSocketAddress(
                     options.listenAddress().getHostString(),
@@ -137,7 +145,8 @@ public final class ClusterJoin {
         boolean warned = false;
         Map<String, String> answers = new TreeMap<>();
         do {
-            // An address may be out of date, and another cluster's by now, so one rejection does not end a round.
+            // A rejection counts only after all members were asked, because an outdated address may belong to another
+            // cluster by now.
             String rejection = "";
             for (InetSocketAddress other : others) {
                 long millisLeft = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());

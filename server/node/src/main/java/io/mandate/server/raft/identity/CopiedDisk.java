@@ -52,7 +52,7 @@ final class CopiedDisk implements PeerListener {
         LOG.warn("disk-is-copy data-dir={} remedy={}", node.dataDirectory(), Quoted.of(remedy(node, peerUrl)));
     }
 
-    /** What the operator of a copy at this peer URL can do. */
+    /** Returns the advice for the operator of a copied data directory that runs at this peer URL. */
     private static String remedy(ReplicaOptions node, String peerUrl) {
         return "To use this copy as a separate store, start it with --force-new-cluster. To move the member here, stop"
                 + " the other process, and run 'mandate member update " + Long.toHexString(node.memberId()) + " "

@@ -12,9 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The format of a data directory, which its file {@code identity} states. 3: one log for all groups. 4: with their
- * terms and votes. 5: with the members. 6: every file says what it is, and {@code members} always exists. 7: log
- * segments of format 4, which a release that reads 6 would take for damage, and have repaired.
+ * Checks and upgrades the format of a data directory, which is stated in its file {@code identity}. Format 3 has one
+ * log for all groups. Format 4 adds their terms and votes to it, and format 5 the members. In format 6 every file is
+ * labelled with what it is, and {@code members} always exists. Format 7 has log segments of format 4, which a release
+ * that reads only up to directory format 6 would mistake for damage, and repair.
  */
 public final class DirectoryFormat {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryFormat.class);
@@ -29,9 +30,9 @@ public final class DirectoryFormat {
     /**
      * Checks that this release can open the directory.
      *
-     * @param identity the content of that file
+     * @param identity the content of the directory's file {@code identity}
      * @throws IdentityException if it has another format
-     * @throws DamagedFileException if the file is no identity
+     * @throws DamagedFileException if that file states no format
      */
     static void require(Path directory, Map<String, String> identity) {
         String actual = identity.get(KEY);
@@ -73,9 +74,9 @@ public final class DirectoryFormat {
     }
 
     /**
-     * Labels the small files of an older format, and makes this the directory's identity, with the present format. The
-     * identity is replaced last, and the older release reads a labelled {@code members}, so after a crash either
-     * release starts and this is repeated.
+     * Adds the labels of format 6 to the files {@code members} and {@code identity}, and writes the given identity with
+     * the present format. The identity is replaced last, and the older release can read a labelled {@code members}. So
+     * after a crash in between, either release can start, and the upgrade is repeated.
      */
     public static void commit(Path directory, Map<String, String> identity) {
         UUID disk = diskOf(identity);

@@ -31,31 +31,38 @@ import org.slf4j.LoggerFactory;
  *       write. Until then no file changes.
  *   <li>The files move to {@value #UNFINISHED}. While that exists, every start begins again at step 1, so a crash
  *       leaves neither half a directory nor an empty one that could begin a cluster.
- *   <li>The node creates its new files, and {@link #finish} gives the copy its final name.
- *   <li>Older copies are deleted when the node has caught up in all groups. The agreement shows a majority of group 0
- *       only, so until then a copy may have the last of another group's entries.
+ *   <li>The node creates its new files, and {@link #finish} gives the directory with the old files, the <em>copy</em>,
+ *       its final name.
+ *   <li>Older copies are deleted when the node has caught up in all groups. Step 1 proves a majority only in group 0,
+ *       so until then a copy may be the last place that has an entry of another group.
  * </ol>
  */
 public final class DiskRepair {
     private static final Logger LOG = LoggerFactory.getLogger(DiskRepair.class);
 
-    /** Long enough for an election. A service manager starts the node again, which then asks again. */
+    /**
+     * How long the node waits for the cluster to agree, which is long enough for an election. If the repair fails, a
+     * service manager restarts the node, which then asks again.
+     */
     static final long MILLIS_MAX = 20_000;
 
     public static final String UNFINISHED = "damaged.unfinished";
 
-    /** The copies are numbered from the latest. */
+    /** The name prefix of the copies. They are numbered from 1, the most recent first. */
     private static final String COPY = "damaged.";
 
     public static final String LATEST = COPY + 1;
 
-    /** Each copy can be as large as the node's data. */
+    /** How many copies are kept. The number is small because each can be as large as the node's data. */
     private static final int COPIES_KEPT = 2;
 
-    /** The file that says what a forced start must know even if it cannot read the log. */
+    /**
+     * The name of the file with the numbers that {@code --force-new-cluster} needs even if it cannot read the log; see
+     * {@code HighWaterMarks}.
+     */
     public static final String HIGH_WATER = "high-water";
 
-    /** The node's own files. All others may be the operator's, and stay. */
+    /** The node's own files, which a repair moves aside. Other files may be the operator's, and are left in place. */
     public static final List<String> DATA =
             List.of(IdentityFile.FILE, KnownDisks.FILE, "log", "snapshots", UntrustedDisk.FILE, HIGH_WATER);
 
@@ -123,7 +130,10 @@ public final class DiskRepair {
         }
     }
 
-    /** Another cluster at the same addresses does not have the data that this node would give up. */
+    /**
+     * Throws if the members that answered belong to another cluster than this node's files. Such a cluster does not
+     * have the data that this node would give up.
+     */
     private void requireSameCluster(MemberResponse answer) {
         String answered = Long.toHexString(answer.clusterId());
         for (Path place : List.of(directory, copy)) {
@@ -135,7 +145,10 @@ public final class DiskRepair {
         }
     }
 
-    /** The flags may date from the cluster's first day, so the files that can still be read add their members. */
+    /**
+     * Returns the addresses of the other members, from the flags and from the files that are still readable. The flags
+     * alone may be outdated, because they can date from the cluster's first start.
+     */
     private List<InetSocketAddress> others() {
         Set<String> urls = new LinkedHashSet<>();
         node.others().values().forEach(address -> urls.add(node.peerUrl(address)));
@@ -155,7 +168,8 @@ public final class DiskRepair {
         for (String name : DATA) {
             Path file = directory.resolve(name);
             if (Files.exists(copy.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
-                // An interrupted repair has made this one, and the node has not run on it.
+                // The original was already moved. An interrupted repair created this file, and the node has not
+                // run on it.
                 delete(file);
             } else if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
                 Files.move(file, copy.resolve(name), StandardCopyOption.ATOMIC_MOVE);
@@ -165,7 +179,10 @@ public final class DiskRepair {
         PrivateFiles.fsyncNameOf(copy);
     }
 
-    /** Ends the repair, if one is under way. The directory has its new identity, and no entry or vote yet. */
+    /**
+     * Completes the repair, if one is under way, by giving the copy its final name. Must be called when the directory
+     * has its new identity, and before any entry or vote is stored.
+     */
     static void finish(Path directory) throws IOException {
         Path latest = directory.resolve(LATEST);
         if (!Files.exists(directory.resolve(UNFINISHED))) {
@@ -189,7 +206,10 @@ public final class DiskRepair {
         return copies;
     }
 
-    /** Takes step 4: the node has all that is committed. */
+    /**
+     * Takes step 4, and deletes all but the latest copies. Must be called only when the node has caught up in all
+     * groups.
+     */
     public static void deleteOldCopies(Path directory) {
         try {
             for (int number = copies(directory); number > COPIES_KEPT; number--) {

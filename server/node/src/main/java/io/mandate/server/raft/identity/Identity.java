@@ -43,10 +43,13 @@ public final class Identity implements AutoCloseable {
     /** While this file exists, no node starts on the directory. */
     public static final String RESTORING = "restore-unfinished";
 
-    /** While this file exists, a log without an identity is what a first start has left, and has no entries. */
+    /**
+     * The marker file of an unfinished first start. While it exists, a log without an identity is not damage: that
+     * start has left the log, which has no entries.
+     */
     private static final String INITIALIZING = "first-start-unfinished";
 
-    /** Exists from a start with {@code --force-new-cluster} until the first start without it. */
+    /** The marker file that exists from a start with {@code --force-new-cluster} until the first start without it. */
     public static final String FORCED = "forced";
 
     private final ReplicaOptions options;
@@ -57,18 +60,23 @@ public final class Identity implements AutoCloseable {
     private final boolean bootstrapped;
     private final SmallFile identityFile;
 
-    /** Whether the files exist. Until then the node takes no part in Raft. */
+    /** Whether the files {@code identity} and {@code members} exist. Until they do, the node takes no part in Raft. */
     private boolean initialized;
 
     private boolean replacesLostDisk;
 
-    /** The name and cluster token with which the directory was made, or has last served. They only inform. */
+    /**
+     * The name and cluster token under which the directory was created, or last served. They may change between starts,
+     * and do not determine the node's ids.
+     */
     private volatile String servedAs;
 
     /** Whether the directory had the mark of a {@link CopiedDisk} when it was opened. */
     private final boolean wasCopy;
 
-    /** @param options with the ids that this disk has, and the members that it knew first */
+    /**
+     * @param options the node's options, with the cluster id, member id and initial members that belong to this disk
+     */
     private Identity(
             ReplicaOptions options, UUID incarnation, boolean fresh, boolean bootstrapped, DirectoryLock lock) {
         this.options = options;
@@ -87,8 +95,8 @@ public final class Identity implements AutoCloseable {
     }
 
     /**
-     * Opens the data directory. An empty one is initialized by {@link #initialize}, once no other member has rejected
-     * this one, so that it stays empty if one has.
+     * Opens the data directory. An empty directory is not initialized here but by {@link #initialize}, after the other
+     * members had the chance to reject this node, so that a rejected node leaves it empty.
      *
      * @throws IdentityException if it has another number of groups or an unknown format, or is in use
      * @throws DamagedFileException if {@code identity} or {@code members} is damaged or missing
@@ -104,7 +112,7 @@ public final class Identity implements AutoCloseable {
     /**
      * Has the cluster replace a damaged data directory, and opens the empty one that takes its place.
      *
-     * @throws DamagedFileException if the cluster does not; no file has changed then
+     * @throws DamagedFileException if the cluster does not agree; no file has changed then
      */
     public static Identity repair(ReplicaOptions options, DamagedFileException damage) {
         UUID incarnation = UUID.randomUUID();
@@ -116,7 +124,9 @@ public final class Identity implements AutoCloseable {
         });
     }
 
-    /** The node that a data directory belongs to; empty if that cannot be read. */
+    /**
+     * Returns the name and cluster token of the node that a data directory belongs to; empty if they cannot be read.
+     */
     public static Optional<String> ownerOf(Path directory) {
         return Optional.ofNullable(IdentityFile.in(directory).get(IdentityFile.NODE));
     }
@@ -228,7 +238,10 @@ public final class Identity implements AutoCloseable {
         return options.in(cluster.clusterId(), self, members);
     }
 
-    /** A directory with members, a log or snapshots has lost its identity, and must not be taken for a new one. */
+    /**
+     * Throws if a directory without an identity file has members, a log or snapshots. It has then lost its identity,
+     * and must not be mistaken for a new directory.
+     */
     private static void requireNoData(Path directory) {
         if (hasData(directory)) {
             throw new DamagedFileException(
@@ -236,7 +249,7 @@ public final class Identity implements AutoCloseable {
         }
     }
 
-    /** Whether a node has begun a store in a directory, also if its files are damaged. */
+    /** Whether a directory holds a node's data, even if its files are damaged. */
     public static boolean hasData(Path directory) {
         return Files.exists(directory.resolve(IdentityFile.FILE))
                 || (!Files.exists(directory.resolve(INITIALIZING))
@@ -320,7 +333,10 @@ public final class Identity implements AutoCloseable {
         return replacesLostDisk;
     }
 
-    /** Must be called before the log of a fresh directory is created, so that a crash leaves the directory fresh. */
+    /**
+     * Writes the marker of an unfinished first start. Must be called before the log of a fresh directory is created, so
+     * that the directory still counts as fresh after a crash.
+     */
     public synchronized void beginInitializing() {
         Path marker = options.dataDirectory().resolve(INITIALIZING);
         if (!initialized && !Files.exists(marker)) {
@@ -333,11 +349,14 @@ public final class Identity implements AutoCloseable {
         }
     }
 
-    /** Makes the directory this member's. Must be called at each start, before any entry or vote is stored in it. */
+    /**
+     * Writes the identity files if the directory is fresh. Must be called at each start, before any entry or vote is
+     * stored.
+     */
     public synchronized void initialize() {
         try {
             if (!initialized) {
-                // The marks are about what was here before, and must not stay beside the new identity.
+                // The marker files describe the directory's previous contents, and must not apply to the new identity.
                 deleteMark(RefusedDisk.FILE);
                 deleteMark(UntrustedDisk.FILE);
                 deleteMark(NewerDisk.FILE);
@@ -354,12 +373,18 @@ public final class Identity implements AutoCloseable {
         }
     }
 
-    /** The name and cluster token that the directory has stored, if the node has others and has not served yet. */
+    /**
+     * Returns the stored name and cluster token if the node was started with different ones and has not served under
+     * those yet; otherwise empty.
+     */
     public Optional<String> formerName() {
         return Optional.of(servedAs).filter(stored -> !stored.equals(options.node()));
     }
 
-    /** Records that the cluster has taken this node as it is now. It may wait for an fsync. */
+    /**
+     * Records that the cluster has accepted this node under its present name and address: stores the name, and deletes
+     * the marker of a {@link CopiedDisk}. It may wait for an fsync.
+     */
     public synchronized void served() throws IOException {
         if (wasCopy) {
             deleteMark(CopiedDisk.FILE);

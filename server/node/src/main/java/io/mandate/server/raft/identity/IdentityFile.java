@@ -25,12 +25,12 @@ public final class IdentityFile {
 
     private IdentityFile() {}
 
-    /** The lines of a directory's identity; none if it is missing or damaged. */
+    /** Reads the identity file of a directory. The result is empty if the file is missing or damaged. */
     static Map<String, String> in(Path directory) {
         return DurableProperties.readIfWhole(directory.resolve(FILE));
     }
 
-    /** The members that a disk knew first, from the content of its identity; none if that lacks them. */
+    /** Returns the initial members that are recorded in the content of an identity file; empty if it records none. */
     static Map<Long, InetSocketAddress> membersOf(Map<String, String> identity) {
         String text = identity.get("members");
         if (text == null) {
@@ -47,7 +47,7 @@ public final class IdentityFile {
     }
 
     /**
-     * The cluster of the identity in a directory.
+     * Returns the cluster id in a directory's identity file.
      *
      * @throws DamagedFileException if the file is missing or damaged
      * @throws IdentityException if it is of another number of groups or format

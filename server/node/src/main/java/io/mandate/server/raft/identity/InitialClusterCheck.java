@@ -55,7 +55,10 @@ final class InitialClusterCheck {
                                 + " others again");
     }
 
-    /** Such a node ends with that reason. Its flags do not matter, and its data are no basis for a cluster. */
+    /**
+     * Whether this node was removed from the cluster. The checks skip such a node: it stops because of its removal
+     * whatever its flags say, and no cluster should be built on its data.
+     */
     private static boolean wasRemoved(Identity identity, Members stored) {
         return stored.removed().contains(identity.options().memberId());
     }
@@ -99,8 +102,9 @@ final class InitialClusterCheck {
     }
 
     /**
-     * Whether a renamed node of a larger cluster names only itself, at a new peer URL. A member that has moved may do
-     * that too, if it keeps the cluster token and says that its cluster exists.
+     * Whether a renamed node of a larger cluster has flags for a single-node store, which name only itself at a new
+     * peer URL. This is allowed, as the move of a member, if the node keeps the cluster token and has
+     * {@code --initial-cluster-state existing}.
      */
     private static boolean isOfSeparateStore(ReplicaOptions flags, String former, Members stored) {
         return flags.others().isEmpty()
@@ -113,7 +117,10 @@ final class InitialClusterCheck {
         return node.substring(Math.max(0, node.lastIndexOf(ReplicaOptions.OF_CLUSTER)));
     }
 
-    /** The flags of the first member that moves may already have the future URLs of the others. */
+    /**
+     * Whether the cluster lists this node's present peer URL, and the disk began with another one. The flags may then
+     * name no other stored member, because the first member that moves may already have the future URLs of the others.
+     */
     private static boolean wasMovedHere(Identity identity, Members stored, String ownUrl) {
         ReplicaOptions first = identity.options();
         return stored.list().size() > 1

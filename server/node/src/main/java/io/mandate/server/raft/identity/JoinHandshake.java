@@ -23,15 +23,21 @@ public final class JoinHandshake {
     /** The timeout for members that neither respond nor refuse the connection. */
     private static final long RESPONSE_MILLIS_MAX = 2_000;
 
-    /** How the rejection of a replaced disk ends. The node recognizes it by that, so it is part of the protocol. */
+    /**
+     * The suffix of the reason with which a replaced disk is rejected. The rejected node matches this text, so it is
+     * part of the protocol.
+     */
     public static final String REPLACED = ", and another disk has taken its place";
 
-    /** How the rejection of another cluster's node begins, which is part of the protocol too. */
+    /** The prefix of the reason with which a node of another cluster is rejected. It is part of the protocol too. */
     static final String OTHER_CLUSTER = "one node belongs to cluster ";
 
     private final CompletableFuture<Void> acceptedByOne = new CompletableFuture<>();
 
-    /** By member; empty for one that has accepted this node or is unreachable. */
+    /**
+     * The reason for which each member has rejected this node; the empty string if it has accepted this node or is
+     * unreachable.
+     */
     private final Map<Long, CompletableFuture<String>> responses = new TreeMap<>();
 
     /** Starts to listen to the responses; the caller connects to the members. */
@@ -77,10 +83,11 @@ public final class JoinHandshake {
     }
 
     /**
-     * Makes a node with a new name or cluster token wait for the members in its flags. If one of them belongs to
-     * another cluster, the flags may be that cluster's, and a majority of such directories would serve beside it.
+     * Checks, if this node has a new name or cluster token, that no member in its flags belongs to another cluster. The
+     * flags could then be meant for that cluster, and a majority of nodes with such misplaced directories would serve a
+     * second store beside it.
      *
-     * @throws IdentityException if one does
+     * @throws IdentityException if a member in the flags belongs to another cluster
      */
     void requireOneCluster(ReplicaOptions flags, Identity identity) {
         String former = identity.formerName().orElse(null);

@@ -34,7 +34,10 @@ public final class KnownDisks {
     private final SmallFile file;
     private volatile Map<String, String> values = Map.of();
 
-    /** Whether the file exists. Until then the node takes no part in Raft, and what it learns can wait in memory. */
+    /**
+     * Whether changes are written to the file. Before the file is created, the node takes no part in Raft, so they can
+     * stay in memory.
+     */
     private boolean stored;
 
     KnownDisks(Path directory, UUID ownDisk) {
@@ -70,7 +73,7 @@ public final class KnownDisks {
     /**
      * Returns why a member's disk is rejected, if it is.
      *
-     * @param remember whether to store the disk durably if it is the member's first
+     * @param remember whether to store the member's peer URL durably, and its disk if none is known yet
      */
     public synchronized Optional<String> rejectionOf(PeerHello other, boolean remember) {
         String member = Long.toHexString(other.memberId());
@@ -108,7 +111,10 @@ public final class KnownDisks {
                 .toList();
     }
 
-    /** The peer URLs that a member has had after the one from which it last connected. Does not block. */
+    /**
+     * Returns the peer URLs to which a member had moved after the URL from which it last connected. The list is empty
+     * unless the member has returned to an earlier URL. Does not block.
+     */
     public List<String> laterUrlsOf(long member) {
         List<String> urls = urlsOf(member);
         return urls.subList(urls.indexOf(values.getOrDefault(Long.toHexString(member) + URL, "")) + 1, urls.size());
@@ -123,7 +129,10 @@ public final class KnownDisks {
         return values.containsKey(Long.toHexString(member));
     }
 
-    /** Returns the rejection of an unknown disk at a peer URL at which a member has had another one, under any id. */
+    /**
+     * Returns the reason to reject a node that has an unknown disk at a peer URL where some member, under any id, had
+     * another disk; otherwise empty.
+     */
     public synchronized Optional<String> rejectionAtItsUrl(PeerHello other) {
         boolean replacesAKnownDisk =
                 values.values().stream().flatMap(KnownDisks::words).anyMatch(other.peerUrl()::equals)
@@ -138,7 +147,10 @@ public final class KnownDisks {
                 + " lost its disks, start a survivor with --force-new-cluster";
     }
 
-    /** How the rejection of a member's disk begins. The member recognizes it by that, so it is part of the protocol. */
+    /**
+     * Returns the prefix of the reason with which a member's changed disk is rejected. The member matches this text, so
+     * it is part of the protocol.
+     */
     public static String hadAnotherDisk(long member) {
         return "member " + Long.toHexString(member) + " had another disk before";
     }

@@ -21,15 +21,21 @@ import org.slf4j.LoggerFactory;
 final class MistakenDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(MistakenDirectory.class);
 
-    /** Reaches {@code /var/lib/mandate/data} from {@code /var/lib}. */
+    /**
+     * How many directory levels the search descends, which is enough to find {@code /var/lib/mandate/data} from
+     * {@code /var/lib}.
+     */
     private static final int LEVELS_BELOW = 2;
 
-    /** The search looks at no more entries of one directory. */
+    /** The maximum number of entries that the search looks at in one directory. */
     private static final int ENTRIES_MAX = 200;
 
     private static final int NAMES_LOGGED_MAX = 5;
 
-    /** What file systems and a node's earlier attempts leave in a directory that counts as empty. */
+    /**
+     * The pattern of file names that cause no warning, because file systems or a node's earlier attempts to start leave
+     * them behind.
+     */
     private static final String HARMLESS =
             "lost\\+found|\\..*|lock|log|snapshots|self-signed-.*|.*-unfinished|" + RefusedDisk.FILE;
 
@@ -61,7 +67,7 @@ final class MistakenDirectory {
     private void checkAbove() {
         Path below = directory;
         for (Path above = below.getParent(); above != null; below = above, above = above.getParent()) {
-            // A directory of its own for etcd's WAL may be beside anything.
+            // A separate directory for etcd's WAL may have unrelated siblings, so only etcd's own layout counts.
             if (isEtcdMember(above) && (above.endsWith("member") || below.endsWith("wal") || below.endsWith("snap"))) {
                 throw ofEtcd(above);
             }
@@ -90,7 +96,10 @@ final class MistakenDirectory {
         }
     }
 
-    /** Whether it is the directory {@code member} of etcd, whose WAL may be elsewhere. */
+    /**
+     * Whether a directory looks like etcd's {@code member} directory. Either its database or its WAL is enough, because
+     * the WAL may be kept elsewhere.
+     */
     private static boolean isEtcdMember(Path place) {
         return Files.exists(place.resolve("snap").resolve("db"))
                 || entries(place.resolve("wal")).stream()
@@ -105,7 +114,10 @@ final class MistakenDirectory {
         return hasIdentity(place) ? IdentityFile.in(place) : Map.of();
     }
 
-    /** Other nodes may keep their directories anywhere. A directory of 0.0.1 has an id instead of a name. */
+    /**
+     * Whether a directory has the identity of this very node. Other nodes' directories do not count, since they may be
+     * anywhere. Release 0.0.1 stored only the member id, so that is compared too.
+     */
     private boolean hasThisName(Path place) {
         Map<String, String> identity = identityIn(place);
         return node.node().equals(identity.get(IdentityFile.NODE))
@@ -132,7 +144,10 @@ final class MistakenDirectory {
         }
     }
 
-    /** The default directory is named after the node, so a new name leaves the data behind. */
+    /**
+     * Warns if a sibling of a default data directory belongs to this node. The default directory is named after the
+     * node, so a new name leaves the data behind.
+     */
     private void warnOfFormerName() {
         if (name(directory).endsWith(".mandate")) {
             entries(directory.resolveSibling("")).stream()
@@ -149,7 +164,10 @@ final class MistakenDirectory {
         return String.valueOf(file.getFileName());
     }
 
-    /** A directory that cannot be listed shows no sign. If it is the node's own, opening it says why. */
+    /**
+     * Lists a directory, and treats one that cannot be listed as empty. If that is the node's own directory, opening it
+     * reports the error later.
+     */
     private static List<Path> entries(Path place) {
         if (!Files.isDirectory(place)) {
             return List.of();

@@ -33,7 +33,8 @@ public final class RefusedDisk {
     }
 
     /**
-     * A marked directory with data never starts again. One without data may join the cluster, or begin another one.
+     * Checks for the marker. A marked directory with data never starts again. A marked directory without data may join
+     * the existing cluster, or bootstrap a cluster with another id.
      *
      * @throws IdentityException if the node must not start
      */

@@ -28,10 +28,10 @@ public final class RestoredIds {
     private RestoredIds() {}
 
     /**
-     * Maps the ids that the options of a node give to the ids after a restore. A single initial member has nobody to
-     * agree with, so its ids also depend on the time.
+     * Returns the function that maps the ids derived from a node's options to the ids after a restore. A single initial
+     * member has nobody to agree with, so its ids also depend on the time.
      *
-     * @param origin the same on all initial members
+     * @param origin the seed of the new ids, which must be the same on all initial members
      */
     public static LongUnaryOperator renaming(String origin, int initialMembers, Instant now) {
         return initialMembers == 1

@@ -9,9 +9,11 @@ import java.util.stream.Collectors;
  * has no leader.
  *
  * @param connected the number of voters that are connected, including this member
- * @param awaited the peer URLs of the disconnected voters and learners due for promotion, except those given up, by
- *     hexadecimal id. An election must wait for them if it depends on a voter whose log is possibly truncated
- * @param displaced the peer URLs to which members had moved before their earlier hosts came back, by hexadecimal id
+ * @param awaited the peer URLs of the disconnected voters, and of disconnected learners that are due for promotion,
+ *     except for members that were given up, by hexadecimal id. An election must wait for them if it depends on a voter
+ *     whose log is possibly truncated
+ * @param displaced for each member that has connected from an earlier peer URL again, the URLs to which it had moved in
+ *     between, by hexadecimal id
  */
 public record Electorate(
         int voters, int connected, Map<String, String> awaited, Map<String, List<String>> displaced, Loss ownLoss) {
@@ -19,7 +21,10 @@ public record Electorate(
     public enum Loss {
         NONE,
         LAST_WRITE,
-        /** Another member has seen a later state. This one cannot know where that state is. */
+        /**
+         * The disk was rolled back: another member has seen a later state of it. This member cannot know where the
+         * newer data directory is.
+         */
         OLDER_DISK
     }
 
@@ -57,7 +62,10 @@ public record Electorate(
         };
     }
 
-    /** Giving up a member loses writes, so every directory that may have them is named first. */
+    /**
+     * Returns the advice to give up the missing members. That loses writes, so the text first names every other data
+     * directory that may have them.
+     */
     private String lastResort() {
         String others = displaced.entrySet().stream()
                 .map(member -> "Member " + member.getKey() + " had moved to " + String.join(" and ", member.getValue())

@@ -51,7 +51,7 @@ public final class KnownLeader {
         return changes.get();
     }
 
-    /** Completes when a leader that is wanted is known; at once if it is already. */
+    /** Completes when a leader whose id satisfies {@code wanted} is known, which may be at once. */
     public CompletableFuture<Void> await(LongPredicate wanted) {
         Waiter waiter = new Waiter(wanted, new CompletableFuture<>());
         waiters.add(waiter);
@@ -71,7 +71,10 @@ public final class KnownLeader {
         waiters.forEach(waiter -> waiter.done.completeExceptionally(ReplicationException.stopping()));
     }
 
-    /** Returns whether the leader has changed, has become unknown, or was elected again in a new term. */
+    /**
+     * Stores the term and the leader. Returns whether the leader has changed, has become unknown, or was elected again
+     * in a new term.
+     */
     public boolean update(long newTerm, long newLeader) {
         boolean changed = newLeader != leader || (newLeader != NO_LEADER && newTerm != term);
         term = newTerm;

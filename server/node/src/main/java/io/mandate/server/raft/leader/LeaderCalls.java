@@ -33,7 +33,7 @@ public final class LeaderCalls {
     private final long electionTimeoutNanos;
     private final AtomicLong calls = new AtomicLong();
 
-    /** In the order of the calls, so that they also fail in it. */
+    /** The pending calls, sorted by sequence number so that they fail in the order in which they were made. */
     private final Map<Long, Pending> inFlight = new ConcurrentSkipListMap<>();
 
     /** When each member was last heard as the leader; {@link #expire} removes what is too old. */

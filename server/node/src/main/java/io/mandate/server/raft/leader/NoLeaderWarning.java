@@ -15,7 +15,9 @@ import org.slf4j.LoggerFactory;
 public final class NoLeaderWarning {
     private static final Logger LOG = LoggerFactory.getLogger(NoLeaderWarning.class);
 
-    /** Longer than a leader change, also on a slow machine. */
+    /**
+     * The minimum time without a leader before a warning. It is longer than a leader change, even on a slow machine.
+     */
     private static final long AFTER_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
 
     /** The warning waits for at least this many election timeouts, because the first elections may have no winner. */
@@ -44,7 +46,10 @@ public final class NoLeaderWarning {
                 AFTER_NANOS_MIN, TimeUnit.MILLISECONDS.toNanos(AFTER_ELECTION_TIMEOUTS * electionTimeoutMillis));
     }
 
-    /** Must be called periodically, from the start on. */
+    /**
+     * Logs a warning if one is due, or that the group has a leader again. Must be called periodically, from the group's
+     * start on.
+     */
     public synchronized void tick(long nowNanos) {
         long leader = leadership.leader();
         if (leader != NO_LEADER) {

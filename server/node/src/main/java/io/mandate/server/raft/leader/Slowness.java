@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
  * blocked. Thread-safe.
  *
  * <p>An empty request only asks whether the member runs, and a stalled member fails it. From protocol 3 on, a request
- * of one byte asks for the slowness, which is answered in eight.
+ * of one byte asks for the slowness, and the answer has eight bytes.
  */
 public final class Slowness {
     /** The slowness of a member that is stalled. */
@@ -25,7 +25,7 @@ public final class Slowness {
     private Slowness() {}
 
     /**
-     * Answers other members; the suppliers are asked on the node's loop.
+     * Registers the handler that answers other members. The suppliers are called on the node's loop.
      *
      * @param loading whether the node loads a snapshot, during which no group should be handed to it
      */
@@ -43,7 +43,10 @@ public final class Slowness {
         });
     }
 
-    /** Completes with a member's slowness: 0 if it cannot be asked for it but runs, none if it does not answer. */
+    /**
+     * Asks a member for its slowness. The result is empty if the member does not answer, and 0 if it runs but the
+     * protocol version in use cannot carry the value.
+     */
     public static CompletableFuture<OptionalLong> of(PeerNetwork network, long member, long answerMillisMax) {
         byte[] request = new byte[network.commonVersion() >= PeerVersions.V3 ? 1 : 0];
         return network.call(member, 0, PeerMessages.IS_RUNNING, request, answerMillisMax)

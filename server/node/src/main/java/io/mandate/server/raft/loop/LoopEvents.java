@@ -23,7 +23,7 @@ final class LoopEvents {
     private boolean failed;
 
     /**
-     * Creates the events of a node.
+     * Creates the event runner of a node.
      *
      * @param log gets the line {@code node-failed}
      * @param onFailure is told the reason, once, if an event throws
@@ -33,7 +33,7 @@ final class LoopEvents {
         this.onFailure = onFailure;
     }
 
-    /** Handles an event now, or after the present one and those that wait for it; after a failure, never. */
+    /** Runs an event now or, if another event is running, queues it. After a failure the event is dropped. */
     void handle(Runnable event) {
         if (failed) {
             return;

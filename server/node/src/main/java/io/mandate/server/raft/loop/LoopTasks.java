@@ -30,9 +30,9 @@ public final class LoopTasks {
     private volatile Runnable afterFailure = () -> {};
 
     /**
-     * Creates the tasks of a node.
+     * Creates the task queue of a node.
      *
-     * @param log the logger by whose name operators know the line {@code node-failed}
+     * @param log the logger for the line {@code node-failed}, which operators know under this logger's name
      */
     public LoopTasks(NodeLoop loop, Logger log) {
         this.loop = loop;
@@ -41,8 +41,8 @@ public final class LoopTasks {
     }
 
     /**
-     * Says what the loop does by itself. It is called once and before the first task, but after the constructor,
-     * because the parts that run iterations are made with this object.
+     * Sets the loop's callbacks. It must be called once, before the first task. The constructor cannot take them,
+     * because the components that run iterations need this object first.
      *
      * @param nextIteration runs on the loop after each {@link #wake}
      * @param failed runs on the loop after an event has thrown
@@ -68,7 +68,7 @@ public final class LoopTasks {
             try {
                 loop.executeAfterReading(this::runIteration);
             } catch (RejectedExecutionException stopping) {
-                // The node fails what is waiting when it stops.
+                // The node is stopping, and fails the waiting requests itself.
             }
         }
     }
@@ -95,7 +95,10 @@ public final class LoopTasks {
         }
     }
 
-    /** Runs a task on the loop and returns its result; fails with STOPPED if the node has ended, or does by it. */
+    /**
+     * Runs a task on the loop and returns its result. Fails with STOPPED if the node has stopped or failed, or if the
+     * task throws, which makes the node fail.
+     */
     public <T> CompletableFuture<T> submit(Supplier<T> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
         try {
@@ -124,7 +127,10 @@ public final class LoopTasks {
         return stalls;
     }
 
-    /** Sets a timer. Its task is no event, so it may only do what is thread-safe, such as {@link #execute}. */
+    /**
+     * Sets a timer. Its task does not run through {@link LoopEvents}, so it may only make thread-safe calls, such as
+     * {@link #execute}.
+     */
     public Future<?> schedule(Runnable task, long delayNanos) {
         return loop.schedule(task, delayNanos);
     }
@@ -135,7 +141,8 @@ public final class LoopTasks {
     }
 
     /**
-     * A bug, or a failure of the disk, ends the node. No iteration follows that would answer or expire its requests.
+     * Handles a bug or a disk failure, which ends the node. The callback must fail the pending requests, because no
+     * further iteration will answer or expire them.
      */
     private void failed(String reason) {
         failure.complete(reason);

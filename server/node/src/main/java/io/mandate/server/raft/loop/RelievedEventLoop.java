@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * change goes through an atomic reference, so what is confined to the loop needs no lock.
  */
 public final class RelievedEventLoop extends SingleThreadIoEventLoop implements Watched {
-    /** Netty's default for the tasks of one round. */
+    /** How long one round of the loop may run tasks. It is Netty's default. */
     private static final long TASKS_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private static final long TASKS_BEFORE_CALL_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final ThreadFactory STAND_INS = new DefaultThreadFactory("node-loop-stand-in", true);
 
-    /** The thread that has the loop; none during a call that nobody stands in for. */
+    /** The thread that currently runs the loop; null during a blocking call, unless a stand-in has taken over. */
     private final AtomicReference<@Nullable Thread> runner = new AtomicReference<>();
 
     private final AtomicLong rounds = new AtomicLong();
@@ -84,7 +84,8 @@ public final class RelievedEventLoop extends SingleThreadIoEventLoop implements 
         while (call != null && afterCall != null) {
             Runnable blocking = call;
             Runnable then = afterCall;
-            // Answers are sent by tasks, and the last iteration's tasks would wait for the call.
+            // Runs the queued tasks first. They send the last iteration's responses, which would otherwise wait for the
+            // blocking call.
             runAllTasks(TASKS_BEFORE_CALL_NANOS_MAX);
             call = null;
             afterCall = null;
@@ -130,7 +131,10 @@ public final class RelievedEventLoop extends SingleThreadIoEventLoop implements 
         }
     }
 
-    /** The number of the round. A loop that waits for the network is not told from a stuck one: wake it to see. */
+    /**
+     * Returns the number of the current round. It stands still both when the loop is stuck and when it waits for the
+     * network, so the caller must wake the loop to tell the two apart.
+     */
     @Override
     public long task() {
         return rounds.get();

@@ -99,7 +99,8 @@ public final class ChangeCoordinator implements MembershipService {
             }
             Kind kind = ReplicationException.kindOf(failure);
             boolean repeatable = kind == Kind.NOT_LEADER || kind == Kind.NO_LEADER || kind == Kind.LEADER_CHANGED;
-            // A node that joins asks again by itself, unless it was stopped to be given its volume.
+            // A join is not retried here. The joining node asks again by itself, unless the operator has stopped it to
+            // mount its volume, and then its old disk must not be replaced.
             if (repeatable && request.kind() != MemberRequest.Kind.JOIN && loop.nanoTime() - deadlineNanos < 0) {
                 MemberRequest next = kind == Kind.LEADER_CHANGED ? request.again() : request;
                 retries.later(() -> attempt(next, deadlineNanos, done));
@@ -116,7 +117,8 @@ public final class ChangeCoordinator implements MembershipService {
     public CompletableFuture<Members> inForce(long member, Members decided) {
         CompletableFuture<Members> done = new CompletableFuture<>();
         if (member == self && !decided.contains(self)) {
-            // The leaders stop sending to this node, which hears of the end only when it is refused.
+            // The leaders stop sending to a removed node, so it learns that its removal is complete only when a peer
+            // refuses its connection.
             removal.thenRun(() -> done.complete(decided));
         }
         awaitGroups(member, decided, retries.deadlineNanos(), done);
@@ -143,7 +145,7 @@ public final class ChangeCoordinator implements MembershipService {
         }
     }
 
-    /** Completes with the reason when another node says that no group has this one any more. */
+    /** Completes with the reason when another node reports that this node has been removed from all groups. */
     public CompletableFuture<String> removal() {
         return removal;
     }
@@ -181,7 +183,10 @@ public final class ChangeCoordinator implements MembershipService {
                 });
     }
 
-    /** The member whose place a node asks for with another disk. */
+    /**
+     * Returns the member that a joining node would displace, which has the same peer URL but not the same disk. It is
+     * empty for other requests.
+     */
     private Optional<ClusterMember> displacedBy(MemberRequest request) {
         return members()
                 .at(request.peerUrl())
@@ -189,7 +194,10 @@ public final class ChangeCoordinator implements MembershipService {
                         && !member.disk().equals(request.disk()));
     }
 
-    /** Two nodes with the same URL are a mistake, which must not cost the running one its place. */
+    /**
+     * Refuses the join if the displaced member is running. Two nodes with the same URL are a mistake, which must not
+     * cost the running node its membership.
+     */
     private static void requireStopped(ClusterMember member, Set<Long> running) {
         if (running.contains(member.id())) {
             throw new ReplicationException(
@@ -199,8 +207,9 @@ public final class ChangeCoordinator implements MembershipService {
     }
 
     /**
-     * The old disk may just be unmounted, and may hold an entry's only copy, unless every group has a majority without
-     * that disk. In group 0 the decision itself proves that.
+     * Fails unless every group has a majority without the displaced member. Its disk may merely be unmounted, and could
+     * otherwise hold the only copy of an entry. Group 0 is not checked here, because committing the change proves its
+     * majority.
      */
     private CompletableFuture<Void> requireDispensable(ClusterMember member) {
         return CompletableFuture.allOf(groups.stream()
@@ -263,7 +272,7 @@ public final class ChangeCoordinator implements MembershipService {
         }
     }
 
-    /** Registers what other nodes ask this one. */
+    /** Registers the handlers for other nodes' requests to change the members, and to join. */
     public void handleCalls() {
         network.handle(0, PeerMessages.CHANGE_MEMBERS, request -> {
             MemberRequest change = MemberRequest.decode(ByteBuffer.wrap(request));

@@ -13,7 +13,10 @@ import java.util.Optional;
  * after which the members that run could not elect a leader.
  */
 final class ChangeRules {
-    /** etcd's limit. A learner costs the leader as much as a voter, and adds nothing to the safety of the data. */
+    /**
+     * The maximum number of learners, as in etcd. A learner costs the leader as much as a voter, and adds nothing to
+     * the safety of the data.
+     */
     static final int LEARNERS_MAX = 1;
 
     /** What the leader knows of the members' processes. */
@@ -117,8 +120,9 @@ final class ChangeRules {
     }
 
     /**
-     * A member that has not started gets its disk. One that had another disk is replaced by a new one in the same
-     * decision: the id of the lost disk, with its votes, is never used again.
+     * Returns the members after a node has joined. If the member at the node's peer URL has never started, the node's
+     * disk is recorded for it. If it had another disk, it is replaced by a member with a new id in the same change, so
+     * the id of the lost disk, with its votes, is never used again.
      */
     private static Members join(MemberRequest request, Members present) {
         Optional<ClusterMember> place = present.at(request.peerUrl());
@@ -142,8 +146,9 @@ final class ChangeRules {
     }
 
     /**
-     * A member whose place another disk has may never return, so the other voters must commit its removal alone. The
-     * decision does not prove that they can: a node that has its volume again may have acknowledged it.
+     * Refuses a replacement unless a majority of the voters keep their disks. A replaced member may never return, so
+     * the other voters must be able to commit its removal alone. Committing the replacement does not prove that they
+     * can, because the old member may have got its volume back and acknowledged that entry.
      *
      * @param voters the voters of group 0, which may still include members that were replaced before
      */
@@ -162,7 +167,10 @@ final class ChangeRules {
                 .orElseThrow(() -> refused(Kind.MEMBER_NOT_FOUND, "there is no member " + Long.toHexString(id)));
     }
 
-    /** A repeated request must not bring back a member that was removed meanwhile. */
+    /**
+     * Refuses the id of a removed member, so that a repeated request cannot bring back a member that was removed
+     * meanwhile.
+     */
     private static void requireNew(long id, Members present) {
         if (present.removed().contains(id)) {
             throw refused(Kind.MEMBER_NOT_FOUND, "member " + Long.toHexString(id) + " was added and removed again");

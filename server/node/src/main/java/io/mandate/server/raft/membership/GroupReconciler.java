@@ -55,7 +55,7 @@ public final class GroupReconciler {
         this.directory = directory;
     }
 
-    /** Takes the members that the leader of group 0 tells this node. */
+    /** Registers the handlers by which the leader of group 0 sends the target members to this node's groups. */
     public void handleCalls() {
         for (RaftGroup group : groups) {
             network.handle(
@@ -66,7 +66,10 @@ public final class GroupReconciler {
         }
     }
 
-    /** Continues. Must be called regularly, once the groups are restored. */
+    /**
+     * Takes the next steps towards the target members in all groups. Must be called regularly, once the groups are
+     * restored.
+     */
     public void tick() {
         directory.refresh();
         boolean active = false;
@@ -88,8 +91,8 @@ public final class GroupReconciler {
     }
 
     /**
-     * Whether this node leads a group that the leader of group 0 is no member of yet. That one cannot know whom to
-     * tell, so this node takes the members from its own replica of group 0.
+     * Whether this node leads a group of which the leader of group 0 is not yet a member. That leader cannot know where
+     * to send the target members, so this node takes them from its own replica of group 0.
      */
     private boolean leadsWithoutDecider(RaftGroup group) {
         long decider = groupZero.replica().status().leaderId();
@@ -98,7 +101,9 @@ public final class GroupReconciler {
                 && !group.core().configuration().isMember(decider);
     }
 
-    /** Tells the leader of another group which members were decided; returns whether that is necessary. */
+    /**
+     * Sends the target members to a group's leader if the group has an older version of them. Returns whether it has.
+     */
     private boolean inform(RaftGroup group, Members decided) {
         if (Members.of(group.core().configuration()).version() >= decided.version()) {
             return false;
@@ -115,7 +120,7 @@ public final class GroupReconciler {
         return true;
     }
 
-    /** A group that this node leads takes over members that were decided later than its own. */
+    /** Proposes the target members in a group that this node leads, if they are newer than the group's. */
     private CompletableFuture<Configuration> follow(RaftGroup group, Members decided) {
         return change(
                 group, present -> decided.version() > Members.of(present).version() ? present.with(decided) : present);

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class PeerDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(PeerDirectory.class);
 
-    /** Nodes that have connected while nobody could say whether they are members. */
+    /** Limits how many nodes are accepted while this node cannot tell whether they are members. */
     private static final int STRANGERS_MAX = Configuration.MEMBERS_MAX;
 
     private final PeerNetwork network;
@@ -39,15 +39,19 @@ public final class PeerDirectory {
     private final RaftGroup groupZero;
     private final long self;
 
-    /** The latest URLs that members have given themselves, by id; newer than the decided ones after a move. */
+    /**
+     * The peer URLs that nodes have reported in their hellos, by id, if they differ from the URLs in the membership.
+     * After a member has moved, the reported URL is the newer one.
+     */
     private final Map<Long, String> reported = new ConcurrentHashMap<>();
 
     /** The URLs of all members of this node's groups, by id, including those that are leaving. */
     private volatile Map<Long, String> connectable;
 
     /**
-     * All members of this node's groups, of which one that is leaving may not have said where it is; and whether every
-     * group has the latest members here, for good. Otherwise one that another node needs may be unknown here.
+     * The ids of all members of this node's groups, including leaving members whose URLs may be unknown, and whether
+     * that set is complete. It is complete if every group on this node has committed the latest membership; otherwise a
+     * member that another node needs may be missing from it.
      */
     private volatile Known known;
 
@@ -57,7 +61,7 @@ public final class PeerDirectory {
 
     // Only the loop uses what follows.
 
-    /** Whether the groups are restored from the disk: their members are not known before. */
+    /** Whether the groups have been restored from disk. Their members are unknown until then. */
     private boolean started;
 
     private String checkedUrl = "";
@@ -99,8 +103,9 @@ public final class PeerDirectory {
     }
 
     /**
-     * Without a leader, or while a group is behind, an unknown node may be a member that is needed to elect one, or
-     * that leads. Raft does not need this check at all (thesis §4.1); it keeps nodes away that do not belong here.
+     * Whether an unknown node may connect. That is allowed while this node has no leader or a group is behind, because
+     * the node may be a new member that leads or is needed for an election. Raft does not need this check at all
+     * (thesis §4.1); it only keeps out nodes that do not belong here.
      */
     public boolean mayBeNew() {
         return !isUpToDate() && reported.size() < STRANGERS_MAX;
@@ -127,7 +132,7 @@ public final class PeerDirectory {
         return isMember(id) || mayBeNew();
     }
 
-    /** A node that may connect says where it is: after a move, this node may not know that yet. */
+    /** Records the peer URL that an accepted node has reported, which is new to this node if the other has moved. */
     public void isAt(long id, String peerUrl) {
         if (ClusterMember.isPeerUrl(peerUrl)) {
             if (peerUrl.equals(connectable.get(id))) {
@@ -139,7 +144,10 @@ public final class PeerDirectory {
         }
     }
 
-    /** Takes over the members that the groups have now. Must not be called before the groups are restored. */
+    /**
+     * Updates the peers and their connections from the groups' current configurations. Must not be called before the
+     * groups are restored.
+     */
     void refresh() {
         started = true;
         connect();
@@ -153,8 +161,8 @@ public final class PeerDirectory {
         if (!started) {
             return;
         }
-        // Members from before this node was added are older than those that it has begun with. Until its log has later
-        // ones, it answers every node that connects to it.
+        // Ignores a membership from before this node was added, which is older than the one it joined with. Until its
+        // log has a later one, the node answers every node that connects to it.
         groups.stream()
                 .map(group -> Members.of(group.core().configuration()))
                 .max(Comparator.comparing(Members::version))
@@ -202,7 +210,10 @@ public final class PeerDirectory {
                 .toList();
     }
 
-    /** Connections that exist are kept, so a wrong URL would only show after a restart. */
+    /**
+     * Warns if the membership has another peer URL for this node than the one at which it runs. Existing connections
+     * are kept, so the mistake would otherwise show only after a restart.
+     */
     private void warnIfElsewhere(String decidedUrl) {
         if (!decidedUrl.equals(checkedUrl) && !Members.isSameUrl(decidedUrl, ownUrl)) {
             LOG.warn(

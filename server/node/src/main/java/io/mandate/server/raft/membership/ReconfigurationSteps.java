@@ -13,12 +13,13 @@ import java.util.function.LongPredicate;
  * from any configuration, so a new leader can continue what an earlier one began.
  *
  * <ol>
- *   <li>A new member learns first. It counts for nothing until it has caught up, so a member that never starts, or
- *       whose address is wrong, harms nothing.
- *   <li>A member that has left is removed, unless fewer than a majority of the decided voters would then vote: what is
- *       acknowledged would be on too few disks. One that is not in sync goes first, and also if the majority is as
- *       large without it. Otherwise one more fault, such as that of its successor, could stop the group for good.
- *   <li>A learner that shall vote does as soon as it is in sync.
+ *   <li>A new member is first added as a learner. It counts for nothing until it has caught up, so a member that never
+ *       starts, or whose address is wrong, harms nothing.
+ *   <li>A voter that is not in the target is removed, unless the remaining voters would be fewer than a majority of the
+ *       target's voters, because acknowledged writes would then be on too few disks. A leaving voter that is not in
+ *       sync is removed first, and even below that limit if the size of the majority stays the same. While it remains,
+ *       one more fault, such as the failure of its successor, could stop the group for good.
+ *   <li>A learner that is a voter in the target is promoted as soon as it is in sync.
  * </ol>
  *
  * Each step adds or removes one voter at most (thesis §4.1).
@@ -26,7 +27,7 @@ import java.util.function.LongPredicate;
 final class ReconfigurationSteps {
     private ReconfigurationSteps() {}
 
-    /** The next configuration; the present one if there is nothing to do, or only to wait. */
+    /** Returns the next configuration, or the present one if nothing needs to change or can change yet. */
     static Configuration next(Configuration present, Members members, long leader, LongPredicate inSync) {
         Configuration next = present.with(members);
         for (long learner : present.learners()) {
@@ -59,14 +60,17 @@ final class ReconfigurationSteps {
         return next;
     }
 
-    /** Whether a member votes in the group, or does not, as was decided by {@code decided} or later. */
+    /**
+     * Whether a group has carried out the change of a member: its target is {@code decided} or a later version, and the
+     * member votes in the group exactly if it is a voter in that target.
+     */
     static boolean hasFollowed(Configuration present, long member, Members decided) {
         Members members = Members.of(present);
         boolean shallVote = members.find(member).filter(ClusterMember::voter).isPresent();
         return members.version() >= decided.version() && present.isVoter(member) == shallVote;
     }
 
-    /** Whether the group has all members, each as it was decided. */
+    /** Whether a group has reached the target: it has exactly these members, each in its intended role. */
     static boolean isDone(Configuration present, Members members) {
         return Members.of(present).version() == members.version()
                 && present.members().size() == members.list().size()

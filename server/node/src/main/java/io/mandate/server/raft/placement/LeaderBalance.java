@@ -17,8 +17,9 @@ import java.util.concurrent.TimeUnit;
  *   <li>one at a time, with a pause after each;
  *   <li>only when this node has led the group, and has been connected to the preferred leader, for
  *       {@link #SETTLED_NANOS} without interruption: no moves right after an election or a restart;
- *   <li>a group that returns, or fails to move, is retried after {@link #WAIT_NANOS_MIN}, then after twice that and so
- *       on, up to {@link #WAIT_NANOS_MAX}, so that a member that cannot keep leadership is not offered it for ever.
+ *   <li>a group whose leadership returns to this node, or that fails to move, is retried after {@link #WAIT_NANOS_MIN},
+ *       then after twice that and so on, up to {@link #WAIT_NANOS_MAX}, so that a member that cannot keep leadership is
+ *       not offered it for ever.
  * </ul>
  */
 final class LeaderBalance {
@@ -28,7 +29,10 @@ final class LeaderBalance {
     static final long WAIT_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
     private static final DoublingDelay WAIT_NANOS = new DoublingDelay(WAIT_NANOS_MIN, WAIT_NANOS_MAX);
 
-    /** Whether a group can move to its preferred leader. */
+    /**
+     * What decides whether a group can move: whether this node leads it, whether its preferred leader is another
+     * member, and whether that member is connected.
+     */
     record GroupView(boolean leads, boolean isOthers, boolean isOtherConnected) {
         boolean isMovable() {
             return leads && isOthers && isOtherConnected;

@@ -31,7 +31,10 @@ public final class LeaderPlacement {
     /** No group is moved to a member whose disk is slower: its election would take too long. */
     private static final long SLOWNESS_NANOS_MAX = 500_000_000;
 
-    /** Together as long as a node that stops waits for its hand-over. */
+    /**
+     * How often a stopping node probes for a successor. Together, the attempts last as long as the node waits for its
+     * hand-over.
+     */
     private static final int ATTEMPTS_MAX = 6;
 
     private final long self;
@@ -60,7 +63,10 @@ public final class LeaderPlacement {
                 .toList();
     }
 
-    /** Must be called several times within three seconds. A single group is not moved: there is nothing to balance. */
+    /**
+     * Moves a group to its preferred leader if a move is due. Must be called several times within three seconds. Does
+     * nothing if there is only one group, since there is nothing to balance.
+     */
     public void tick(long nowNanos) {
         List<Long> members = groups.size() == 1 || stopping ? List.of() : members();
         if (members.isEmpty()) {
@@ -118,7 +124,10 @@ public final class LeaderPlacement {
                         .toArray(CompletableFuture<?>[]::new)));
     }
 
-    /** Asks again if no other member has answered: this node may be the slow one. */
+    /**
+     * Returns the members that answer a probe. It probes again if no other member has answered, because this node may
+     * be the slow one.
+     */
     private CompletableFuture<Set<Long>> runningMembers(int attempts) {
         return probe.runningMembers(ANSWER_MILLIS_MAX)
                 .thenCompose(running -> attempts == 1 || running.stream().anyMatch(member -> member != self)

@@ -25,7 +25,9 @@ public record LeaderOutcomes(List<Proposal> proposals, List<@Nullable Outcome> o
         }
     }
 
-    /** Fails the proposals that are overdue, as etcd does on a member that is behind. Returns whether all are. */
+    /**
+     * Fails the overdue proposals, as etcd does on a member that is behind. Returns whether all proposals are overdue.
+     */
     boolean expire(long nowNanos) {
         boolean all = true;
         for (Proposal proposal : proposals) {

@@ -49,8 +49,9 @@ public final class OutcomesCodec {
      * Encodes the outcomes of {@code proposals}, all of which are complete.
      *
      * @param applied the last entry that this node has applied
-     * @param answerBytesMax the size of their answers together; further ones are reported as lost
-     * @param knowsBounds whether the node that asked knows the refusals because of an answer's size
+     * @param answerBytesMax the maximum total size of the answers; those beyond it are reported as lost
+     * @param knowsBounds whether the forwarding node can decode the refusals for oversized answers; if not, they are
+     *     sent as failure codes
      */
     public static byte[] write(List<Proposal> proposals, Position applied, long answerBytesMax, boolean knowsBounds) {
         List<@Nullable Outcome> outcomes = new ArrayList<>(proposals.size());

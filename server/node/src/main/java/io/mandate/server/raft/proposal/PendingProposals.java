@@ -10,13 +10,21 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Counts the proposals of a group that wait for their outcome on this node, and limits them. Thread-safe. */
 final class PendingProposals {
-    /** The proposals of one group; more are refused. etcd's bound of unapplied entries. */
+    /**
+     * The maximum number of pending proposals in one group; more are refused. It is etcd's limit of unapplied entries.
+     */
     static final int COUNT_MAX = 5_000;
 
-    /** The weight of the proposals of all groups, if the budget allows so much: dozens of the largest requests. */
+    /**
+     * The maximum total {@linkplain #weightOf weight} of the proposals of all groups, which is dozens of the largest
+     * requests. A small memory budget lowers it.
+     */
     static final int BYTES_MAX = 128 << 20;
 
-    /** {@linkplain Proposal#isUrgent Urgent} proposals have a tenth more of both limits, which others cannot use up. */
+    /**
+     * {@linkplain Proposal#isUrgent Urgent} proposals may exceed both limits by a tenth, so other proposals cannot
+     * crowd them out.
+     */
     private static final int RESERVE_PARTS = 10;
 
     private final int bytesMax;
@@ -30,7 +38,8 @@ final class PendingProposals {
      * the largest size always fits.
      */
     PendingProposals(RaftSettings settings, MemoryBudget memory, int answerBytesMax) {
-        // The ports of the members bound the sum over the groups. A small write fits beside a largest one.
+        // The memory budget is not divided among the groups, because the members' client ports already limit the sum
+        // over all groups. The added bytes let a small write fit beside one of the largest size.
         long shareBytes =
                 Math.min(BYTES_MAX / settings.groups(), memory.bytes(Share.REQUESTS) + settings.requestBytesMax());
         this.bytesMax = (int) Math.max(settings.requestBytesMax(), shareBytes);

@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
  * through its own methods and not through the future, because they also release its place in {@link PendingProposals}.
  */
 public final class Proposal {
-    /** For a request whose caller never leaves. */
+    /** The {@code abandoned} check for a request whose caller never cancels. */
     public static final BooleanSupplier AWAITED = () -> false;
 
     public final Request request;
@@ -43,9 +43,9 @@ public final class Proposal {
     }
 
     /**
-     * Whether it goes before others. A process does nothing until it has a lease, and the keys of a dead one block
-     * others until its lease has expired. A request with an id keeps its place, because the answers to older ids are
-     * forgotten.
+     * Whether this proposal overtakes others in the queue, as grants and expiries of leases do. A process can do
+     * nothing until it has a lease, and the keys of a dead process block others until its lease has expired. A request
+     * with a request id is never urgent. It must keep its order, because the store forgets the answers to older ids.
      */
     boolean isUrgent() {
         return (request.command() instanceof Command.LeaseGrant || request.command() instanceof Command.LeaseExpire)
@@ -64,7 +64,10 @@ public final class Proposal {
         return true;
     }
 
-    /** The largest answer for which the node that was asked has made room; 0 if it has made none. */
+    /**
+     * Returns the size of the largest answer for which the client's node has reserved memory; 0 if it has reserved
+     * none.
+     */
     int answerRoomBytes() {
         return request.answerBound().equals(AnswerBound.NONE)
                 ? 0
@@ -98,7 +101,7 @@ public final class Proposal {
         }
     }
 
-    /** Returns true only the first time. */
+    /** Marks the proposal as ended, and returns true only the first time. */
     private synchronized boolean end() {
         boolean first = !ended;
         ended = true;

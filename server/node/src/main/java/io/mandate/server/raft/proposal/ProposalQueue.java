@@ -28,9 +28,10 @@ import org.jspecify.annotations.Nullable;
  * requests are sent in batches, the {@linkplain Proposal#isUrgent urgent} ones first; those whose callers have
  * cancelled are dropped. {@link #propose} and the counters are thread-safe; everything else runs on the node's loop.
  *
- * <p>A request that this node has appended to its log completes when an entry is applied at its index: with the outcome
- * if it is the same entry, and otherwise it can never be committed, and is proposed again without harm. A request that
- * it has forwarded completes when it has applied as much as the leader had when that answered.
+ * <p>A request that this node has appended to its log waits until an entry is applied at its index. If that is its own
+ * entry, the request completes with the outcome. Otherwise its entry can never be committed, so it is safely proposed
+ * again. A forwarded request completes when this node has applied as many entries as the leader had applied when it
+ * answered.
  */
 public final class ProposalQueue {
     private record Appended(Position position, RequestBatch batch) {}
@@ -49,7 +50,7 @@ public final class ProposalQueue {
     /** The leader's outcomes that wait until this node has applied their entries, in order of arrival. */
     private final Deque<LeaderOutcomes> answered = new ArrayDeque<>();
 
-    /** From 0.1 ms to 13 s. */
+    /** The durations of proposals, in buckets from 0.1 ms to 13 s. */
     private final Histogram durations = Histogram.exponential(0.0001, 2, 18);
 
     private volatile boolean stopped;
@@ -92,7 +93,7 @@ public final class ProposalQueue {
         return propose(request, bytes, Proposal.AWAITED);
     }
 
-    /** As above, for a caller that may leave. */
+    /** As {@code propose(Request, int)}, for a caller that may cancel, which {@code abandoned} reports. */
     public CompletableFuture<Outcome> propose(Request request, int bytes, BooleanSupplier abandoned) {
         Proposal proposal = new Proposal(request, bytes, deadlineNanos(), pending, abandoned);
         add(proposal);
@@ -139,9 +140,11 @@ public final class ProposalQueue {
     }
 
     /**
-     * Packs the next batch; nothing if no request waits. The answers for which room was made fit into one response.
+     * Packs the next batch, or returns empty if no request waits. A batch ends before the answers for which memory was
+     * reserved would exceed one response.
      *
-     * @param keyspace this node's, by which answers are forecast if the batch cannot have bounds
+     * @param keyspace this node's keyspace, from which the sizes of answers are estimated if the batch's format cannot
+     *     carry size limits
      */
     public Optional<RequestBatch> next(int version, Keyspace keyspace) {
         takeAdded();
@@ -172,14 +175,16 @@ public final class ProposalQueue {
     }
 
     /**
-     * Refuses a request whose answer would be too large now, and returns whether it has. An entry without bounds is
-     * applied whatever its answer, also by members of an older release, which build all of it.
+     * Refuses a request if its answer would be too large in the current keyspace, and returns whether it did. An entry
+     * without size limits is applied however large its answer is, and members of an older release build the whole
+     * answer.
      */
     private boolean refuseByForecast(Proposal proposal, Keyspace keyspace) {
         Request request = proposal.request;
         long bytesMax = Math.min(limits.writeBytesMax(), request.answerBound().bytes());
         if (request.id() != null) {
-            // Such entries forget answers by a fixed bound. Up to twice this node's bound, that is tolerated.
+            // The answer is kept for retries. Entries without size limits evict kept answers only at a fixed limit, so
+            // up to twice this node's own limit is tolerated.
             long roomBytes = Math.min(limits.keptBytesMax(), 2L * limits.keptBytesMax() - keyspace.keptAnswerBytes());
             bytesMax = Math.min(bytesMax, Math.max(AnswerLimits.UNCOUNTED_BYTES_MAX, roomBytes));
         }
@@ -198,7 +203,10 @@ public final class ProposalQueue {
         return proposal.isUrgent() ? urgent : ordinary;
     }
 
-    /** Only the oldest request of a batch is measured, so the cost does not grow with the load. */
+    /**
+     * Measures the duration of a batch's oldest request. The others are not measured, so the cost does not grow with
+     * the load.
+     */
     private void time(Proposal oldest) {
         if (!oldest.timed) {
             oldest.timed = true;
@@ -214,7 +222,7 @@ public final class ProposalQueue {
         }
     }
 
-    /** A batch was certainly not appended, or can never be committed: its requests wait again. */
+    /** Queues the requests of a batch again, because it was certainly not appended, or can never be committed. */
     public void putBack(RequestBatch batch) {
         List<Proposal> proposals = batch.proposals();
         for (int i = proposals.size() - 1; i >= 0; i--) {
@@ -223,8 +231,9 @@ public final class ProposalQueue {
     }
 
     /**
-     * This node leads and has appended a batch. What it had appended there in an earlier term, another leader has
-     * removed from this log; but a third member may still have it, lead, and commit it, so its outcome is unknown.
+     * Records a batch that this node has appended as the leader. Batches that it had appended at or after that index in
+     * an earlier term fail with an unknown outcome: another leader has removed them from this log, but a third member
+     * may still have them, become the leader, and commit them.
      */
     public void appended(Position position, RequestBatch batch) {
         while (!appended.isEmpty() && appended.getLast().position().index() >= position.index()) {
@@ -245,7 +254,10 @@ public final class ProposalQueue {
         return false;
     }
 
-    /** Returns the requests of this node that the entry at a position has, and which the caller completes. */
+    /**
+     * Returns this node's proposals in the entry that was applied at a position, which the caller must complete.
+     * Proposals whose entry was replaced by another one are queued again.
+     */
     public List<Proposal> applied(Position position) {
         List<Proposal> own = List.of();
         while (!appended.isEmpty() && appended.getFirst().position().index() <= position.index()) {
@@ -276,7 +288,10 @@ public final class ProposalQueue {
         }
     }
 
-    /** A snapshot has replaced the log up to {@code index}: whether it contains the requests is unknown. */
+    /**
+     * Fails the requests that were appended up to {@code index}. A leader's snapshot has replaced that part of the log,
+     * and whether it includes them is unknown.
+     */
     public void restored(long index) {
         while (!appended.isEmpty() && appended.getFirst().position().index() <= index) {
             fail(
@@ -298,7 +313,8 @@ public final class ProposalQueue {
         expireAnswered(nowNanos);
         for (Appended entry : appended) {
             List<Proposal> proposals = entry.batch().proposals();
-            // Urgent requests may stand before older ones, and are then up to a request timeout younger.
+            // Stops at the first batch that is not overdue, unless it begins with an urgent request. That one may have
+            // overtaken requests that are up to a request timeout older.
             if (!proposals.get(0).isOverdue(nowNanos) && !proposals.get(0).isUrgent()) {
                 return;
             }
@@ -316,7 +332,10 @@ public final class ProposalQueue {
         }
     }
 
-    /** Those whose callers have left are dropped early, or they would use up the limit while there is no leader. */
+    /**
+     * Fails the overdue requests at the head of a queue. It also drops those whose callers have cancelled, which would
+     * otherwise use up the limit while there is no leader.
+     */
     private static void expire(Deque<Proposal> waiting, long nowNanos) {
         for (Proposal first = waiting.peekFirst(); first != null; first = waiting.peekFirst()) {
             if (first.isOverdue(nowNanos)) {

@@ -11,10 +11,16 @@ import java.util.List;
  * is delivered.
  */
 final class ProposalWeight {
-    /** An operation or a compare of a transaction, its outcome, and the version that it makes. */
+    /**
+     * The estimated heap for one operation or compare of a transaction, with its outcome and the key version that it
+     * creates.
+     */
     private static final int OPERATION_BYTES = 256;
 
-    /** A key-value of an outcome that is not translated yet: a reference, in a list that may be half empty. */
+    /**
+     * The estimated heap for one key-value of an outcome before it is converted to a response: one reference, in a list
+     * that may be half empty.
+     */
     private static final int REFERENCE_BYTES = 8;
 
     private final long keyValuesMax;

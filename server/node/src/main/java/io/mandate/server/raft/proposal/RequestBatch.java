@@ -96,7 +96,10 @@ public final class RequestBatch implements Command {
         return formatOf(version) >= BOUNDED_FORMAT;
     }
 
-    /** Whether a readable batch without the header of an entry has bounds; does not change the buffer. */
+    /**
+     * Whether an encoded batch has bounds for answers. The buffer must be at the start of a readable batch, after the
+     * entry's header, and is not changed.
+     */
     public static boolean hasBounds(ByteBuffer bytes) {
         return (bytes.get(bytes.position()) & 0xff) >= BOUNDED_FORMAT;
     }
@@ -116,12 +119,12 @@ public final class RequestBatch implements Command {
         return new AnswerRules(bytes.getInt(), bytes.getInt(), true, awaitedBytesMax > 0);
     }
 
-    /** The batch in an entry of the log, as {@code EntryCodec} defines it. */
+    /** Wraps the bytes of a log entry, in the format of {@code EntryCodec}, without decoding the requests. */
     public static RequestBatch ofEntry(byte[] entry) {
         return new RequestBatch(entry, List.of());
     }
 
-    /** The entry in the log, whose header the caller sets. */
+    /** Returns the bytes of the log entry. The caller fills in the term and the kind at their start. */
     public byte[] entry() {
         return entry;
     }

@@ -1,6 +1,6 @@
 package io.mandate.server.raft.proposal;
 
-/** The bytes are not a batch, or one that this release cannot read. */
+/** Thrown if bytes are not a valid batch or log entry, or have a format that this release cannot read. */
 public final class UnreadableBatchException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 

@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The snapshots of a group: they are saved from time to time, so that the log can begin later; they are sent to members
- * that lack the beginning of the log; and {@linkplain LeaderSnapshots those of a leader} are installed. A snapshot also
- * heals: a new one from memory takes the place of a damaged one, and of damaged entries of the log.
+ * that lack the beginning of the log; and {@linkplain LeaderSnapshots those of a leader} are installed. Snapshots also
+ * repair (heal) files: a new snapshot from memory replaces a damaged snapshot, or damaged log entries.
  *
  * <p>Runs on the node's loop, except where a method says otherwise, and for what is called before the group has
  * started. Files are read and written in the background.
@@ -46,18 +46,21 @@ public final class GroupSnapshots {
     private static final Logger LOG = LoggerFactory.getLogger(GroupSnapshots.class);
 
     /**
-     * The entries that stay in the log when a snapshot contains them, for members that are a little behind: they would
-     * need the whole snapshot otherwise.
+     * How many entries stay in the log although a snapshot covers them, so that a member that is slightly behind does
+     * not need the whole snapshot.
      */
     private static final long TRAILING_ENTRIES = 1_000;
 
     /**
-     * How many snapshots the log may reach back for a connected member that catches up: otherwise, under load, the log
-     * would begin later before the member has what follows the snapshot that it was sent.
+     * For a connected member that is catching up, the log keeps its entries back to this many snapshots ago. Otherwise,
+     * under load, the entries after the snapshot that the member was sent would be dropped before it has received them.
      */
     private static final int CATCHING_UP_SNAPSHOTS_MAX = 10;
 
-    /** An entry has 8 bytes in the index of the log, whose ring may be half empty, and the log spans two intervals. */
+    /**
+     * The memory that the log's index needs for each entry of a snapshot interval: 8 bytes, doubled because the index's
+     * ring buffer may be half empty, and doubled again because the log spans two intervals.
+     */
     private static final int INDEX_BYTES = 32;
 
     private static final long ENTRIES_MIN = 10 * TRAILING_ENTRIES;
@@ -84,10 +87,10 @@ public final class GroupSnapshots {
     /** Whether a snapshot is due because the one on the disk is damaged, or the log is. */
     private boolean healingDue;
 
-    /** Whether all entries in that snapshot must leave the log. */
+    /** Whether the next snapshot must drop all entries that it covers from the log, because the log is damaged. */
     private boolean dropDue;
 
-    /** From the request for a healing snapshot until that has been saved, or has failed. */
+    /** True from the request for a healing snapshot until that snapshot has been saved, or has failed. */
     private volatile boolean healing;
 
     /**
@@ -100,7 +103,7 @@ public final class GroupSnapshots {
     private long keepFrom;
 
     /**
-     * Creates the snapshots of a group.
+     * Creates the snapshot manager of a group.
      *
      * @param background reads and writes the files, one task at a time
      */
@@ -127,12 +130,17 @@ public final class GroupSnapshots {
         this.ofLeaders = new LeaderSnapshots(self, files, loop, background);
     }
 
-    /** Takes the snapshots that other members send. They are refused until {@link #deliverTo} is called. */
+    /**
+     * Registers the handlers that receive snapshots from other members. They refuse until {@link #deliverTo} is called.
+     */
     public void handleCalls() {
         ofLeaders.handleCalls(network);
     }
 
-    /** The group has started: from now on {@code started} is told, on the loop, of each snapshot that arrived. */
+    /**
+     * Called when the group has started. From then on {@code started} gets a message, on the loop, for each snapshot
+     * that has arrived.
+     */
     public void deliverTo(Consumer<Message> started) {
         ofLeaders.deliverTo(started);
     }
@@ -143,8 +151,8 @@ public final class GroupSnapshots {
     }
 
     /**
-     * Loads the snapshot on the disk from which the log goes on, if there is one. Called before the loop knows the
-     * group.
+     * Loads the snapshot from which the log continues, if there is one, and passes its keyspace to {@code installer}.
+     * Called before the loop runs the group.
      */
     public Optional<Snapshot> restore(SegmentLog log, Consumer<Keyspace> installer) {
         restoring = true;
@@ -175,7 +183,7 @@ public final class GroupSnapshots {
         return interval.isOver() && !saving && sending.isEmpty();
     }
 
-    /** Saves a snapshot in the background; the log then begins later. */
+    /** Saves a snapshot in the background, and then drops the log entries that are not needed any more. */
     public void save(RaftCore core, Snapshot snapshot, KeyspaceSnapshot content) {
         saving = true;
         interval.restart();
@@ -221,7 +229,8 @@ public final class GroupSnapshots {
         lastDropped = Math.max(lastDropped, snapshotIndex - entriesMax);
         if (dropsLog) {
             lastDropped = snapshotIndex;
-            // The log is shortened with the core's next Ready. A lone idle member has none, but for a read.
+            // The log is shortened with the core's next Ready. An idle member without peers produces none, so this read
+            // forces one.
             core.requestRead();
         }
         if (lastDropped > 0) {
@@ -230,7 +239,10 @@ public final class GroupSnapshots {
         }
     }
 
-    /** Up to which all connected members have the log, as far as this leader knows; no limit on others. */
+    /**
+     * Returns the index up to which all other connected members have this leader's log. It is {@code Long.MAX_VALUE} if
+     * there are none, or this member does not lead.
+     */
     private long slowestMatchIndex(RaftCore core) {
         return core.status().matchIndexes().entrySet().stream()
                 .filter(member -> member.getKey() != self && network.isConnected(member.getKey()))
@@ -255,14 +267,17 @@ public final class GroupSnapshots {
     }
 
     /**
-     * Opens the snapshot that the log reaches back to, for a check; none while it is being replaced. Runs in the
+     * Opens the current snapshot file for a check; empty if there is none or it is being replaced. Runs in the
      * background.
      */
     public Optional<SnapshotReader> openForCheck() {
         return healing ? Optional.empty() : files.openCurrent();
     }
 
-    /** Reports what a read of the group's snapshot has thrown, and has a new one saved. */
+    /**
+     * Handles a failure to read the group's snapshot: if the file is at fault, reports the damage and requests a new
+     * snapshot.
+     */
     public void snapshotDamaged(RuntimeException failed) {
         if (!healing && FoundDamage.isOfFile(failed)) {
             damage.report(failed);
@@ -270,7 +285,9 @@ public final class GroupSnapshots {
         }
     }
 
-    /** Has a snapshot saved, and then the log begin after it, because a file of the log is damaged. */
+    /**
+     * Requests a snapshot, and that all entries which it covers are then dropped, because a file of the log is damaged.
+     */
     public void dropLog() {
         dropDue = true;
         heal();
@@ -318,12 +335,18 @@ public final class GroupSnapshots {
         });
     }
 
-    /** A transfer outlasts its term. A second one would cancel it, because a member receives one at a time. */
+    /**
+     * Whether a snapshot is being sent to a member, perhaps since an earlier term. A second transfer would cancel the
+     * first, because a member receives only one at a time.
+     */
     private boolean isUnderWay(long member) {
         return sending.contains(member);
     }
 
-    /** An absent member is sent another one when it is back, and that is not worth a line. */
+    /**
+     * Logs the result of a transfer. A failure is not logged if the member is disconnected, because it gets another
+     * snapshot when it returns.
+     */
     private void logSent(long member, @Nullable Throwable failure) {
         String hex = Long.toHexString(member);
         if (failure == null) {
@@ -335,16 +358,20 @@ public final class GroupSnapshots {
 
     // Receiving.
 
-    /** The core installs a snapshot: the log must begin after it before {@link #load}. */
+    /**
+     * Records that the core has decided to install a leader's snapshot. The log on disk must be reset to begin after it
+     * before {@link #load} is called.
+     */
     public void install(Snapshot snapshot) {
         ofLeaders.install(snapshot);
     }
 
     /**
-     * Loads, in the background, a snapshot with which the log on the disk begins now.
+     * Loads a leader's snapshot in the background, once the log on disk has been reset to begin after it.
      *
      * @param old the keyspace that the group has given up
-     * @param installer is given the snapshot and its content on the loop, or a later one that has come meanwhile
+     * @param installer is called on the loop with the snapshot and its content, or with a later snapshot if one has
+     *     arrived meanwhile
      */
     public void load(Snapshot snapshot, Keyspace old, BiConsumer<Snapshot, Keyspace> installer) {
         ofLeaders.load(snapshot, old, loaded -> {
@@ -354,7 +381,7 @@ public final class GroupSnapshots {
         });
     }
 
-    /** Forgets what the core was told of, and did not install. */
+    /** Forgets the received snapshots that the core has decided not to install. */
     public void forgetReceived() {
         ofLeaders.forgetReceived();
     }

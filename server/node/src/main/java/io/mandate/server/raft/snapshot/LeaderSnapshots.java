@@ -34,7 +34,10 @@ final class LeaderSnapshots {
     /** How often it is checked whether backups and long reads of the old keyspace have ended. */
     private static final long PINS_POLL_NANOS = 50_000_000;
 
-    /** After a minute the load begins anyway: the member may have the memory, and must not stay behind for ever. */
+    /**
+     * How many of those checks are made. After this minute the load begins anyway, because the member may have enough
+     * memory for both keyspaces, and must not stay behind for ever.
+     */
     private static final int PINS_POLLS_MAX = 1_200;
 
     private final long self;
@@ -49,7 +52,10 @@ final class LeaderSnapshots {
     /** The snapshots that the core has decided to install, until the log on disk begins after them. */
     private final Map<Snapshot, StoredSnapshot> installing = new HashMap<>();
 
-    /** The snapshot after which the log begins, until it is loaded. */
+    /**
+     * The snapshot that is being loaded, or waits to be loaded; null if there is none. The log on disk already begins
+     * after it.
+     */
     private volatile @Nullable StoredSnapshot wanted;
 
     /** Passes a message to the group's core, on the loop; null until the group has started. */
@@ -93,7 +99,7 @@ final class LeaderSnapshots {
         try {
             started.accept(new Message.SnapshotReceived(arrival.sender(), self, arrival.term(), snapshot));
         } catch (IdentityException ofAnotherHistory) {
-            // A forced start would take the file for this member's latest state.
+            // Deletes the file, or --force-new-cluster would mistake it for this member's latest state.
             SnapshotFiles.delete(arrival.stored().file());
             throw ofAnotherHistory;
         }
@@ -111,14 +117,14 @@ final class LeaderSnapshots {
         installing.put(snapshot, stored);
     }
 
-    /** Thread-safe. */
+    /** Whether a leader's snapshot is being loaded, or waits to be loaded. Thread-safe. */
     boolean isLoading() {
         return wanted != null;
     }
 
     /**
-     * Loads a snapshot after which the log on the disk begins now. One that comes during a load takes the place of the
-     * earlier one.
+     * Loads a snapshot, once the log on disk has been reset to begin after it. If another snapshot is still being
+     * loaded, this one supersedes it.
      *
      * @param old the keyspace that the group has given up
      * @param installer receives the most recent snapshot once it is loaded, on the loop
@@ -140,7 +146,10 @@ final class LeaderSnapshots {
         }
     }
 
-    /** If the load fails the node ends, because it has no keyspace. Its next start loads the file, or repairs it. */
+    /**
+     * Loads the wanted snapshot in the background. If that fails, the node stops, because it has no keyspace. Its next
+     * start loads the file again, or has it repaired.
+     */
     private void loadWanted(Consumer<Loaded> installer) {
         StoredSnapshot stored = Objects.requireNonNull(wanted);
         background.execute(() -> {

@@ -19,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The latest readable snapshot of a group in a possibly damaged data directory, for {@code --force-new-cluster}.
  *
- * @param loaded null if there is none
- * @param lastIndex of the latest file, readable or not; 0 if there is none
- * @param damage what is wrong with each later file
+ * @param loaded the snapshot; null if no file is readable
+ * @param lastIndex the last log index that the latest file covers, readable or not; 0 if there is none
+ * @param damage what is wrong with each file that is newer than the loaded one
  */
 public record SalvagedSnapshot(@Nullable Loaded loaded, long lastIndex, List<String> damage) {
     /**
      * Tries the files of a group, the latest first, and changes none.
      *
-     * @param cluster empty if it is unknown; each file is then believed
+     * @param cluster the cluster id; empty if it is unknown, in which case the id in each file is trusted
      * @throws UncheckedIOException if the node has no permission to read a file, which the operator can fix
      */
     public static SalvagedSnapshot read(Path dataDirectory, OptionalLong cluster, int group, int groups) {

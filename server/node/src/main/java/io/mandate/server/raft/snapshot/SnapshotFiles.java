@@ -130,13 +130,16 @@ public final class SnapshotFiles {
         cancelled = true;
     }
 
-    /** Begins a file. There is one unfinished file of each origin. */
+    /** Begins a temporary file. Each origin has one such file, so a save and a transfer do not collide. */
     SnapshotWriter begin(Origin origin) throws IOException {
         Files.createDirectories(directory);
         return new SnapshotWriter(unfinished(origin), owner, origin);
     }
 
-    /** Deletes an unfinished file, which may be what has filled the disk. */
+    /**
+     * Deletes the unfinished file after a failed write, since it may have filled the disk, and returns the exception to
+     * throw.
+     */
     UncheckedIOException abandon(Origin origin, IOException failed) {
         delete(unfinished(origin));
         return new UncheckedIOException(
@@ -176,7 +179,7 @@ public final class SnapshotFiles {
                 .toList();
     }
 
-    /** The index in the name of one of {@link #latestFirst}. */
+    /** Returns the log index in the name of a file from {@link #latestFirst}. */
     static long indexOf(Path file) {
         return Long.parseLong(String.valueOf(file.getFileName()), 16);
     }
@@ -206,7 +209,10 @@ public final class SnapshotFiles {
         return fileOf(stored.snapshot()).equals(stored.file());
     }
 
-    /** Opens the file that the log reaches back to, which stays readable when a later snapshot deletes it. */
+    /**
+     * Opens the current snapshot file, if there is one. The open file stays readable even if a later snapshot deletes
+     * it.
+     */
     Optional<SnapshotReader> openCurrent() {
         Optional<SnapshotReader> opened = Optional.ofNullable(current).map(this::open);
         if (opened.isPresent() && opened.get().stored().origin() == Origin.FORMAT_5) {
@@ -254,8 +260,8 @@ public final class SnapshotFiles {
     }
 
     /**
-     * Deletes the damaged snapshots after this one. A whole one may have come from the leader, and then the log may
-     * begin after that.
+     * Deletes the damaged snapshots that are newer than {@code kept}. An intact newer one stays and becomes the current
+     * file, because it may have come from the leader, and the log may then begin after it.
      */
     void deleteDamagedAfter(StoredSnapshot kept) {
         Path latestWhole = kept.file();

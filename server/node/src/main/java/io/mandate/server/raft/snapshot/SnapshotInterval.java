@@ -8,7 +8,10 @@ package io.mandate.server.raft.snapshot;
 final class SnapshotInterval {
     private static final double GROWTH = 0.5;
 
-    /** A segment of the log: a snapshot after fewer bytes would free no file. */
+    /**
+     * The log growth that makes a snapshot due regardless of the number of commands. It is the size of a log segment,
+     * because a snapshot after fewer bytes would free no file.
+     */
     static final long BYTES_MIN = 64 << 20;
 
     private final long commandsMin;
@@ -18,7 +21,10 @@ final class SnapshotInterval {
     private long logBytes;
     private long savedBytes;
 
-    /** @param entriesMax after so many entries one is due in any case, because the index of the log is in memory */
+    /**
+     * @param entriesMax the number of entries after which a snapshot is due in any case, because the index of the log
+     *     is in memory
+     */
     SnapshotInterval(long commandsMin, long entriesMax) {
         this.entriesMax = entriesMax;
         this.commandsMin = commandsMin;
@@ -36,7 +42,7 @@ final class SnapshotInterval {
                 || ((commands >= commandsMin || logBytes >= BYTES_MIN) && logBytes >= GROWTH * savedBytes);
     }
 
-    /** What is applied from now on is not in the latest snapshot. */
+    /** Resets the counters, because a new snapshot covers everything that was applied so far. */
     void restart() {
         entries = 0;
         commands = 0;

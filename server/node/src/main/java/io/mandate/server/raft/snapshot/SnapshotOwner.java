@@ -15,7 +15,10 @@ record SnapshotOwner(long clusterId, int group) {
         return bytes.putLong(clusterId).putInt(group);
     }
 
-    /** Begins a checksum that the same bytes of another cluster or group do not match. */
+    /**
+     * Returns a checksum that is seeded with the cluster and the group, so that the same bytes from another cluster or
+     * group do not match it.
+     */
     CRC32C checksum() {
         CRC32C checksum = new CRC32C();
         checksum.update(writeTo(ByteBuffer.allocate(BYTES)).flip());

@@ -94,7 +94,9 @@ public final class SnapshotReader implements AutoCloseable {
         }
     }
 
-    /** What the file says of itself. That is verified only when all of it has been read. */
+    /**
+     * Returns the snapshot's description from the file's header. It is verified only once the whole file has been read.
+     */
     StoredSnapshot stored() {
         return stored;
     }
@@ -108,7 +110,7 @@ public final class SnapshotReader implements AutoCloseable {
         return bodyEnd - position;
     }
 
-    /** Fills a buffer that has room for no more than {@link #remaining}. */
+    /** Fills a buffer with the next bytes of the body. The buffer must not have more room than {@link #remaining}. */
     void read(ByteBuffer into) {
         ByteBuffer piece = into.slice();
         try {
@@ -131,7 +133,9 @@ public final class SnapshotReader implements AutoCloseable {
         }
     }
 
-    /** Reads on, only to check the file; returns how many bytes that were, at most {@code bytesMax}. */
+    /**
+     * Reads and discards up to {@code bytesMax} further bytes, only to check the file. Returns how many it has read.
+     */
     public long check(long bytesMax) {
         long bytes = Math.min(bytesMax, remaining());
         ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(bytes, CHUNK_BYTES));

@@ -27,7 +27,7 @@ import java.util.zip.CRC32C;
 final class SnapshotSender {
     static final int HEADER_BYTES = 4 * Long.BYTES;
 
-    /** What is in flight to one member, for all groups together. */
+    /** The maximum bytes of snapshot parts in flight to one member, for all groups together. */
     private static final int PARTS_BYTES = 1 << 20;
 
     /** The timeout of one part. */
@@ -51,7 +51,10 @@ final class SnapshotSender {
         this.partBytes = PARTS_BYTES / groups;
     }
 
-    /** Completes when the member has the latest snapshot, or fails; with what the reader throws if it is damaged. */
+    /**
+     * Sends the latest snapshot to a member, and completes when the member has it. If the file is damaged, the future
+     * fails with the exception of the {@link SnapshotReader}.
+     */
     CompletableFuture<Void> send(long member, long term) {
         boolean checked = network.versionWith(member) >= PeerVersions.V3;
         return CompletableFuture.supplyAsync(this::open, executor)
@@ -78,7 +81,9 @@ final class SnapshotSender {
             this.file = file;
         }
 
-        /** The parts are no chain of futures, whose length would grow with the file. */
+        /**
+         * Sends the remaining parts. It completes a single future, because a chain of futures would grow with the file.
+         */
         CompletableFuture<Void> sendRest() {
             CompletableFuture<Void> sent = new CompletableFuture<>();
             sendNext(sent);

@@ -17,8 +17,8 @@ import java.util.Optional;
 /**
  * Finds and loads the snapshot from which a group starts, and checks it against the group's log.
  *
- * <p>If the latest snapshot is damaged, an older one will do only if the log leads from there to the damaged one's
- * index.
+ * <p>If the latest snapshot is damaged, an older one is used only if the log has all entries from there up to the
+ * damaged snapshot's index.
  */
 public final class StartingSnapshot {
     private final SnapshotFiles files;
@@ -72,9 +72,9 @@ public final class StartingSnapshot {
     }
 
     /**
-     * A node applies only what is on its disk, so its log reaches every snapshot that it has saved itself. If not, the
-     * log has lost its end, and perhaps acknowledged entries after the snapshot. A log that knows of its loss has
-     * recorded how much it may have lost, and needs no repair.
+     * Throws if the log ends before a snapshot that this node has saved itself. A node applies only entries that are on
+     * its disk, so such a log has lost its end, perhaps with acknowledged entries after the snapshot. The check is
+     * skipped if the hard state already records a possible loss, because that case needs no repair.
      */
     void requireLogReaches(StoredSnapshot stored) {
         boolean knowsOfLoss = EntryCodec.readHardState(log.note(group)).isPossiblyTruncated();

@@ -5,13 +5,13 @@ import java.nio.file.Path;
 
 /** A snapshot on the disk. */
 public record StoredSnapshot(Path file, long bytes, Snapshot snapshot, Origin origin) {
-    /** Where a file has its content from. */
+    /** Where the content of a snapshot file came from. */
     public enum Origin {
-        /** This node's memory, so its log had all entries of the snapshot. */
+        /** This node saved it from its own memory, so its log had all entries that the snapshot covers. */
         SAVED,
-        /** Another member. */
+        /** Another member sent it. */
         RECEIVED,
-        /** Unknown: the file has no checksum except its keyspace's checksum. */
+        /** The origin is unknown, because the file is from directory format 5. Only its keyspace has a checksum. */
         FORMAT_5
     }
 }

@@ -15,8 +15,8 @@ import java.util.Optional;
  * protocol 2. It checks the header's index, term and configuration for consistency with the snapshot's keyspace, the
  * log and the sender's term. The methods throw if they find a contradiction.
  *
- * <p>Two kinds of damage go unnoticed: a changed peer URL, if the log no longer has the configuration, and an index
- * that a sender of protocol 2 has too large by a few dozen.
+ * <p>Two kinds of damage go unnoticed: a changed peer URL, if the log no longer has the configuration, and, in a
+ * transfer in protocol 2, an index that is too large by up to a few dozen.
  */
 final class UncheckedHeader {
     /** An upper bound for the number of configuration entries in a row, without a request between them. */
@@ -61,8 +61,8 @@ final class UncheckedHeader {
     }
 
     /**
-     * Where the keyspace does not confirm the term, the log must. A log that differs would otherwise be dropped, as one
-     * that a leader's snapshot has replaced.
+     * Checks the header against the log, which must confirm the term if the keyspace does not. With a damaged term, the
+     * log would otherwise be dropped, as if a leader's snapshot had replaced it.
      */
     static void requireFitsLog(StoredSnapshot stored, Keyspace content, SegmentLog log, int group) {
         Position last = stored.snapshot().last();

@@ -40,16 +40,22 @@ final class Frame {
     static final byte KIND_FAILURE = 6;
     static final byte KIND_MESSAGES = 7;
 
-    /** The first frame of a node without an identity, which asks for one. Its response ends the connection. */
+    /**
+     * The first frame of a node that has no member id yet, and asks to join. The connection is closed after the
+     * response.
+     */
     static final byte KIND_JOIN = 8;
 
-    /** From a port: does the process that made this connection still run? It answers with the same frame. Version 3. */
+    /**
+     * A probe, sent by the accepting node, of whether the process that made this connection still runs. That process
+     * answers with the same frame. It needs protocol 3.
+     */
     static final byte KIND_PRESENT = 9;
 
-    /** The call id of a refusal for good: the node was removed from the cluster. */
+    /** The call id in a refusal which says that the node was removed from the cluster for good. */
     static final long REMOVED = 1;
 
-    /** The call id of a refusal that ends the node: it runs on a copy of the member's disk. */
+    /** The call id in a refusal which says that the node runs on a copy of a member's disk, and must stop. */
     static final long COPY = 2;
 
     private Frame() {}
@@ -106,7 +112,9 @@ final class Frame {
                 .writeBytes(payload);
     }
 
-    /** Creates a hello for a node whose versions are not known yet. */
+    /**
+     * Creates a hello for a node whose versions are not known yet. It has a checksum if this node speaks protocol 3.
+     */
     static ByteBuf hello(ByteBufAllocator allocator, byte kind, PeerHello hello) {
         return hello(allocator, kind, hello, hello.versions().highest() >= PeerVersions.V3);
     }

@@ -9,7 +9,7 @@ import java.util.zip.CRC32C;
 /**
  * The CRC32C of frames, from protocol 3 on. As a handler, it adds them to the frames of one connection.
  *
- * <p>After the handshake each frame is preceded by two:
+ * <p>After the handshake each frame is preceded by two checksums:
  *
  * <pre>
  *   checksum of the length (4) | checksum of the frame (4) | frame
@@ -42,7 +42,7 @@ final class FrameChecksums extends ChannelOutboundHandlerAdapter {
         }
     }
 
-    /** Whether two nodes have checksums between them. */
+    /** Whether a connection uses checksums, which it does if both nodes speak protocol 3. */
     static boolean areUsed(PeerVersions own, long highestOfOther) {
         return own.highest() >= PeerVersions.V3 && highestOfOther >= PeerVersions.V3;
     }
@@ -52,7 +52,7 @@ final class FrameChecksums extends ChannelOutboundHandlerAdapter {
         context.write(prefixed((ByteBuf) frame), promise);
     }
 
-    /** Fills the room that {@link Frame} leaves before each frame. */
+    /** Writes the two checksums into the room that {@link Frame} leaves before each frame. */
     ByteBuf prefixed(ByteBuf frame) {
         int start = frame.readerIndex();
         int prefix = start - PREFIX_BYTES;
@@ -100,7 +100,10 @@ final class FrameChecksums extends ChannelOutboundHandlerAdapter {
         return added;
     }
 
-    /** A hello of protocol 3 without a seal has lost it on the way. */
+    /**
+     * Throws if a hello is not sealed although both nodes speak protocol 3, because its type was then damaged in
+     * transit.
+     */
     static void requireSealed(int type, PeerVersions own, long highestOfOther) {
         if (type != SEALED && areUsed(own, highestOfOther)) {
             throw new DamageException("the type of a hello");

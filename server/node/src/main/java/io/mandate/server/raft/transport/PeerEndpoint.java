@@ -57,7 +57,10 @@ final class PeerEndpoint {
     private final ExecutorService eventThread;
     private final WatchedExecutor events;
 
-    /** At most one thread for each link: a slow name server must delay neither the loop nor the other links. */
+    /**
+     * Runs DNS lookups, with at most one thread for each link, so that a slow name server delays neither the loop nor
+     * the other links.
+     */
     private final ExecutorService lookups =
             Executors.newCachedThreadPool(new DefaultThreadFactory("peer-lookup", true));
 

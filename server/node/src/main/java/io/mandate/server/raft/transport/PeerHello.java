@@ -64,7 +64,8 @@ public record PeerHello(
         }
         int lowest = in.readUnsignedShort();
         if (highest == 0) {
-            // Its hello looks like a hello of version 2, but its messages and its log are another protocol's.
+            // The node runs release 0.0.1. Its hello looks like one of version 2, but its messages and its log are
+            // incompatible.
             in.skipBytes(Long.BYTES);
             throw VersionsApartException.ofUnmigrated(in.readLong());
         }
@@ -122,7 +123,7 @@ public record PeerHello(
                             + " data directory, which is then migrated");
         }
 
-        /** The id of the other node, 0 if its hello does not tell. */
+        /** The member id of the other node; 0 if it could not be read from the hello. */
         long member() {
             return member;
         }

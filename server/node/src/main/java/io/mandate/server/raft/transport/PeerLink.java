@@ -42,12 +42,12 @@ final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
 
     /**
-     * The outbound buffer: above it, calls are refused until it has drained below half, so that a slow peer uses
-     * bounded memory.
+     * The size of the outbound buffer. Once it is full, calls are refused until it has drained below half, so that a
+     * slow peer uses bounded memory.
      */
     private static final int OUTBOUND_BYTES_MAX = MemoryBudget.ofThisJvm().peerBytesMax();
 
-    /** Calls in flight; more than a node has under full load. */
+    /** The maximum number of calls in flight, which is more than a node has under full load. */
     private static final int CALLS_MAX = 16_384;
 
     private static final int CONNECT_MILLIS_MAX = 1_000;
@@ -58,22 +58,22 @@ final class PeerLink {
      */
     private static final int WELCOME_MILLIS_MAX = 5_000;
 
-    /** Pings measure the round trip, and give an idle connection responses. */
+    /** The interval of pings, which measure the round trip, and keep an idle connection from looking silent. */
     private static final int PING_INTERVAL_MILLIS = 1_000;
 
-    /** No call has this id. */
+    /** The call id of pings, which no other call has. */
     private static final long PING_ID = 0;
 
     /**
-     * After twice so long without a response the connection is replaced: the first time may have passed while this node
-     * stood still. TCP alone keeps a connection to a host that is gone for a quarter of an hour, and retries only every
-     * two minutes.
+     * The connection is replaced after two periods of this length without a response. One period is not enough, because
+     * it may have passed while this node was paused. TCP alone keeps a connection to a host that is gone for a quarter
+     * of an hour, and retries only every two minutes.
      */
     private static final int SILENCE_MILLIS_MAX = 5_000;
 
     private static final DoublingDelay BACKOFF_MILLIS = new DoublingDelay(20, 500);
 
-    /** A rejected node retries rarely: an operator must act first. */
+    /** The extra delay before a rejected node connects again. It is long because an operator must usually act first. */
     private static final int BACKOFF_REFUSED_MILLIS = 2_000;
 
     /** A call that waits for its response. */
@@ -84,7 +84,7 @@ final class PeerLink {
     private final long member;
     private final TransportMeters.Peer meters;
 
-    /** Tried in turn. */
+    /** The member's possible addresses, which are tried in turn. */
     private volatile List<InetSocketAddress> addresses;
 
     private final Map<Long, Call> pending = new ConcurrentHashMap<>();
@@ -124,7 +124,10 @@ final class PeerLink {
         return Long.toHexString(member) + "@" + hostAndPort(address);
     }
 
-    /** Not the IP address: a proxy may tell several members apart by their names. */
+    /**
+     * Returns the host name and the port. The IP address would not do, because several members may share a proxy that
+     * tells them apart by name.
+     */
     private static String hostAndPort(InetSocketAddress address) {
         return address.getHostString() + ":" + address.getPort();
     }
@@ -140,7 +143,7 @@ final class PeerLink {
         return channel != null && channel.isActive();
     }
 
-    /** The versions that the node had at the last handshake; null if there was none. */
+    /** The protocol versions that the other node announced in the last handshake; null if there was none. */
     @Nullable
     PeerVersions versions() {
         PeerHello hello = reached;
@@ -160,7 +163,7 @@ final class PeerLink {
         }
     }
 
-    /** Must be called on the event loop. */
+    /** Looks up the member's next address and connects to it. Must be called on the event loop. */
     void connect() {
         if (closed) {
             return;
@@ -183,8 +186,8 @@ final class PeerLink {
             return;
         }
         if (links.stream().anyMatch(link -> link.isOpenTo(address))) {
-            // A replaced member has its successor's address. Either may be there, and would take a second connection
-            // from this node for a clone's.
+            // Another link is already open to this address, as when a replaced member and its successor share it.
+            // Whichever runs there would mistake a second connection for one from a copy of this node.
             connectLater(backoffMillis());
             return;
         }
@@ -222,7 +225,7 @@ final class PeerLink {
         });
     }
 
-    /** Counts a failure, so that the next attempt takes the next address. */
+    /** Counts a failure, so that the next attempt uses the next address, and returns the delay before that attempt. */
     private int backoffMillis() {
         int millis = (int) BACKOFF_MILLIS.after(failures);
         failures = (failures + 1) & Integer.MAX_VALUE;
@@ -287,7 +290,7 @@ final class PeerLink {
         }
     }
 
-    /** Must be called on the event loop, as {@link #connect}. */
+    /** Closes the connection for good, and fails the pending calls. Must be called on the event loop. */
     void close() {
         closed = true;
         Channel channel = latestChannel;
@@ -378,7 +381,10 @@ final class PeerLink {
                 return;
             }
             if (hello.memberId() != member) {
-                refuse(channel, "member " + Long.toHexString(hello.memberId()) + " is at this address");
+                refuse(
+                        channel,
+                        "member " + Long.toHexString(hello.memberId()) + " is at this address, instead of member "
+                                + Long.toHexString(member) + ": check the peer URLs of both");
                 return;
             }
             // The other node may send at once, while this one still validates it.
@@ -407,7 +413,10 @@ final class PeerLink {
                     }));
         }
 
-        /** Only one ping is under way, so a response tells the round trip also if that is longer than the interval. */
+        /**
+         * Schedules the next ping. Only one is in flight at a time, so the round trip is measured correctly even if it
+         * is longer than the interval.
+         */
         private void pingLater(Channel channel) {
             Runnable ping = () -> {
                 if (channel.isActive()) {

@@ -48,7 +48,7 @@ public interface PeerNetwork {
      */
     int commonVersion();
 
-    /** As {@link #commonVersion}, for what only this node and one member read. */
+    /** As {@link #commonVersion}, for data that only this node and the given member read. */
     default int versionWith(long member) {
         return commonVersion();
     }

@@ -54,7 +54,10 @@ final class PeerPort {
     /** How long a connection may take to send its hello. */
     private static final int HELLO_MILLIS_MAX = 5_000;
 
-    /** How long a member's connection may take to show that it is in use, when another one wants its place. */
+    /**
+     * How long a member's existing connection may take to answer a probe, when a second connection claims to be that
+     * member.
+     */
     private static final int PRESENT_MILLIS_MAX = 2_000;
 
     /** The most connections, of members and others: a few hundred times what a cluster needs. */
@@ -127,7 +130,8 @@ final class PeerPort {
 
     void close() {
         if (listening != null) {
-            // The JDK frees the port at the loop's next select. What the loop itself schedules runs only after one.
+            // The JDK frees the port only at the loop's next select, so this waits for a scheduled task, which runs
+            // after that select.
             EventLoop loop = listening.eventLoop();
             Promise<Boolean> freed = loop.newPromise();
             listening.close().addListener(closed -> loop.schedule(() -> freed.setSuccess(true), 0, TimeUnit.SECONDS));
@@ -137,8 +141,8 @@ final class PeerPort {
     }
 
     /**
-     * Closes the connections of all others: when they connect again, they are told if they were removed. Must be called
-     * on the event loop.
+     * Closes the connections of all members that are not in {@code connectable}. A removed member is told of its
+     * removal when it connects again. Must be called on the event loop.
      */
     void retain(Set<Long> connectable) {
         members.entrySet().stream()
@@ -148,7 +152,10 @@ final class PeerPort {
                 .forEach(Channel::close);
     }
 
-    /** The connections of the same member and disk. Those of an earlier release could not say that they are in use. */
+    /**
+     * Returns the existing connections with the same member id and disk as a hello. Connections in protocol 2 are left
+     * out, because they cannot answer the probe of whether they are in use.
+     */
     private List<Channel> rivalsOf(PeerHello hello) {
         return members.entrySet().stream()
                 .filter(connection -> connection.getValue().isOf(hello))
@@ -175,7 +182,7 @@ final class PeerPort {
         /** The member that is connected, 0 before the handshake. */
         private long member;
 
-        /** Its hello, null before the handshake. */
+        /** The connected member's hello; null before the handshake. */
         private @Nullable PeerHello accepted;
 
         /** The answer to the latest {@link Frame#KIND_PRESENT}. */
@@ -187,7 +194,10 @@ final class PeerPort {
             this.decoder = decoder;
         }
 
-        /** A new member may connect before this node has learnt of it. */
+        /**
+         * Returns the member's meters. The lookup is repeated until it succeeds, because a new member may connect
+         * before this node has learnt of it.
+         */
         private TransportMeters.Peer meters() {
             if (meters == endpoint.meters().unknown()) {
                 meters = endpoint.meters().of(member);
@@ -234,7 +244,10 @@ final class PeerPort {
             }
         }
 
-        /** Throws unless the connection's certificate is a member's: the connection is then closed without a word. */
+        /**
+         * With mutual TLS, throws unless the connection's certificate belongs to a member. The connection is then
+         * closed without sending a reason.
+         */
         private void requireCertified(ChannelHandlerContext context, @Nullable PeerHello hello) {
             PortTls security = endpoint.security();
             if (security == null || !security.isMutual()) {
@@ -245,7 +258,8 @@ final class PeerPort {
                     .orElseThrow();
             if (!endpoint.rules().isCertified(host -> CertificateNames.isValidFor(certificate, host), hello)) {
                 throw new TransportException("its certificate, of " + certificate.getSubjectX500Principal()
-                        + ", is not valid for the host in the member's peer URL");
+                        + ", is not valid for the host in the member's peer URL: add that host to the certificate's"
+                        + " alternative names, or correct the URL");
             }
         }
 
@@ -280,8 +294,9 @@ final class PeerPort {
                 String reason = String.valueOf(apart.getMessage());
                 reject(context, apart.member(), reason);
                 if (apart.member() != 0) {
-                    // Such a node closes this one's connections without a reason. A node with an empty disk must
-                    // still learn that the cluster exists, or it would begin another one.
+                    // A node of release 0.0.1 closes this node's connections without a reason, so the refusal is
+                    // reported here. A node with an empty disk must still learn that the cluster exists, or it would
+                    // bootstrap another one.
                     endpoint.notifyListeners(listener -> listener.refused(apart.member(), reason));
                 }
             }
@@ -308,7 +323,10 @@ final class PeerPort {
             return present;
         }
 
-        /** This precedes the validation, which takes the other node's word for where the member is. */
+        /**
+         * Refuses the connection if another running process has a better claim to the same member id, and otherwise
+         * validates it. This check comes first, because validation stores the peer URL that the other node claims.
+         */
         private void refuseIfClone(ChannelHandlerContext context, PeerHello hello) {
             context.channel().config().setAutoRead(false);
             Channel first = rivalsOf(hello).stream().findFirst().orElse(null);

@@ -13,7 +13,7 @@ public interface PeerRules {
     /** Returns why a node is rejected, if it is. May block; calls do not overlap. */
     Optional<String> rejectionReason(PeerHello other);
 
-    /** Whether the cluster has removed a member: it is told so when it is rejected, and ends. */
+    /** Whether the cluster has removed a member. The rejection then says so, and the removed node stops. */
     default boolean isRemoved(long member) {
         return false;
     }
@@ -28,7 +28,10 @@ public interface PeerRules {
         return false;
     }
 
-    /** Of two processes with one member's disk, the one with the lower rank is the member. Must not block. */
+    /**
+     * Ranks a process by its peer URL. If two processes run on copies of one member's disk, the one with the lower rank
+     * counts as the member. Must not block.
+     */
     default int rankOfUrl(PeerHello process) {
         return 0;
     }

@@ -25,7 +25,7 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     private final PeerEndpoint endpoint;
     private final PeerPort port;
 
-    /** By member id. Changed on the event loop only. */
+    /** The outgoing connections, by member id. The map is changed on the event loop only. */
     private final Map<Long, PeerLink> links = new ConcurrentHashMap<>();
 
     /**

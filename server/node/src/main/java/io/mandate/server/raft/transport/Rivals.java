@@ -21,11 +21,11 @@ final class Rivals {
 
     /** The verdict on a process that connects while another one is connected as the same member. */
     enum Newcomer {
-        /** It gets the place. The other process is judged when it connects again. */
+        /** The newcomer is accepted as the member. The other process is judged when it connects again. */
         MEMBER,
-        /** It is refused, and tries again. */
+        /** The newcomer may be a copy. It is refused, and tries again. */
         SUSPECT,
-        /** It is refused, and told to end. */
+        /** The newcomer is certainly a copy. It is refused, and told to stop. */
         COPY
     }
 
@@ -53,8 +53,9 @@ final class Rivals {
     }
 
     /**
-     * Asks the process that this node reaches whether it is the connected one. That never ends a newcomer, which may be
-     * the same process: a node connects twice if two members' URLs lead to this node.
+     * Breaks a tie by asking the process at the member's address whether it has a connection to this node. If it has
+     * none, the connected process is not the member, and the newcomer is accepted. The verdict is never {@code COPY},
+     * because both connections may come from one process: a node connects twice if two members' URLs lead to this node.
      */
     private CompletableFuture<Newcomer> askAtAddress(@Nullable PeerLink link, Newcomer withoutAnswer) {
         if (link == null) {
@@ -77,7 +78,10 @@ final class Rivals {
         return CompletableFuture.completedFuture(link != null && link.isConnected() ? YES : NO);
     }
 
-    /** A process has taken the place of another one, to which this node must not send any more. */
+    /**
+     * Called when a process has displaced another one as the member. Reconnects if the outgoing link leads to the
+     * loser, to which this node must not send any more.
+     */
     void replaced(PeerHello loser, PeerHello member) {
         PeerLink link = links.get(member.memberId());
         if (link != null && link.reaches(loser) && !link.reaches(member)) {
