@@ -9,6 +9,7 @@ import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreException;
 import io.mandate.testkit.ForwardingStore;
 import io.mandate.testkit.SimulatedStore;
+import io.mandate.testkit.time.VirtualExecutor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +55,7 @@ class SlowSearchMoveTest {
         return fleet.process(process)
                 .election(target, 1)
                 .name("job")
+                .executor(new VirtualExecutor(fleet.process(process)))
                 .move("there")
                 .from(source)
                 .spread(spread)
@@ -93,7 +95,7 @@ class SlowSearchMoveTest {
         CompletableFuture<Boolean> moved = move("mover", false);
         fleet.time.runFor(Duration.ofSeconds(40));
 
-        assertThatThrownBy(moved::join)
+        assertThatThrownBy(() -> moved.getNow(null))
                 .hasMessageContainingAll("still searching", "changed nothing", "longer timeout")
                 .hasMessageNotContaining("Omit the old store");
         assertThat(endlessScans).singleElement().matches(CompletableFuture::isCancelled);
@@ -107,7 +109,7 @@ class SlowSearchMoveTest {
         refusesArrival = true;
         CompletableFuture<Boolean> first = move("first", false);
         fleet.time.runFor(Duration.ofSeconds(45));
-        assertThatThrownBy(first::join).hasMessageContainingAll("throttled", "no job runs");
+        assertThatThrownBy(() -> first.getNow(null)).hasMessageContainingAll("throttled", "no job runs");
         assertThat(endlessScans).isEmpty();
 
         refusesArrival = false;
