@@ -24,8 +24,12 @@ public record BackupSchedule(Path directory, Duration interval, int filesMax, Du
             throw new IllegalArgumentException(
                     "the interval of snapshots (--snapshot-schedule) must be a second to a year, not " + interval);
         }
-        if (filesMax < 1 || ageMax.isNegative()) {
+        if (filesMax < 1) {
             throw new IllegalArgumentException("--snapshot-keep must keep 1 snapshot or more, not " + filesMax);
+        }
+        if (ageMax.isNegative()) {
+            throw new IllegalArgumentException(
+                    "the age at which snapshots are deleted must be positive, or zero for no limit, not " + ageMax);
         }
     }
 }

@@ -200,6 +200,12 @@ class BackupTest {
     }
 
     @Test
+    void aNegativeAgeIsNamedInItsRefusal() {
+        assertThatThrownBy(() -> new BackupSchedule(directory, Duration.ofHours(1), 5, Duration.ofDays(-1)))
+                .hasMessageContainingAll("age", "PT-24H");
+    }
+
+    @Test
     @Tag("integration")
     void aDirectoryThatHangsLosesItsPinIsReportedAndGetsBackupsWhenItIsBack() throws IOException {
         Path files = directory.resolve("backups");
