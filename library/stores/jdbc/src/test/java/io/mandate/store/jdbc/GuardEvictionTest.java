@@ -188,6 +188,26 @@ class GuardEvictionTest {
         assertThat(entries()).containsExactly("12", "14", "16");
     }
 
+    /** Agroal refuses every rollback within a JTA transaction, also a rollback to a savepoint. */
+    @Test
+    void aSuccessorWhosePoolRefusesRollbacksEndsTheFrozenTransaction() throws SQLException {
+        guard().fence(old);
+        Connection frozen = frozen(old);
+        Connection real = begin();
+        Connection enlisted = Fake.before(real, (method, sql) -> {
+            if (method.equals("rollback")) {
+                throw new SQLException("Attempting to rollback while enlisted in a transaction");
+            }
+            return true;
+        });
+
+        guard().once(successor, enlisted, "bill", connection -> append(connection, 2));
+        real.commit();
+
+        assertThatThrownBy(frozen::commit).isInstanceOf(SQLException.class);
+        assertThat(entries()).containsExactly("2");
+    }
+
     @Test
     void theTransactionThatInsertsTheFenceIsEnded() throws SQLException {
         assertSuccessorWritesAlone(frozen(old));

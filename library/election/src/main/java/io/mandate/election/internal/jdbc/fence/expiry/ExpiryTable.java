@@ -4,6 +4,7 @@ import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.fence.GuardSchema;
 import io.mandate.election.internal.jdbc.fence.HolderRow;
 import io.mandate.election.internal.jdbc.sql.Dialect;
+import io.mandate.election.internal.jdbc.sql.Savepoints;
 import io.mandate.election.internal.jdbc.sql.Sql;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import java.sql.Connection;
@@ -112,7 +113,7 @@ final class ExpiryTable {
             Savepoint before = dialect == Dialect.POSTGRESQL ? connection.setSavepoint() : null;
             raiseHorizon(0);
             if (before != null) {
-                connection.rollback(before);
+                Savepoints.rollBack(connection, before);
                 connection.releaseSavepoint(before);
             }
         }

@@ -7,6 +7,7 @@ import io.mandate.election.internal.jdbc.fence.operations.OperationTable.Found;
 import io.mandate.election.internal.jdbc.fence.postgres.PostgresServer;
 import io.mandate.election.internal.jdbc.sql.Dialect;
 import io.mandate.election.internal.jdbc.sql.GuardLog;
+import io.mandate.election.internal.jdbc.sql.Savepoints;
 import io.mandate.election.internal.jdbc.sql.Sql;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.spi.retry.LogText;
@@ -157,7 +158,7 @@ public final class OperationPurge {
                 throw failure;
             }
             if (undo != null) {
-                connection.rollback(undo);
+                Savepoints.rollBack(connection, undo);
             }
             warnOfNoPurge(table.name(), failure);
         }

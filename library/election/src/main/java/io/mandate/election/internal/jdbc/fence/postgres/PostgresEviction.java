@@ -6,6 +6,7 @@ import io.mandate.election.internal.jdbc.fence.Claim;
 import io.mandate.election.internal.jdbc.fence.Eviction;
 import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.fence.postgres.PostgresServer.Route;
+import io.mandate.election.internal.jdbc.sql.Savepoints;
 import io.mandate.election.internal.jdbc.sql.Sql;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import java.sql.Connection;
@@ -243,7 +244,7 @@ public final class PostgresEviction {
             }
             refusal = Optional.of(SqlFailures.summary(failure));
         }
-        connection.rollback(before);
+        Savepoints.rollBack(connection, before);
         connection.releaseSavepoint(before);
         return refusal;
     }

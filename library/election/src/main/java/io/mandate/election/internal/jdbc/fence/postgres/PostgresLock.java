@@ -6,6 +6,7 @@ import io.mandate.election.internal.jdbc.fence.FenceLock;
 import io.mandate.election.internal.jdbc.fence.FenceRow;
 import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.sql.Dialect;
+import io.mandate.election.internal.jdbc.sql.Savepoints;
 import io.mandate.election.internal.jdbc.sql.Sql;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import java.sql.SQLException;
@@ -91,7 +92,7 @@ public final class PostgresLock implements FenceLock {
                 if (!SqlFailures.isTimeout(failure)) {
                     throw failure;
                 }
-                table.connection().rollback(before);
+                Savepoints.rollBack(table.connection(), before);
                 table.connection().releaseSavepoint(before);
             }
         }

@@ -5,6 +5,7 @@ import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.fence.FenceVersion;
 import io.mandate.election.internal.jdbc.fence.SessionMark;
 import io.mandate.election.internal.jdbc.fence.SessionMarks;
+import io.mandate.election.internal.jdbc.sql.Savepoints;
 import io.mandate.election.internal.jdbc.sql.Sql;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import java.nio.ByteBuffer;
@@ -92,7 +93,7 @@ public final class PostgresMarks implements SessionMarks {
             }
         }
         // The rollback keeps the advisory lock, and releases the lock on the table.
-        connection.rollback(before);
+        Savepoints.rollBack(connection, before);
         connection.releaseSavepoint(before);
         return mark;
     }

@@ -4,6 +4,7 @@ import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.sql.Dialect;
 import io.mandate.election.internal.jdbc.sql.DriverInternals;
 import io.mandate.election.internal.jdbc.sql.Recent;
+import io.mandate.election.internal.jdbc.sql.Savepoints;
 import io.mandate.election.internal.jdbc.sql.Sql;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.internal.jdbc.sql.Transaction;
@@ -153,7 +154,7 @@ public record PostgresServer(boolean isPostgres, boolean showsLocks, Route route
             value = DriverInternals.simpleQuery(connection, sql);
         } catch (SQLException unknown) {
             // If the cause was a broken connection, this rollback throws too.
-            connection.rollback(before);
+            Savepoints.rollBack(connection, before);
             value = "";
         }
         connection.releaseSavepoint(before);

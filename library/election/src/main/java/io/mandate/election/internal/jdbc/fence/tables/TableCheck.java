@@ -6,6 +6,7 @@ import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.fence.GuardSchema;
 import io.mandate.election.internal.jdbc.fence.operations.OperationTable;
 import io.mandate.election.internal.jdbc.sql.Dialect;
+import io.mandate.election.internal.jdbc.sql.Savepoints;
 import io.mandate.election.internal.jdbc.sql.Sql;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import java.sql.Connection;
@@ -123,7 +124,7 @@ public final class TableCheck {
             if (!SqlFailures.isNotAllowed(failure)) {
                 throw failure;
             }
-            connection.rollback(before);
+            Savepoints.rollBack(connection, before);
         }
         connection.releaseSavepoint(before);
         if (!unlogged.isEmpty()) {
