@@ -721,6 +721,9 @@
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
+              <!-- These examples have another parent, so the module above them checks their format. -->
+              <include>quarkus/src/**/*.java</include>
+              <include>micronaut/src/**/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>${palantir-java-format.version}</version>
@@ -997,6 +1000,11 @@
     <!-- The long runs: only tests tagged "long" (see CONTRIBUTING.md). -->
     <profile>
       <id>long</id>
+      <!-- Only here, because these frameworks are large downloads. -->
+      <modules>
+        <module>examples/quarkus</module>
+        <module>examples/micronaut</module>
+      </modules>
       <properties>
         <skipUnitTests>true</skipUnitTests>
         <integrationGroups>long</integrationGroups>
