@@ -57,8 +57,8 @@ final class Versions {
         Lineage lineage = writes.orElseGet(() -> Lineage.foreign(etag));
         boolean stamped = Stamp.isOn(stored, lineage.latest());
         Codings codings = Codings.of(headers);
-        // Treat an outer gzip as a transport encoding, whoever has applied it, because the guard asks for gzip on each
-        // read and applies it again on each write.
+        // Treat an outer gzip as a transport encoding, even if a writer added it, because the guard asks for gzip on
+        // each read and applies it again on each write.
         boolean packed = options.etags() == ETags.OF_CONTENT && codings.endsWithGzip();
         byte[] content = stamped ? unpack(name, stored) : packed ? unpackIfGzip(name, stored) : stored;
         if (content.length > options.contentBytesMax()) {

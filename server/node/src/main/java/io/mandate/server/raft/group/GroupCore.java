@@ -244,9 +244,8 @@ public final class GroupCore {
     }
 
     /**
-     * Chooses the next leader among the other connected voters in a list: the first that
-     * {@linkplain #keepsUp keeps up}, or else the one with the most of the log. Returns empty if the list has no other
-     * connected voter.
+     * Chooses the next leader among the other connected voters in a list: the first that {@linkplain #keepsUp keeps
+     * up}, or else the one with the most of the log. Returns empty if the list has no other connected voter.
      */
     public OptionalLong successor(List<Long> inOrder) {
         RaftCore.Status status = get().status();
