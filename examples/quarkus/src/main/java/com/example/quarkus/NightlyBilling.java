@@ -7,6 +7,7 @@ import io.mandate.election.Run;
 import io.mandate.election.Schedule;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.store.jdbc.JdbcOptions;
 import io.mandate.store.jdbc.JdbcStore;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
@@ -42,7 +43,7 @@ class NightlyBilling {
                 .retention(Duration.ofDays(3_650), 100_000) // a slot may be repeated after an outage of any length
                 .build();
         guard.createTables();
-        store = JdbcStore.borrowing(storePool);
+        store = JdbcStore.borrowing(storePool, JdbcOptions.DEFAULT);
         election = Election.on(store).name("billing").join();
     }
 
