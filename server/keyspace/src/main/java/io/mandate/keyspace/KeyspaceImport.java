@@ -41,7 +41,7 @@ public final class KeyspaceImport {
      * Creates an import.
      *
      * @param versions null to build the whole keyspace. Otherwise it receives each version of each key, and the
-     *     keyspace gets no keys. A tombstone arrives as a key-value whose {@code version} is 0
+     *     keyspace gets no keys. A tombstone arrives as a key-value whose version is 0
      */
     public KeyspaceImport(@Nullable Consumer<KeyValue> versions) {
         this.builder = new StateBuilder(KeyspaceLimits.DEFAULT, versions);

@@ -51,7 +51,7 @@ public final class KeyspaceSnapshotReader {
      * Creates a reader.
      *
      * @param versions null to build the whole state. Otherwise it receives each version of each key, and the state gets
-     *     no keys. A tombstone arrives as a key-value whose {@code version} is 0
+     *     no keys. A tombstone arrives as a key-value whose version is 0
      */
     public KeyspaceSnapshotReader(KeyspaceLimits limits, @Nullable Consumer<KeyValue> versions) {
         this.state = new StateBuilder(limits, versions);
