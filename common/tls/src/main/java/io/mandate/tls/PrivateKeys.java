@@ -59,8 +59,9 @@ public final class PrivateKeys {
                 throw new GeneralSecurityException("the private key is cut off, damaged, or not for RSA, EC or EdDSA:"
                         + " it needs its lines BEGIN and END, and only Base64 between them");
             }
-            throw new GeneralSecurityException("the text has no private key without a password, which begins with"
-                    + " '-----BEGIN PRIVATE KEY-----', 'RSA PRIVATE KEY' or 'EC PRIVATE KEY'");
+            throw new GeneralSecurityException("the text has no unencrypted private key in PEM, which begins with"
+                    + " '-----BEGIN PRIVATE KEY-----', 'RSA PRIVATE KEY' or 'EC PRIVATE KEY'; if the key has a"
+                    + " password, remove it with 'openssl pkey -in KEY -out NEW_KEY'");
         }
         try {
             byte[] der = Base64.getMimeDecoder().decode(block.group(2));

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  * <p>The log is refused as damaged if a segment is missing, if a record contradicts the earlier ones, or if a record is
  * unreadable although a later record or a tail marker proves that it was fsynced. Damage to the very last batch cannot
  * be told from an unfinished write (Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage", FAST
- * 2018). That batch is cut off too, and its groups get the notes in the tail marker, which tell Raft that the log is
- * possibly truncated.
+ * 2018). That batch is cut off too. For this case, the tail marker holds a replacement for each affected group's note,
+ * in which Raft keeps its term and vote. The replacement tells Raft that the log is possibly truncated.
  *
  * <p>The last segment and the seal before it get an fsync, because after {@code kill -9} they may have been read from
  * the page cache only.
@@ -58,7 +58,7 @@ final class LogReplay {
      * Replays the log. If there is none and it may be created, there are no segments afterwards. If this throws, all
      * files are closed.
      *
-     * @return the notes that the caller must write, because the last batch is incomplete
+     * @return the replacement notes by group, which the caller must write to the log; empty if the last batch is whole
      */
     Map<Integer, LogBatch.Payload> run() throws IOException {
         try {
