@@ -44,6 +44,17 @@ class ReadmeFiguresTest {
     }
 
     @Test
+    void theWaitsAtTheDefaultsAreTheFiguresOfThePage() throws IOException {
+        List<String> page = rowsUnder("A kill at the defaults", Files.readString(ROOT.resolve("docs/performance.md")));
+        List<String> readme = cells(
+                rowsUnder("Beside other libraries", Files.readString(ROOT.resolve("README.md"))),
+                "seconds from a kill until a commit, at the defaults");
+
+        assertThat(readme.get(1)).isEqualTo(cells(page, "db-scheduler").get(1));
+        assertThat(readme.get(3)).isEqualTo(cells(page, "Mandate").get(1));
+    }
+
+    @Test
     void theFiguresAreFoundInANewlyGeneratedPage(@TempDir Path directory) throws IOException {
         Findings found = PageTest.measured("aaaaaaaa", "small");
         found.fact("etcd", "etcd 9.9");
