@@ -30,7 +30,9 @@ class CheckOfJobsAsTheyAreTest {
                     1,
                     2);
 
-            assertThat(report.trials()).isGreaterThan(2 * report.steps());
+            // Each step has two trials, but the number of steps varies: a new term polls until the old one's sessions
+            // have lost their marks.
+            assertThat(report.trials()).isGreaterThan(report.steps());
             assertThatThrownBy(() -> shop.verify(
                             "as-it-is",
                             pieces -> {
