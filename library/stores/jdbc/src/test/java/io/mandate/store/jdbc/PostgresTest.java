@@ -114,11 +114,16 @@ class PostgresTest {
                 JdbcRecords records = open(pool, OPTIONS);
                 Connection other = DriverManager.getConnection(Server.PGBOUNCER.url());
                 Statement statement = other.createStatement()) {
-            boolean foundOut = isFoundOut(records);
-            // The proxy reuses its latest session. While this transaction has that one, the store gets another.
             other.setAutoCommit(false);
-            statement.execute("SELECT 1");
-            eventually("a statement meets another session", () -> foundOut || isFoundOut(records));
+            // The proxy reuses its latest session, so the store gets another while a transaction has that session. Each
+            // round changes the session again, because the driver prepares a statement only at its fifth use.
+            eventually("a statement meets another session", () -> {
+                boolean foundOut = isFoundOut(records);
+                statement.execute("SELECT 1");
+                foundOut |= isFoundOut(records);
+                other.commit();
+                return foundOut;
+            });
         }
     }
 
