@@ -2,7 +2,6 @@ package io.mandate.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.Watch;
 import io.mandate.election.store.records.CasStore;
@@ -87,6 +86,16 @@ public abstract class CasStoreConformance implements ConformanceSuite {
         return Duration.ofSeconds(30);
     }
 
+    /**
+     * Returns whether {@link CasStore#existing} must succeed; false by default. That method is optional, and the
+     * account of a test may lack the permission to list. Whenever it succeeds, the suite checks its result.
+     *
+     * @since 0.1
+     */
+    protected boolean mustListExisting() {
+        return false;
+    }
+
     @BeforeEach
     void connectTwice() throws Exception {
         store = oneMore();
@@ -168,12 +177,9 @@ public abstract class CasStoreConformance implements ConformanceSuite {
         }
     }
 
-    /** Checks that {@link CasStore#existing} lists the record, if the store implements that optional method. */
+    /** A move skips the records that a listing omits. A failed listing is harmless, since the move then reads all. */
     private void assertListedIfTheStoreLists(String name) {
-        boolean isUnsupported = get(store.existing("unused/")
-                .handle((names, failure) ->
-                        failure != null && Causes.unwrap(failure) instanceof UnsupportedOperationException));
-        if (!isUnsupported) {
+        if (mustListExisting() || get(store.existing("unused/").handle((names, failure) -> failure == null))) {
             create(name.replace("test/", "tests/"), "of another kind");
             assertThat(get(other.existing("test/"))).contains(name).allMatch(found -> found.matches("test/\\d+"));
             assertThat(get(other.existing("unused/"))).isEmpty();

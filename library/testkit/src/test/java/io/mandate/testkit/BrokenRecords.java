@@ -168,6 +168,15 @@ class BrokenRecords implements CasStore {
         };
     }
 
+    static CasStore mayNotList(InMemoryCasStore right) {
+        return new BrokenRecords(right) {
+            @Override
+            public CompletionStage<Set<String>> existing(String prefix) {
+                return CompletableFuture.failedStage(new StoreException("the account may not list records"));
+            }
+        };
+    }
+
     static CasStore shufflesBatches(InMemoryCasStore right) {
         return new BrokenRecords(right) {
             @Override

@@ -115,8 +115,22 @@ class CasStoreConformanceTest {
         }
     }
 
+    @Test
+    void aRefusedListingFailsOnlyASuiteThatRequiresListing() throws Exception {
+        String check = "readsAfterAnAcknowledgedWriteSeeIt";
+        Suite requiring = new Suite(BrokenRecords::mayNotList, false) {
+            @Override
+            protected boolean mustListExisting() {
+                return true;
+            }
+        };
+
+        assertThat(run(check, new Suite(BrokenRecords::mayNotList, false))).isNull();
+        assertThat(run(check, requiring)).hasMessageContaining("the account may not list records");
+    }
+
     /** The suite on records in memory, and a server that only says that a request has arrived. */
-    private static final class Suite extends CasStoreConformance implements AutoCloseable {
+    private static class Suite extends CasStoreConformance implements AutoCloseable {
         private final InMemoryCasStore records = new InMemoryCasStore(Executors.newCachedThreadPool(task -> {
             Thread thread = new Thread(task, "records");
             thread.setDaemon(true);

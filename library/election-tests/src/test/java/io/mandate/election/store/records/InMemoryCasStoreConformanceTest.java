@@ -11,4 +11,9 @@ class InMemoryCasStoreConformanceTest extends CasStoreConformance {
     protected CasStore connect() {
         return records.connect();
     }
+
+    @Override
+    protected boolean mustListExisting() {
+        return true;
+    }
 }

@@ -32,6 +32,11 @@ class RecordsConformanceTest extends CasStoreConformance {
         return new CassandraRecords(SessionSource.of(SESSIONS.get(0)), OPTIONS);
     }
 
+    @Override
+    protected boolean mustListExisting() {
+        return true;
+    }
+
     /** The server needs much of a processor, which it may have to share. */
     @Override
     protected Duration patience() {

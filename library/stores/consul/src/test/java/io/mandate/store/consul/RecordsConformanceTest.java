@@ -22,6 +22,11 @@ class RecordsConformanceTest extends CasStoreConformance {
     }
 
     @Override
+    protected boolean mustListExisting() {
+        return true;
+    }
+
+    @Override
     protected InetSocketAddress server() {
         return new InetSocketAddress(CLUSTER.agent().getHost(), CLUSTER.agent().getPort());
     }

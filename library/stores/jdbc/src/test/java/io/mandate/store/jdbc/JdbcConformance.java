@@ -46,6 +46,11 @@ abstract class JdbcConformance {
         }
 
         @Override
+        protected boolean mustListExisting() {
+            return true;
+        }
+
+        @Override
         protected @Nullable InetSocketAddress server() {
             Matcher address = ADDRESS.matcher(server.url());
             return address.find() ? new InetSocketAddress(address.group(1), Integer.parseInt(address.group(2))) : null;

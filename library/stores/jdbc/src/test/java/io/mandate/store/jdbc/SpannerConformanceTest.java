@@ -35,6 +35,11 @@ class SpannerConformanceTest extends CasStoreConformance {
     }
 
     @Override
+    protected boolean mustListExisting() {
+        return true;
+    }
+
+    @Override
     protected InetSocketAddress server() {
         return SpannerEmulator.address(DATABASE.url());
     }

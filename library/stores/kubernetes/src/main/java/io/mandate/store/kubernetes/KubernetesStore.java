@@ -5,7 +5,8 @@ import io.mandate.election.store.records.EmulatedLeases;
 
 /**
  * Opens stores that keep elections in Lease objects of a Kubernetes cluster. Nothing has to be installed in the
- * cluster. The service account needs the verbs get, create, update and watch on Leases in its namespace.
+ * cluster. The service account needs the verbs get, create, update and watch on Leases in its namespace. With the verb
+ * list, a move of locks reads only the Leases that exist.
  *
  * <pre>{@code
  * try (LeaseStore store = KubernetesStore.inCluster();

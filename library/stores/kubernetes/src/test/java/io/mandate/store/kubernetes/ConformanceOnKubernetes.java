@@ -40,6 +40,11 @@ abstract class ConformanceOnKubernetes {
         }
 
         @Override
+        protected boolean mustListExisting() {
+            return true;
+        }
+
+        @Override
         protected InetSocketAddress server() {
             return cluster.address();
         }

@@ -15,6 +15,11 @@ class RecordsConformanceTest extends CasStoreConformance {
     }
 
     @Override
+    protected boolean mustListExisting() {
+        return true;
+    }
+
+    @Override
     protected InetSocketAddress server() {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), Shared.SET.port(Shared.SET.primary()));
     }

@@ -29,6 +29,11 @@ class RecordsConformanceTest extends CasStoreConformance {
     }
 
     @Override
+    protected boolean mustListExisting() {
+        return true;
+    }
+
+    @Override
     protected InetSocketAddress server() {
         return SERVER.address();
     }

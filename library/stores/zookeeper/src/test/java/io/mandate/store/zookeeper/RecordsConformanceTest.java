@@ -21,6 +21,11 @@ class RecordsConformanceTest extends CasStoreConformance {
     }
 
     @Override
+    protected boolean mustListExisting() {
+        return true;
+    }
+
+    @Override
     protected InetSocketAddress server() {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), ENSEMBLE.portOf(0));
     }
