@@ -31,7 +31,7 @@ class CheckOfJobsAsTheyAreTest {
                     2);
 
             // Each step has two trials, but the number of steps varies: a new term polls until the old one's sessions
-            // have lost their marks.
+            // have lost their marks, and Mandate's background threads send queries.
             assertThat(report.trials()).isGreaterThan(report.steps());
             assertThatThrownBy(() -> shop.verify(
                             "as-it-is",

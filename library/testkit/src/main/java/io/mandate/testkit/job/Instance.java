@@ -26,7 +26,17 @@ final class Instance {
         WAITS_ELSEWHERE
     }
 
-    static final int NEVER_STOPS = 0;
+    /**
+     * The step before which a run has stopped.
+     *
+     * @param number the step's number among all steps of that run, counted from 1
+     */
+    record Stop(Step step, int number, Position position) {
+        @Override
+        public String toString() {
+            return "before step " + number + ", " + step;
+        }
+    }
 
     /** The maximum number of steps in a run. It is limited because a check's duration grows with its square. */
     static final int STEPS_MAX = 1_000;
@@ -40,24 +50,25 @@ final class Instance {
     /** Whether each write of the application is sent twice, which shows whether it is idempotent. */
     final boolean doublesWrites;
 
-    private final int stopsBefore;
+    private final Position stopsAt;
     private final List<Step> escaped = new ArrayList<>();
+    private Position next = Position.START;
     private int steps;
     private int callsBegun;
     private int callsEnded;
     private long lastStepNanos = System.nanoTime();
     private long longestStepNanos;
-    private @Nullable Step stoppedAt;
+    private @Nullable Stop stop;
     private boolean stopped;
     private boolean crashed;
     private boolean ended;
     private boolean wasRefused;
     private @Nullable Throwable failure;
 
-    /** @param stopsBefore the number of the step before which the run stops, counted from 1 */
-    Instance(int stopsBefore, boolean doublesWrites) {
+    /** @param stopsAt the run stops before its first step at or after this position */
+    Instance(Position stopsAt, boolean doublesWrites) {
         this.doublesWrites = doublesWrites;
-        this.stopsBefore = stopsBefore;
+        this.stopsAt = stopsAt;
     }
 
     /** Returns the instance that runs its job on the current thread, or null on any other thread. */
@@ -74,8 +85,8 @@ final class Instance {
                         GuardedRuns.inOwnPool(same -> {
                                     OF_THREAD.set(this);
                                     LockRequests.watchThisThread(locks::requested);
-                                    OutsideEffects.watchThisThread(piece ->
-                                            before(new Step("the work of piece " + piece, "no transaction", true)));
+                                    OutsideEffects.watchThisThread(piece -> before(
+                                            new Step("the work of piece " + piece, "no transaction", true), true));
                                     job.run(run);
                                 })
                                 .run(run);
@@ -102,11 +113,20 @@ final class Instance {
         notifyAll();
     }
 
-    /** Called before each step. Blocks while this instance is paused, and throws once it has crashed. */
-    synchronized void before(Step step) throws SQLException, InterruptedException {
-        if (!ended && ++steps == stopsBefore) {
-            stoppedAt = step;
-            stopped = true;
+    /**
+     * Called before each step. Blocks while this instance is paused, and throws once it has crashed.
+     *
+     * @param isOwn whether it is one of the job's {@linkplain Position own steps}
+     */
+    synchronized void before(Step step, boolean isOwn) throws SQLException, InterruptedException {
+        if (!ended) {
+            steps++;
+            Position position = isOwn ? next.ownStep() : next;
+            next = position.next();
+            if (stop == null && !position.isBefore(stopsAt)) {
+                stop = new Stop(step, steps, position);
+                stopped = true;
+            }
         }
         noteProgress();
         while (stopped) {
@@ -162,13 +182,10 @@ final class Instance {
         wake();
     }
 
-    /**
-     * Waits until the run stops or ends. Returns the step before which it has stopped, or null if it has ended without
-     * reaching that step.
-     */
-    synchronized @Nullable Step awaitStop() throws InterruptedException {
+    /** Waits until the run stops or ends. Returns where it has stopped, or null if it has ended before its position. */
+    synchronized @Nullable Stop awaitStop() throws InterruptedException {
         require(() -> ended || stopped);
-        return stoppedAt;
+        return stop;
     }
 
     /** Waits until the run ends, and returns what it has thrown, or null if it has succeeded. */

@@ -67,7 +67,7 @@ final class ObservedConnection {
         boolean commits = name.equals("commit")
                 || (name.equals("setAutoCommit") && Boolean.TRUE.equals(first) && !uncommitted.isEmpty());
         if (commits) {
-            await(new Step("COMMIT", Callers.inApplication(), isDeclared));
+            await(new Step("COMMIT", Callers.inApplication(), isDeclared), !uncommittedEntries.isEmpty());
         } else if (name.equals("rollback") && first == null) {
             transactionEnded();
         }
@@ -126,7 +126,7 @@ final class ObservedConnection {
             isUsedByGuard |= isOfGuard;
             Trace.Entry entry = isOfGuard || reservesIds ? null : owner.trace.add(step);
             latest = entry;
-            await(step);
+            await(step, entry != null);
             followLocks(step, entry != null);
             Object result = answer(forward, entry);
             if (entry != null) {
@@ -217,9 +217,9 @@ final class ObservedConnection {
         }
     }
 
-    private void await(Step step) throws SQLException, InterruptedException {
+    private void await(Step step, boolean isOwn) throws SQLException, InterruptedException {
         try {
-            owner.before(step);
+            owner.before(step, isOwn);
         } catch (SQLException crashed) {
             // Roll back, as the database does when a client has died.
             transactionEnded();

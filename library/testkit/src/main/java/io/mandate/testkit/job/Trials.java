@@ -6,6 +6,7 @@ import io.mandate.election.Run;
 import io.mandate.election.RunWork;
 import io.mandate.election.spi.jdbc.Callers;
 import io.mandate.testkit.internal.StoppedTerm;
+import io.mandate.testkit.job.Instance.Stop;
 import io.mandate.testkit.job.Trace.Cover;
 import java.time.Instant;
 import java.util.List;
@@ -90,11 +91,7 @@ final class Trials {
         }
         SharedObjects shared =
                 new SharedObjects(job, usual.trace, promise == Promise.ONCE ? Cover.FENCE : Cover.SESSION);
-        // Continue until a leader finishes without being stopped, because the number of steps varies, as when a library
-        // reserves ids.
-        for (int step = 1; step <= Instance.STEPS_MAX && new Trial(usual, shared, step, false).run(); step++) {
-            new Trial(usual, shared, step, true).run();
-        }
+        pauseAndCrashAtEachStep(usual, shared);
         if (promise == Promise.ONCE && (job.missedRuns == MissedRuns.SKIP || job.attemptsMax == 1)) {
             crashWithoutSuccessor();
         }
@@ -105,8 +102,21 @@ final class Trials {
         return usual.steps();
     }
 
+    /** Goes on until a leader finishes without being stopped, because the number of steps varies between runs. */
+    private void pauseAndCrashAtEachStep(Instance usual, SharedObjects shared) throws InterruptedException {
+        Position position = Position.START;
+        for (int steps = 0; steps < Instance.STEPS_MAX; steps++) {
+            Stop paused = new Trial(usual, shared, position, false).run();
+            if (paused == null) {
+                return;
+            }
+            new Trial(usual, shared, paused.position(), true).run();
+            position = paused.position().next();
+        }
+    }
+
     private Instance undisturbed(String when, boolean doublesWrites) throws InterruptedException {
-        Instance alone = begin(new Instance(Instance.NEVER_STOPS, doublesWrites));
+        Instance alone = begin(new Instance(Position.NEVER, doublesWrites));
         judge(when, alone, alone.awaitEnd());
         requireEarlyLocks(alone);
         return alone;
@@ -134,22 +144,24 @@ final class Trials {
     private void crashWithoutSuccessor() throws InterruptedException {
         String remedy = (job.missedRuns == MissedRuns.SKIP ? ". Set missedRuns to CATCH_UP" : "")
                 + (job.attemptsMax == 1 ? ". Raise attemptsMax" : "");
-        for (int number = 1; number <= Instance.STEPS_MAX; number++) {
+        Position position = Position.START;
+        for (int steps = 0; steps < Instance.STEPS_MAX; steps++) {
             count++;
-            Instance leader = begin(new Instance(number, false));
-            Step step = leader.awaitStop();
+            Instance leader = begin(new Instance(position, false));
+            Stop stop = leader.awaitStop();
             leader.crash();
             leader.awaitEnd();
-            if (step == null) {
+            if (stop == null) {
                 judge("without any fault", leader, null);
                 return;
             }
             judge(
-                    "if its leader crashes before step " + number + ", " + step + "\n  The slot is lost: with"
+                    "if its leader crashes " + stop + "\n  The slot is lost: with"
                             + " missedRuns = " + job.missedRuns + (job.attemptsMax == 1 ? " and attemptsMax = 1" : "")
                             + ", a run that was cut off is not repeated" + remedy,
                     leader,
                     null);
+            position = stop.position().next();
         }
     }
 
@@ -157,7 +169,6 @@ final class Trials {
     private final class Trial {
         private final Instance usual;
         private final SharedObjects shared;
-        private final int number;
         private final boolean crashes;
         private final RunWork ofSuccessor;
         private final Instance leader;
@@ -165,30 +176,30 @@ final class Trials {
         /** Describes how something outside the database has held the successor back; empty if nothing has. */
         private Optional<String> heldBack = Optional.empty();
 
-        /** The step before which the leader was stopped, or null if its run ended before it reached that step. */
-        private @Nullable Step step;
+        /** Where the leader was stopped, or null if its run ended before the trial's position. */
+        private @Nullable Stop stop;
 
         private boolean isReplaced;
 
-        Trial(Instance usual, SharedObjects shared, int number, boolean crashes) {
+        Trial(Instance usual, SharedObjects shared, Position position, boolean crashes) {
             this.usual = usual;
             this.shared = shared;
-            this.number = number;
             this.crashes = crashes;
             RunWork work = job.newWork();
             this.ofSuccessor = promise == Promise.ONCE ? work : run -> runAfresh(work, run);
-            this.leader = new Instance(number, false);
+            this.leader = new Instance(position, false);
         }
 
-        /** Runs the trial. Returns false if the leader's run ended before it reached the trial's step. */
-        boolean run() throws InterruptedException {
+        /** Runs the trial. Returns where the leader was stopped, or null if its run ended before that. */
+        @Nullable
+        Stop run() throws InterruptedException {
             count++;
             begin(leader);
             Throwable failure = replaceLeader();
-            String where = step == null ? "after its last step" : "before step " + number + ", " + step;
+            String where = stop == null ? "after its last step" : stop.toString();
             String when = "if its leader " + (crashes ? "crashes " : "is paused ") + where;
             Optional<String> how = heldBack.filter(any -> job.sharesObjects).map(way -> when + ", " + way);
-            boolean counts = how.isEmpty() || shared.counts(how.get(), leader.trace, !crashes && step != null);
+            boolean counts = how.isEmpty() || shared.counts(how.get(), leader.trace, !crashes && stop != null);
             Throwable last = retry(failure);
             try {
                 conclude(when, last);
@@ -197,7 +208,7 @@ final class Trials {
                     throw how.isEmpty() ? wrong : shared.cannotJudge(how.get(), wrong);
                 }
             }
-            return step != null;
+            return stop;
         }
 
         /**
@@ -208,7 +219,7 @@ final class Trials {
             List<Trace.Entry> sent;
             Instance successor;
             try {
-                step = leader.awaitStop();
+                stop = leader.awaitStop();
                 sent = leader.trace.entries();
                 if (crashes) {
                     leader.crash();
@@ -306,7 +317,7 @@ final class Trials {
         }
 
         private Instance succeed(int attempt) {
-            return start(new Instance(Instance.NEVER_STOPS, false), ofSuccessor, attempt);
+            return start(new Instance(Position.NEVER, false), ofSuccessor, attempt);
         }
     }
 

@@ -23,14 +23,18 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("integration")
 class JobCheckTest {
@@ -129,6 +133,37 @@ class JobCheckTest {
                     }
                 }))
                 .hasMessageContainingAll("crashes before step 2", "escaped: \"DELETE FROM due");
+    }
+
+    /** Mandate's own statements come in some runs only, as those of its background threads do. */
+    @ParameterizedTest
+    @CsvSource({"0, CATCH_UP", "1, CATCH_UP", "0, SKIP", "1, SKIP"})
+    void statementsOfMandateInSomeRunsLetNoStepOfTheJobGoUntried(int parity, MissedRuns missedRuns) {
+        JdbcGuard guard = JdbcGuard.on(database).resource("invoices").build();
+        AtomicInteger leaders = new AtomicInteger();
+        List<Integer> crashedBefore = new CopyOnWriteArrayList<>();
+        RunWork job = run -> {
+            if (run.attempt() == 1 && leaders.incrementAndGet() % 2 == parity) {
+                guard.createTables();
+            }
+            for (int customer = 1; customer <= 3; customer++) {
+                try {
+                    update("MERGE INTO invoice KEY (customer) VALUES (" + customer + ")");
+                } catch (SQLException crashed) {
+                    crashedBefore.add(customer);
+                    throw crashed;
+                }
+            }
+        };
+
+        check.verify(CheckedJob.of(job).missedRuns(missedRuns), () -> update("DELETE FROM invoice"), () -> {});
+
+        int passes = missedRuns == MissedRuns.SKIP ? 2 : 1;
+        for (int customer = 1; customer <= 3; customer++) {
+            assertThat(Collections.frequency(crashedBefore, customer))
+                    .as("crashes before customer %d among %s", customer, crashedBefore)
+                    .isGreaterThanOrEqualTo(passes);
+        }
     }
 
     @Test
