@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /** The tables of the report. A map has the results of each run under its name. */
 final class Tables {
     private static final Map<String, String> SPRING_WORKLOADS = Map.of(
-            "jobs", "jobs and locked requests on JPA that are paused, crash or are overtaken",
+            "jobs", "jobs and locked requests under faults, and SQL that could end a job's transaction",
             "BankMoveTest", "transfers during a move from MySQL to Mandate's store and back");
 
     private Tables() {}
