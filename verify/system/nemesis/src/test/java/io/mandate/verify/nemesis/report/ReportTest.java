@@ -124,7 +124,7 @@ class ReportTest {
         failsafe("deployments/7", "<testcase name='all' classname='a.RollingTest'/>");
 
         assertThat(page())
-                .contains("| mysql | 1 | 0 | 60 | 3 |", "| released | 1 | 1 |", "overtaken | 2 | 1 |", "| 7 rolling");
+                .contains("| mysql | 1 | 0 | 60 | 3 |", "| released | 1 | 1 |", "transaction | 2 | 1 |", "| 7 rolling");
         assertThat(Report.write(results, docs))
                 .hasSize(3)
                 .flatMap(Result::findings)
