@@ -3,6 +3,7 @@ package io.mandate.election;
 import io.mandate.election.internal.elections.candidate.ElectionDriver;
 import io.mandate.election.internal.elections.candidate.ElectionSettings;
 import io.mandate.election.internal.elections.candidate.WorkCampaign;
+import io.mandate.election.internal.elections.runtime.ElectionAccess;
 import io.mandate.election.internal.jobs.driver.Schedules;
 import io.mandate.election.store.LeaseStore;
 import java.util.List;
@@ -38,6 +39,10 @@ import org.jspecify.annotations.Nullable;
  * that renews it. They are otherwise independent. This class is thread-safe.
  */
 public final class Election extends ElectionForwards implements AutoCloseable {
+    static {
+        ElectionAccess.install(election -> election.schedules.drivers());
+    }
+
     private final ElectionDriver driver;
     private final Schedules schedules;
 

@@ -4,7 +4,10 @@ import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The state behind a {@link Term}, whose methods of the same names delegate to it. Thread-safe. */
 public interface TermState {
@@ -52,6 +55,23 @@ public interface TermState {
 
     /** Called when a guard has refused a write of this term. This call does not end the term. */
     default void refused(Refusal refusal) {}
+
+    /**
+     * Returns a task that does the same as the given one, and for which a hand-over of this term waits.
+     *
+     * @param schedule tells when the task is due; null if it runs as soon as its executor has a thread
+     */
+    default <T extends @Nullable Object> Callable<T> awaited(Callable<T> task, @Nullable ScheduledFuture<?> schedule) {
+        return task;
+    }
+
+    /**
+     * Lets a term that expires at a fixed time outlast that time, if its predecessor has not finished in time either.
+     * Returns the action that ends the overtime.
+     */
+    default Runnable allowOvertime() {
+        return () -> {};
+    }
 
     /** Ends the term, because a resource has accepted a larger token. */
     void superseded();

@@ -46,6 +46,7 @@ public final class Candidate implements LeaseListener {
     private final Refusals refusals;
     private final Admission admission;
     private final WorkThreads threads;
+    private final TaskDrain tasks;
     private final boolean ofWorkload;
     private final AtomicReference<@Nullable Campaign> campaign = new AtomicReference<>();
     private @Nullable HeldTerm term;
@@ -72,6 +73,7 @@ public final class Candidate implements LeaseListener {
         this.admission = new Admission(loop, settings, refusals);
         this.requests = new CandidateRequests(loop, options, reports, admission, this::on);
         this.threads = new WorkThreads("election " + options.name());
+        this.tasks = new TaskDrain(loop.scheduler(), options.drainTimeout());
         this.ofWorkload = settings.runtime().workload() != null;
     }
 
@@ -82,6 +84,10 @@ public final class Candidate implements LeaseListener {
     /** The threads on which this candidate's work runs. */
     public WorkThreads threads() {
         return threads;
+    }
+
+    public TaskDrain taskDrain() {
+        return tasks;
     }
 
     /** Returns the candidate's state. Any thread may call this. */
@@ -145,7 +151,11 @@ public final class Candidate implements LeaseListener {
                 on(new CandidacyEvent.Resign());
             }
             if (campaign.get() == last) {
-                closing = loop.scheduler().schedule(options.drainTimeout().toNanos(), last::closeOverdue);
+                closing = loop.scheduler().schedule(options.drainTimeout().toNanos(), () -> {
+                    if (!tasks.isWaiting()) {
+                        last.closeOverdue();
+                    }
+                });
             }
         });
     }
@@ -171,7 +181,8 @@ public final class Candidate implements LeaseListener {
     }
 
     /**
-     * Reports that the work of a term has returned. Only the first report for a term counts. Any thread may call this.
+     * Reports that the work of a term has returned, so that the term is released after its {@link TaskDrain}. Only the
+     * first report for a term counts. Any thread may call this.
      *
      * @param done true if the campaign is over; false if the work must run again in another term
      */
@@ -180,7 +191,7 @@ public final class Candidate implements LeaseListener {
             if (working == of) {
                 working = null;
                 stopDrain();
-                on(new CandidacyEvent.WorkReturned(done));
+                tasks.await(of, () -> on(new CandidacyEvent.WorkReturned(done)));
             }
         });
     }
@@ -282,6 +293,7 @@ public final class Candidate implements LeaseListener {
                     why -> loop.scheduler().execute(() -> on(new CandidacyEvent.TermOver(creation, why))));
             term = begun;
             working = begun;
+            tasks.termBegan();
             loop.termBegan();
             state = ElectionHealth.State.LEADING;
             try {
@@ -308,7 +320,10 @@ public final class Candidate implements LeaseListener {
             if (asked != null) {
                 reports.handsOver();
                 asked.askToResign();
-                startDrain(asked);
+                tasks.start();
+                if (working == asked) {
+                    startDrain(asked);
+                }
                 Optional.ofNullable(campaign.get()).ifPresent(Campaign::askedToFinish);
             }
         }

@@ -15,7 +15,9 @@ import io.mandate.election.internal.time.Scheduler;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,8 @@ public final class HeldTerm implements TermState {
      * completes it; see {@link #signal}.
      */
     private static final long EXECUTOR_NANOS_MAX = 100_000_000;
+
+    final HandedTasks tasks = new HandedTasks();
 
     private final String election;
     private final String candidate;
@@ -168,6 +172,12 @@ public final class HeldTerm implements TermState {
 
     void markAsLock() {
         ofLock = true;
+    }
+
+    /** A lock's release does not wait for tasks, because they may be waiting for the lock. */
+    @Override
+    public <T extends @Nullable Object> Callable<T> awaited(Callable<T> task, @Nullable ScheduledFuture<?> schedule) {
+        return ofLock ? task : tasks.add(task, schedule);
     }
 
     @Override

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +68,11 @@ public final class Schedules {
 
     public String electionName() {
         return election.options().name();
+    }
+
+    /** Returns this candidate, and the candidates that it has opened for its spread jobs and partitions. */
+    public synchronized List<ElectionDriver> drivers() {
+        return Stream.concat(Stream.of(election), spread.stream()).toList();
     }
 
     /** Returns an operator's access to the jobs of the election. */
