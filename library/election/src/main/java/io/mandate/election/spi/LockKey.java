@@ -37,6 +37,9 @@ final class LockKey {
     /** Whether a request to create the key was not answered. It may take effect at any time, even after a release. */
     private boolean mayAppear;
 
+    /** Whether the key was found with a lock that had run out without being released. */
+    private boolean followsOverrun;
+
     LockKey(
             LeaseStore store,
             InstantSource clock,
@@ -62,6 +65,10 @@ final class LockKey {
 
     long creation() {
         return creation;
+    }
+
+    boolean followsOverrun() {
+        return followsOverrun;
     }
 
     boolean acquire(Instant end) {
@@ -90,7 +97,9 @@ final class LockKey {
             }
             // The lock has expired, but its holder may be extending it. A delete cannot be conditional on the version,
             // so overwrite the key by compare-and-set first, and delete it only if that write wins.
-            if (write(present.version(), Instant.EPOCH)) {
+            // The write keeps the suffix of a release, for other processes that try at this moment.
+            followsOverrun = !present.value().endsWith(TimedKeys.RELEASED);
+            if (write(present.version(), Instant.EPOCH, followsOverrun ? "" : TimedKeys.RELEASED)) {
                 await(store.delete(key, creation));
             }
         }

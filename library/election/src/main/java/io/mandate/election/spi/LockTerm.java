@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link Term} of a {@link TimedLock}, with which the lock's holder can use guards. It has no lease: it ends as
@@ -38,6 +39,7 @@ final class LockTerm implements TermState {
     private final Term term = TermAccess.of(this);
     private final CompletableFuture<TermEnd> end = new CompletableFuture<>();
     private volatile Expiry expiry;
+    private volatile @Nullable Overtime overtime;
     private CompletableFuture<Boolean> timer = new CompletableFuture<>();
 
     LockTerm(String kind, String name, String holder, long token, TermOrigin origin, Expiry expiry) {
@@ -52,6 +54,17 @@ final class LockTerm implements TermState {
 
     Term term() {
         return term;
+    }
+
+    /** Lets guarded work extend this term's lock. */
+    void offer(Overtime extension) {
+        overtime = extension;
+    }
+
+    @Override
+    public Runnable allowOvertime() {
+        Overtime offered = overtime;
+        return offered == null ? () -> {} : offered.start();
     }
 
     /** Changes the expiry time. A term that has ended stays ended. */

@@ -63,6 +63,18 @@ public final class TimedLock {
         }
     }
 
+    /** As {@link #moveEnd}, unless the holder has meanwhile chosen a later time. */
+    void prolong(Instant end) {
+        changing.lock();
+        try {
+            if (end.isAfter(state.deadline())) {
+                moveEnd(end);
+            }
+        } finally {
+            changing.unlock();
+        }
+    }
+
     /**
      * Ends the term as {@link TermEnd#RESIGNED}, unless it has already ended, and then releases the lock. The release
      * never affects a later holder. This method waits for the store for up to the retry timeout, even on an interrupted

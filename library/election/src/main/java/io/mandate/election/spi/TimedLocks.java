@@ -143,7 +143,11 @@ public final class TimedLocks {
             TermOrigin ofTerm = begin.origin()
                     .ofTerm(key.creation(), ThreadLocalRandom.current().nextLong());
             LockTerm term = new LockTerm(kind, name, holder, begin.origin().token(key.creation()), ofTerm, expiry);
-            return Optional.of(new TimedLock(key, term, clock));
+            TimedLock lock = new TimedLock(key, term, clock);
+            if (key.followsOverrun()) {
+                term.offer(new Overtime(term.term(), clock, expiry.length(), lock::prolong));
+            }
+            return Optional.of(lock);
         }
         key.release(Instant.EPOCH);
         if (verdict instanceof Clearance.Elsewhere elsewhere) {
