@@ -1,13 +1,13 @@
 package io.mandate.election.job;
 
 import io.mandate.election.internal.Proxies;
+import io.mandate.election.internal.jdbc.sql.DerivedObjects;
 import io.mandate.election.internal.jdbc.sql.SnapshotReads;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +27,9 @@ final class ConnectionProxy {
         this.real = connection.real;
         this.connection = connection;
         this.statements = new RunStatements(connection);
-        this.proxy = Proxies.of(
-                Connection.class, (method, arguments) -> RunThread.unwatched(() -> ofConnection(method, arguments)));
+        Proxies.Calls calls = (method, arguments) -> RunThread.unwatched(() -> ofConnection(method, arguments));
+        this.proxy = new DerivedObjects(real, calls, shown -> Proxies.of(Connection.class, shown), this::ofDerived)
+                .connection();
     }
 
     private @Nullable Object ofConnection(Method method, Object[] arguments) throws Exception {
@@ -58,27 +59,34 @@ final class ConnectionProxy {
         } else if (name.equals("setCatalog")) {
             connection.beforeSetting();
         }
-        Object result = forward.call();
-        boolean updates = Arrays.asList(arguments).contains(ResultSet.CONCUR_UPDATABLE);
-        return result instanceof Statement statement
-                ? Proxies.of(
-                        method.getReturnType(), ofStatement(statement, first instanceof String sql ? sql : "", updates))
-                : result;
+        return forward.call();
+    }
+
+    private Proxies.Calls ofDerived(Object target, Object[] madeWith) {
+        if (target instanceof Statement statement) {
+            return ofStatement(statement, madeWith.length > 0 && madeWith[0] instanceof String sql ? sql : "");
+        }
+        return (method, arguments) -> {
+            Callable<Object> forward = () -> Proxies.forward(target, method, arguments);
+            // An updatable result set sends statements of its own.
+            return target instanceof ResultSet rows && DerivedObjects.changesRow(method)
+                    ? RunThread.unwatched(
+                            () -> statements.send("ResultSet." + method.getName(), rows.getStatement(), forward))
+                    : forward.call();
+        };
     }
 
     /**
      * Returns the handler for a statement's proxy. It checks the SQL when it is executed, and not when it is prepared,
      * because a statement can outlive the transaction that has prepared it.
      */
-    private Proxies.Calls ofStatement(Statement statement, String prepared, boolean updates) {
+    private Proxies.Calls ofStatement(Statement statement, String prepared) {
         List<String> batch = new ArrayList<>();
         return (method, arguments) -> {
             String name = method.getName();
             String sql = arguments.length > 0 && arguments[0] instanceof String given ? given : prepared;
             Callable<Object> forward = () -> Proxies.forward(statement, method, arguments);
-            if (name.equals("getConnection")) {
-                return proxy;
-            } else if (name.equals("addBatch")) {
+            if (name.equals("addBatch")) {
                 // Check the tenant already here, because the current tenant may have changed when the batch is sent.
                 statements.requireTenant(sql);
                 batch.addAll(arguments.length > 0 ? List.of(sql) : List.of());
@@ -91,25 +99,9 @@ final class ConnectionProxy {
                 }
                 Object result = RunThread.unwatched(() -> statements.send(text, statement, forward));
                 connection.reads.sent(text, real);
-                return updates ? watched(result, statement) : result;
+                return result;
             }
-            return updates ? watched(forward.call(), statement) : forward.call();
+            return forward.call();
         };
-    }
-
-    /**
-     * Wraps an updatable result set so that its row changes are checked too, because it sends statements of its own.
-     * Any other result is returned unchanged.
-     */
-    private @Nullable Object watched(@Nullable Object result, Statement statement) {
-        if (!(result instanceof ResultSet rows)) {
-            return result;
-        }
-        return Proxies.like(rows, ResultSet.class, (method, arguments) -> {
-            Callable<Object> forward = () -> Proxies.forward(rows, method, arguments);
-            return method.getName().matches("(insert|update|delete)Row")
-                    ? RunThread.unwatched(() -> statements.send("ResultSet." + method.getName(), statement, forward))
-                    : forward.call();
-        });
     }
 }

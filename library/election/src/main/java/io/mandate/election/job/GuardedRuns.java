@@ -126,14 +126,14 @@ public final class GuardedRuns {
     public static Connection connect(DataSource source, Callable<Connection> open) throws Exception {
         RunThread thread = RunThread.current();
         if (thread == null) {
-            return TermSessions.connect(source, open);
+            return SessionGuard.connect(source, open);
         }
         boolean isOwn = thread.role() == RunThread.Role.OWN;
         RunFence fence = thread.fence();
         boolean isOfJob = isOwn && fence.database.isOwn(source);
         Runnable endOfUse = isOfJob ? awaitTurn(fence) : () -> {};
         try {
-            Connection real = RunThread.unwatched(isOwn ? open : () -> TermSessions.connect(source, open));
+            Connection real = RunThread.unwatched(isOwn ? open : () -> SessionGuard.connect(source, open));
             RunConnection connection = new RunConnection(thread, source, real);
             connection.closed = endOfUse;
             return new ConnectionProxy(connection).proxy;
@@ -162,7 +162,7 @@ public final class GuardedRuns {
      * run or {@link SessionGuard}. A framework should run the returned task in place of the given one.
      */
     public static <T> Callable<T> handOver(Callable<T> task) {
-        return RunThread.handOver(TermSessions.handOver(task));
+        return RunThread.handOver(SessionGuard.handOver(task));
     }
 
     /**

@@ -6,13 +6,19 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.internal.jdbc.fence.JdbcGuardOptions;
 import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
 import io.mandate.election.internal.jdbc.fence.marks.SessionFence.Settings;
+import io.mandate.election.internal.jdbc.sessions.GuardScope;
 import io.mandate.election.internal.jdbc.sql.SqlName;
+import io.mandate.election.spi.jdbc.SessionUse;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ScheduledFuture;
+import java.util.function.BiConsumer;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,34 +37,39 @@ import org.jspecify.annotations.Nullable;
  * <p>The guard covers the connections that the job borrows from any {@linkplain JdbcJob#watch watched} data source,
  * except within {@link Unguarded#run}. It marks their sessions, so it needs PostgreSQL, MySQL, MariaDB or H2 with one
  * primary, and no proxy that shares sessions among clients. Each database or schema gets the guard's tables at its
- * first use. This class is immutable and thread-safe.
+ * first use. Where the login cannot use those tables, the job can only read. This class is immutable and thread-safe.
  *
  * @since 0.1
  */
 public final class SessionGuard {
     private final Settings settings;
 
-    private SessionGuard(Settings settings) {
+    private final BiConsumer<DataSource, SessionUse> observer;
+
+    private SessionGuard(Settings settings, BiConsumer<DataSource, SessionUse> observer) {
         this.settings = settings;
+        this.observer = observer;
     }
 
     /**
      * Returns a guard with the default settings, after it has checked that these data sources can be guarded. A data
      * source that does not answer now, or is not named here, is checked when a job first uses it.
      *
-     * @throws GuardException with the reason and the remedies, if one of them cannot be guarded
+     * @throws GuardException with the reason and the remedies, if one of them cannot be guarded. Its cause has the
+     *     SQLState {@code 0A000} if the guard's statements fail on a connection that works
      */
     public static SessionGuard on(WatchedDataSource... dataSources) {
         for (WatchedDataSource dataSource : dataSources) {
             try {
                 SessionFence.check(dataSource.unwatched()::getConnection);
             } catch (SQLFeatureNotSupportedException reason) {
-                throw new GuardException(TermSessions.unfit(reason), reason);
+                throw new GuardException(String.valueOf(reason.getMessage()), reason);
             } catch (SQLException | RuntimeException checkedAtFirstUse) {
                 // Leave the check to the first use: the database may be down, or a routing source have no tenant yet.
             }
         }
-        return new SessionGuard(new Settings(null, JdbcGuardOptions.LOCK_TIMEOUT_DEFAULT, true, true));
+        return new SessionGuard(
+                new Settings(null, JdbcGuardOptions.LOCK_TIMEOUT_DEFAULT, true, true), (source, use) -> {});
     }
 
     /**
@@ -66,8 +77,13 @@ public final class SessionGuard {
      * schema} of every database. By default they are in the schema that a connection has at its first statement.
      */
     public SessionGuard schema(String name) {
-        return new SessionGuard(new Settings(
-                SqlName.parse("schema", name), settings.timeout(), settings.endsSessions(), settings.createsTables()));
+        return new SessionGuard(
+                new Settings(
+                        SqlName.parse("schema", name),
+                        settings.timeout(),
+                        settings.endsSessions(),
+                        settings.createsTables()),
+                observer);
     }
 
     /**
@@ -78,7 +94,7 @@ public final class SessionGuard {
      */
     public SessionGuard lockTimeout(Duration timeout) {
         return new SessionGuard(
-                new Settings(settings.schema(), timeout, settings.endsSessions(), settings.createsTables()));
+                new Settings(settings.schema(), timeout, settings.endsSessions(), settings.createsTables()), observer);
     }
 
     /**
@@ -86,12 +102,25 @@ public final class SessionGuard {
      * waits for them (false).
      */
     public SessionGuard endStaleSessions(boolean end) {
-        return new SessionGuard(new Settings(settings.schema(), settings.timeout(), end, settings.createsTables()));
+        return new SessionGuard(
+                new Settings(settings.schema(), settings.timeout(), end, settings.createsTables()), observer);
     }
 
     /** Returns a guard that creates missing tables (true, the default), or leaves that to a migration (false). */
     public SessionGuard createTables(boolean create) {
-        return new SessionGuard(new Settings(settings.schema(), settings.timeout(), settings.endsSessions(), create));
+        return new SessionGuard(
+                new Settings(settings.schema(), settings.timeout(), settings.endsSessions(), create), observer);
+    }
+
+    /**
+     * Returns a guard that tells an observer of each connection on which its work or a task sends statements. The
+     * observer gets the target of the watched data source. It runs on the borrowing thread, and must not block or
+     * throw.
+     *
+     * @since 0.1
+     */
+    public SessionGuard observedBy(BiConsumer<DataSource, SessionUse> observer) {
+        return new SessionGuard(settings, Objects.requireNonNull(observer, "observer"));
     }
 
     /** Returns work for a schedule, which runs the given work under this guard. */
@@ -109,28 +138,59 @@ public final class SessionGuard {
      * a {@link JdbcJob}, which has its own fence, the work is just called.
      */
     public <T extends @Nullable Object> T call(Term term, Callable<T> work) throws Exception {
-        return TermSessions.call(term, settings, false, work);
+        return call(term, false, work);
     }
 
     /**
      * As {@link #call}, for a lock that is released when the work returns. If the lock is still held at that time, its
      * holder was not replaced. Tasks that were handed over and are still running then go on without the guard, so that
      * the next holder does not end their sessions.
+     *
+     * <p>If the term belongs to a lock that expires, such as ShedLock's, and the previous holder's lock has run out,
+     * the lock is extended in short steps while the work runs, up to ten times its length. Otherwise the holders of a
+     * job that has outgrown its lock would end each other's runs for ever.
      */
     public <T extends @Nullable Object> T callWithinLock(Term term, Callable<T> work) throws Exception {
-        return TermSessions.call(term, settings, true, work);
+        return call(term, true, work);
+    }
+
+    private <T extends @Nullable Object> T call(Term term, boolean isWithinLock, Callable<T> work) throws Exception {
+        return RunThread.ownRun() != null
+                ? work.call()
+                : GuardScope.current().call(term, settings, observer, isWithinLock, work);
     }
 
     /**
      * Returns a task that runs on any thread under the guards of this thread. Call it where a job gives a task to an
      * executor. Without a guard, or within {@link Unguarded#run}, it returns the task itself.
+     *
+     * <p>A leader that hands over or leaves keeps its election until the task has returned, for at most the drain
+     * timeout. A task that takes longer stays guarded, so it is refused once a successor has used the database.
      */
     public static <T extends @Nullable Object> Callable<T> handOver(Callable<T> task) {
-        return TermSessions.handOver(task);
+        return Unguarded.isDeclared() ? task : GuardScope.current().handOver(task);
+    }
+
+    /**
+     * As {@link #handOver(Callable)}, for a task that a scheduler runs once. A hand-over does not wait for the task if
+     * it is cancelled, or due after the drain timeout. A scheduled task that schedules a further one with a delay does
+     * not pass the guard on, because a task that repeats itself does not belong to the run that has started it.
+     *
+     * @param schedule tells when the task is due
+     * @since 0.1
+     */
+    public static <T extends @Nullable Object> Callable<T> handOver(Callable<T> task, ScheduledFuture<?> schedule) {
+        return Unguarded.isDeclared() ? task : GuardScope.current().handOver(task, schedule);
+    }
+
+    /** Opens a connection, which is guarded if this thread is. */
+    static Connection connect(DataSource source, Callable<Connection> open) throws Exception {
+        GuardScope scope = GuardScope.current();
+        return !scope.isActive() || Unguarded.isDeclared() ? open.call() : scope.connect(source, open);
     }
 
     /** Returns whether this thread works under a session guard, or in a run of a {@link JdbcJob}. */
     public static boolean isActive() {
-        return TermSessions.isActive() || RunThread.ownRun() != null;
+        return GuardScope.current().isActive() || RunThread.ownRun() != null;
     }
 }

@@ -53,6 +53,25 @@ public interface SessionMarks {
         return level;
     }
 
+    /**
+     * Sets whether the session's transactions are read-only by default, and returns the previous setting. The result is
+     * empty if the database has no such setting.
+     */
+    default Optional<Boolean> replaceReadOnly(Connection connection, boolean isReadOnly) throws SQLException {
+        return Optional.empty();
+    }
+
+    /**
+     * Makes the open transaction read-only, and returns whether the session's transactions are read-only by default.
+     * The result is empty if the database cannot do that.
+     */
+    default Optional<Boolean> forbidWritesOfTransaction(Connection connection) throws SQLException {
+        return Optional.empty();
+    }
+
+    /** Returns a text that is the same for two sessions only if they find the same fence with the same rights. */
+    String identity(Connection connection) throws SQLException;
+
     /** Returns the ids of the other sessions whose marks have this stamp. */
     List<Long> holders(FenceTable table, long stamp) throws SQLException;
 
@@ -66,7 +85,7 @@ public interface SessionMarks {
     @Nullable
     String home(Connection connection) throws SQLException;
 
-    /** Whether the server takes no writes, or has made this login read-only. */
+    /** Whether the server that answers takes no writes, or has made this login read-only. A transaction may be open. */
     boolean isReplica(Connection connection) throws SQLException;
 
     /** Returns why a successor could not find or end all marked sessions of this server; empty if it could. */
@@ -77,4 +96,12 @@ public interface SessionMarks {
      * result is empty if the database cannot be behind a proxy. A transaction may be open.
      */
     Optional<Long> sessionId(Connection connection) throws SQLException;
+
+    /**
+     * Whether a connection is seen to keep its session while it is idle, which it does not behind a pooler in
+     * transaction mode. The result is true if the database offers no way to see that.
+     */
+    default boolean keepsSessionWhileIdle(Connection idle, Connection other) throws SQLException {
+        return true;
+    }
 }

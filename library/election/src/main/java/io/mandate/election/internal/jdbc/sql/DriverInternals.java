@@ -8,9 +8,9 @@ import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.sql.Wrapper;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -90,7 +90,7 @@ public final class DriverInternals {
      * Warns once for each question that the driver lacks an expected method. It does not warn if the method exists and
      * has thrown, as on a closed connection, because that says nothing about the driver's version.
      */
-    private static void warnOnce(String question, Exception cause) {
+    static void warnOnce(String question, Exception cause) {
         if (!(cause instanceof InvocationTargetException) && UNANSWERED.add(question)) {
             LoggerFactory.getLogger(DriverInternals.class)
                     .warn(
@@ -135,15 +135,28 @@ public final class DriverInternals {
         }
     }
 
-    /** Has HikariCP replace its connections as they become idle. Does nothing to other pools. */
-    public static void renewConnections(DataSource pool) throws SQLException {
-        Object hikari = unwrapped(pool, "com.zaxxer.hikari.HikariDataSource");
+    /**
+     * Waits for a notification on a channel of PostgreSQL without sending a request, and returns whether one has come.
+     *
+     * @param wait zero to look only at what the driver has already received
+     */
+    public static @Nullable Boolean hears(Connection connection, String channel, Duration wait) throws SQLException {
+        Object own = physical(connection);
         try {
-            if (hikari != null) {
-                Object unused = get(get(hikari, "getHikariPoolMXBean"), "softEvictConnections");
+            int millis = wait.isZero() ? -1 : (int) wait.toMillis();
+            Object heard =
+                    own.getClass().getMethod("getNotifications", int.class).invoke(own, millis);
+            for (Object notification : heard instanceof Object[] all ? all : new Object[0]) {
+                if (get(notification, "getName").equals(channel)) {
+                    return true;
+                }
             }
+            return false;
+        } catch (InvocationTargetException thrown) {
+            throw thrown.getCause() instanceof SQLException failure ? failure : new SQLException(thrown.getCause());
         } catch (ReflectiveOperationException otherVersion) {
-            warnOnce("pool-eviction", otherVersion);
+            warnOnce("notifications", otherVersion);
+            return null;
         }
     }
 
@@ -156,7 +169,7 @@ public final class DriverInternals {
         }
     }
 
-    private static Object get(Object target, String method) throws ReflectiveOperationException {
+    static Object get(Object target, String method) throws ReflectiveOperationException {
         return target.getClass().getMethod(method).invoke(target);
     }
 
@@ -164,7 +177,7 @@ public final class DriverInternals {
      * Unwraps to the named type, or returns null. It tries three class loaders, because the driver may be visible only
      * to the pool, only to the application, or only to the guard.
      */
-    private static @Nullable Object unwrapped(Wrapper wrapper, String typeName) throws SQLException {
+    static @Nullable Object unwrapped(Wrapper wrapper, String typeName) throws SQLException {
         for (ClassLoader loader : new ClassLoader[] {
             wrapper.getClass().getClassLoader(),
             Thread.currentThread().getContextClassLoader(),

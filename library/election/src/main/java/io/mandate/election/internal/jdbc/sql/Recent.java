@@ -18,6 +18,10 @@ public final class Recent<K, V> {
         return entries.get(key);
     }
 
+    public synchronized boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
     public synchronized V computeIfAbsent(K key, Function<K, V> first) {
         V value = entries.computeIfAbsent(key, first);
         if (entries.size() > entriesMax) {

@@ -98,6 +98,11 @@ final class H2Marks implements SessionMarks {
     }
 
     @Override
+    public String identity(Connection connection) throws SQLException {
+        return connection.getMetaData().getURL() + " " + connection.getSchema();
+    }
+
+    @Override
     public boolean isReplica(Connection connection) throws SQLException {
         return connection.getMetaData().isReadOnly();
     }

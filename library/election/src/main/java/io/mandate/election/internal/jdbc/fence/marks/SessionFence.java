@@ -2,7 +2,6 @@ package io.mandate.election.internal.jdbc.fence.marks;
 
 import io.mandate.election.Term;
 import io.mandate.election.guard.Fence;
-import io.mandate.election.internal.Proxies;
 import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.jdbc.fence.FenceRow;
 import io.mandate.election.internal.jdbc.fence.FenceTable;
@@ -11,23 +10,18 @@ import io.mandate.election.internal.jdbc.fence.GuardSchema;
 import io.mandate.election.internal.jdbc.fence.JdbcGuardOptions;
 import io.mandate.election.internal.jdbc.fence.SessionMark;
 import io.mandate.election.internal.jdbc.fence.SessionMarks;
-import io.mandate.election.internal.jdbc.fence.postgres.PostgresServer;
-import io.mandate.election.internal.jdbc.fence.tables.TableCheck;
-import io.mandate.election.internal.jdbc.fence.tables.TableCreation;
 import io.mandate.election.internal.jdbc.sql.AutoCommit;
 import io.mandate.election.internal.jdbc.sql.Dialect;
 import io.mandate.election.internal.jdbc.sql.DriverInternals;
 import io.mandate.election.internal.jdbc.sql.MySqlSession;
+import io.mandate.election.internal.jdbc.sql.Recent;
 import io.mandate.election.internal.jdbc.sql.Sql;
-import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.internal.jdbc.sql.SqlName;
-import io.mandate.election.internal.jdbc.sql.Transaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
 import java.util.Objects;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,21 +75,28 @@ public final class SessionFence {
         SCHEMA_CHANGED
     }
 
+    /** The SQLState with which a term is refused. The guard's SQL functions use the same state. */
+    public static final String REFUSED = "MN001";
+
     /**
      * How often marking a session is tried. After a take-over of the fence, a further round is needed only if the row
      * changes again before the session is marked.
      */
     private static final int ROUNDS_MAX = 4;
 
-    /** MySQL's errors for a table that is not among those of LOCK TABLES, and for a session without a database. */
+    /** MySQL's error for a table that is not among those of LOCK TABLES. */
     private static final int TABLE_NOT_LOCKED = 1100;
 
-    private static final int NO_DATABASE = 1046;
+    /** The limit of logins and schemas that are remembered as unable to use the fence. */
+    private static final int UNPRIVILEGED_MAX = 1_024;
 
     private final Term term;
     private final Settings settings;
     private final String resource;
     private final GuardSchema schema;
+
+    /** What was found for the logins and schemas that cannot use the fence, so that each is examined only once. */
+    private final Recent<String, Verdict> unprivileged = new Recent<>(UNPRIVILEGED_MAX);
 
     public SessionFence(Term term, Settings settings) {
         this.term = term;
@@ -107,13 +108,32 @@ public final class SessionFence {
     /**
      * Checks that the sessions of a database can be fenced, and writes nothing.
      *
-     * @throws SQLFeatureNotSupportedException with the reason, if they cannot
+     * @throws SQLFeatureNotSupportedException with the reason and the remedies, if they cannot
      */
     public static void check(Connections connections) throws SQLException {
         try (Connection connection = connections.open();
                 AutoCommit idle = AutoCommit.on(connection)) {
-            OwnSessions.require(idle.connection(), connections);
+            if (OwnSessions.require(idle.connection(), connections)) {
+                OwnSessions.tryMarks(connection);
+            }
+        } catch (SQLFeatureNotSupportedException reason) {
+            throw unfit(reason);
         }
+    }
+
+    /** Adds the remedies to the reason for which a database's sessions cannot be fenced. */
+    public static SQLFeatureNotSupportedException unfit(SQLFeatureNotSupportedException reason) {
+        return new SQLFeatureNotSupportedException(
+                "a job cannot be guarded as it is on this database: " + reason.getMessage() + ". Otherwise use"
+                        + " @GuardedJob or JdbcJob, whose fence is within the transaction, or use this database in"
+                        + " Unguarded.run",
+                reason.getSQLState(),
+                reason);
+    }
+
+    /** Returns the schema in which a session finds the fence or would create it; null if it has none. */
+    public static @Nullable String homeOf(Connection connection) throws SQLException {
+        return OwnSessions.marksOf(connection).home(connection);
     }
 
     /** Whether the driver knows that the session is in a transaction. */
@@ -125,19 +145,19 @@ public final class SessionFence {
      * Admits and marks a session, and leaves its settings and an open transaction as they are. After an exception, the
      * connection must be discarded.
      *
+     * @param home the schema with the fence, if the session does not find it by itself and the settings name none
      * @param more opens a second connection, which is needed only for a session in a transaction, and for the first
      *     session behind a proxy
-     * @return null on a replica, which needs no fence
      * @throws io.mandate.election.guard.GuardException as {@link Fence#admit} does
      * @throws SQLFeatureNotSupportedException with the reason, if the database's sessions cannot be fenced
      */
-    public @Nullable SessionMark mark(Connection connection, Connections more) throws SQLException {
+    public Verdict pass(Connection connection, @Nullable String home, Connections more) throws SQLException {
         SessionMarks marks = OwnSessions.marksOf(connection);
         if (!isInTransaction(connection)) {
             try (AutoCommit idle = AutoCommit.on(connection)) {
-                return markIdle(marks, table(idle.connection(), schema), schema, more);
+                return passIdle(marks, idle.connection(), schemaOr(home), more);
             } catch (SQLException failure) {
-                if (!isOfMySql(connection, failure, TABLE_NOT_LOCKED)) {
+                if (failure.getErrorCode() != TABLE_NOT_LOCKED || Dialect.of(connection) != Dialect.MYSQL) {
                     throw failure;
                 }
             }
@@ -145,17 +165,38 @@ public final class SessionFence {
             FenceTable table = table(connection, schema);
             SessionMark mark = marks.markInTransactionIf(table, isAdmitting(table));
             if (mark != null) {
-                return mark;
+                return new Verdict.Marked(mark);
             }
         }
-        return markBusy(marks, connection, more);
+        return passBusy(marks, connection, more);
     }
 
-    private @Nullable SessionMark markIdle(SessionMarks marks, FenceTable table, GuardSchema home, Connections more)
+    private GuardSchema schemaOr(@Nullable String home) {
+        return home == null || settings.schema() != null ? schema : new GuardSchema(new SqlName(home, true));
+    }
+
+    private Verdict passIdle(SessionMarks marks, Connection connection, GuardSchema home, Connections more)
             throws SQLException {
-        if (!OwnSessions.require(table.connection(), more)) {
-            return null;
+        if (!OwnSessions.require(connection, more)) {
+            return new Verdict.Replica();
         }
+        Verdict known = unprivileged.isEmpty() ? null : unprivileged.get(marks.identity(connection) + home.name());
+        if (known != null) {
+            return known;
+        }
+        try {
+            return markOrTakeOver(marks, table(connection, home), home);
+        } catch (SQLException failure) {
+            if (!FenceTables.areOutOfReach(connection, failure)) {
+                throw failure;
+            }
+            Verdict found = new Verdict.Unprivileged(FenceTables.withRemedy(failure));
+            unprivileged.put(marks.identity(connection) + home.name(), found);
+            return found;
+        }
+    }
+
+    private Verdict markOrTakeOver(SessionMarks marks, FenceTable table, GuardSchema home) throws SQLException {
         SQLException lack = null;
         for (int round = 0; round < ROUNDS_MAX; round++) {
             lack = null;
@@ -163,29 +204,28 @@ public final class SessionFence {
                 SessionMark mark = marks.markIf(table, isAdmitting(table));
                 if (mark != null) {
                     TermAccess.stateOf(term).admitted(resource);
-                    return mark;
+                    return new Verdict.Marked(mark);
                 }
             } catch (SQLException failure) {
-                if (!lacksTableOrRight(table.connection(), failure)) {
+                if (!FenceTables.areOutOfReach(table.connection(), failure)) {
                     throw failure;
                 }
                 lack = failure;
             }
-            if (marks.isReplica(table.connection())) {
-                return null;
+            if (OwnSessions.isReplica(table.connection())) {
+                return new Verdict.Replica();
             }
-            takeOver(marks, table, home, lack == null);
+            takeOver(marks, table, home, lack != null && settings.createsTables());
         }
-        throw lack == null ? table.changedMeanwhile(null) : withRemedy(table, lack);
+        throw lack == null ? table.changedMeanwhile(null) : lack;
     }
 
     /**
      * Marks a session that is in an open transaction, or that cannot read the fence because of LOCK TABLES. A second
      * session passes the fence in its place, and its mark is copied to the busy session.
      */
-    private @Nullable SessionMark markBusy(SessionMarks marks, Connection busy, Connections more) throws SQLException {
-        String found = settings.schema() == null ? marks.home(busy) : null;
-        GuardSchema home = found == null ? schema : new GuardSchema(new SqlName(found, true));
+    private Verdict passBusy(SessionMarks marks, Connection busy, Connections more) throws SQLException {
+        GuardSchema home = schemaOr(settings.schema() == null ? marks.home(busy) : null);
         try (Connection other = more.open()) {
             if (DriverInternals.physical(other) == DriverInternals.physical(busy)
                     || !MySqlSession.url(other).equals(MySqlSession.url(busy))) {
@@ -193,24 +233,24 @@ public final class SessionFence {
                         + " source has no second connection to that database; begin the transaction within the job");
             }
             try (AutoCommit idle = AutoCommit.on(other)) {
-                SessionMark model = markIdle(marks, table(idle.connection(), home), home, more);
-                if (model == null) {
-                    return null;
+                Verdict ofOther = passIdle(marks, idle.connection(), home, more);
+                if (!(ofOther instanceof Verdict.Marked model)) {
+                    return ofOther;
                 }
                 try {
-                    SessionMark mark = marks.copy(busy, model);
+                    SessionMark mark = marks.copy(busy, model.mark());
                     if (!isCurrent(other, mark)) {
                         throw table(other, home).changedMeanwhile(null);
                     }
-                    return mark;
+                    return new Verdict.Marked(mark);
                 } finally {
-                    marks.unmark(other, model);
+                    marks.unmark(other, model.mark());
                 }
             }
         }
     }
 
-    private void takeOver(SessionMarks marks, FenceTable table, GuardSchema home, boolean hasTables)
+    private void takeOver(SessionMarks marks, FenceTable table, GuardSchema home, boolean createsTables)
             throws SQLException {
         Connection connection = table.connection();
         boolean wasReadOnly = connection.isReadOnly();
@@ -220,35 +260,23 @@ public final class SessionFence {
         // Switch to READ COMMITTED. At a higher isolation level, concurrent threads would cause serialization failures
         // for each other, and Pgpool-II closes a connection after such a failure.
         String isolation = marks.replaceIsolation(connection, "read committed");
+        SQLException lack = null;
         try {
-            if (!hasTables && settings.createsTables()) {
-                new TableCreation(lending(connection), home).run();
-            }
-            try (Transaction transaction = Transaction.begin(lending(connection), null)) {
-                new TableCheck(home).requireSafe(connection, term);
-                if (table.dialect() == Dialect.POSTGRESQL) {
-                    PostgresServer.of(connection, table.timeout()).noteRoute(table, transaction);
-                }
-            }
+            FenceTables.prepare(table, home, term, createsTables);
             new SessionTakeOver(marks, term, settings.endsSessions()).run(table);
         } catch (SQLException failure) {
-            throw lacksTableOrRight(connection, failure) ? withRemedy(table, failure) : failure;
+            if (!FenceTables.areOutOfReach(connection, failure)) {
+                throw failure;
+            }
+            lack = failure;
         }
         marks.replaceIsolation(connection, isolation);
         if (wasReadOnly) {
             connection.setReadOnly(true);
         }
-    }
-
-    private static SQLException withRemedy(FenceTable table, SQLException failure) {
-        return new SQLException(
-                "the guard cannot write its table " + table.name() + ": " + SqlFailures.summary(failure)
-                        + ". Create the guard's tables in this database or schema, as by the migration in"
-                        + " META-INF/mandate/sql, and grant SELECT, INSERT and UPDATE on them; or name a schema that"
-                        + " has them (mandate.guard.schema); or leave this data source out, by"
-                        + " Unguarded.run or mandate.jobs.unguarded-data-sources",
-                failure.getSQLState(),
-                failure);
+        if (lack != null) {
+            throw lack;
+        }
     }
 
     /**
@@ -316,29 +344,5 @@ public final class SessionFence {
 
     private FenceTable table(Connection connection, String name) throws SQLException {
         return new FenceTable(connection, Dialect.of(connection), name, resource, settings.timeout());
-    }
-
-    /**
-     * Whether the table is missing or the user lacks a privilege. The two cases are treated alike, because MySQL does
-     * not tell a user without privileges on a table whether the table exists.
-     */
-    private static boolean lacksTableOrRight(Connection connection, SQLException failure) throws SQLException {
-        return SqlFailures.isNotAllowed(failure) || isOfMySql(connection, failure, NO_DATABASE);
-    }
-
-    private static boolean isOfMySql(Connection connection, SQLException failure, int error) throws SQLException {
-        return failure.getErrorCode() == error && Dialect.of(connection) == Dialect.MYSQL;
-    }
-
-    /**
-     * Returns a data source that lends this connection, because a new connection could lead to another tenant's
-     * database.
-     */
-    private static DataSource lending(Connection connection) {
-        Connection lent = Proxies.of(
-                Connection.class,
-                (method, arguments) ->
-                        method.getName().equals("close") ? null : Proxies.forward(connection, method, arguments));
-        return Proxies.of(DataSource.class, (method, arguments) -> lent);
     }
 }

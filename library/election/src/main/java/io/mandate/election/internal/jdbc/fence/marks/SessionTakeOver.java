@@ -135,9 +135,11 @@ final class SessionTakeOver {
      * Throws if the row refuses the term. A term that has merely expired, and has no successor, continues as it would
      * without the guard.
      */
-    private void requireAdmitted(FenceTable table, @Nullable FenceRow row) {
+    private void requireAdmitted(FenceTable table, @Nullable FenceRow row) throws SQLException {
+        Fence fence = row == null ? Fence.NONE : row.fence();
+        SharedDatabase.requireOwn(table.resource(), fence, term);
         try {
-            (row == null ? Fence.NONE : row.fence()).admit(table.resource(), term);
+            fence.admit(table.resource(), term);
         } catch (TermEndedException admittedByItsToken) {
             LOG.debug("session-fence-taken-late resource=\"{}\"", LogText.escaped(table.resource()));
         }

@@ -30,6 +30,9 @@ public final class MySqlMarks implements SessionMarks {
     /** The limit of sessions that one term can have marked in a database at a time. Pools are far smaller. */
     private static final int SLOTS = 1_024;
 
+    /** The end of a query that proxies are to send to the primary, where the marks are. It locks nothing by itself. */
+    private static final String ON_PRIMARY = " FOR UPDATE";
+
     private static final int ROOT_OF_SLOTS = 32;
 
     private static final String DIGITS = IntStream.range(0, ROOT_OF_SLOTS)
@@ -50,29 +53,39 @@ public final class MySqlMarks implements SessionMarks {
     public @Nullable SessionMark markIf(FenceTable table, Sql condition) throws SQLException {
         for (long shift = 0; shift < SLOTS; shift++) {
             Sql name = name(table, Sql.of(FenceVersion.stampOfRow()), slot(shift));
-            List<Taken> rows = Sql.of("SELECT GET_LOCK(")
+            // The read is a subquery, so that the statement can end with FOR UPDATE, and still run in a read-only
+            // session.
+            Optional<Taken> taken = Sql.of("SELECT (SELECT CONCAT_WS(' ', COALESCE(GET_LOCK(")
                     .plus(name)
-                    .plus(", 0), ")
+                    .plus(", 0), 0), version, ")
                     .plus(name)
-                    .plus(", version, DATABASE() FROM " + table.name() + " WHERE resource = ? AND ", table.resource())
+                    .plus(") FROM " + table.name() + " WHERE resource = ? AND ", table.resource())
                     .plus(condition)
                     // Mark only on the primary: a driver may move the connection from a replica to the primary, which
                     // would leave the mark behind.
-                    .plus(" AND " + MySqlSession.IS_WRITABLE + " LOCK IN SHARE MODE")
-                    .rows(table.connection(), Sql.UNTIMED, row -> taken(table, row));
-            if (rows.isEmpty() || rows.get(0).isLocked()) {
-                return rows.isEmpty() ? null : rows.get(0).mark();
+                    .plus(" AND " + MySqlSession.IS_WRITABLE + " LOCK IN SHARE MODE), DATABASE()" + ON_PRIMARY)
+                    .rows(table.connection(), Sql.UNTIMED, row -> taken(table, row))
+                    .get(0);
+            if (taken.isEmpty() || taken.get().isLocked()) {
+                return taken.map(Taken::mark).orElse(null);
             }
         }
         throw noFreeSlot();
     }
 
-    private static Taken taken(FenceTable table, ResultSet row) throws SQLException {
-        String database = database(row, 4);
+    private static Optional<Taken> taken(FenceTable table, ResultSet row) throws SQLException {
+        String found = row.getString(1);
+        if (found == null) {
+            return Optional.empty();
+        }
+        String[] lockedVersionAndName = found.split(" ", 3);
+        String database = database(row, 2);
         String qualified = table.name().equals(FenceTable.NAME)
                 ? "`" + database.replace("`", "``") + "`." + FenceTable.NAME
                 : table.name();
-        return new Taken(new SessionMark(row.getString(2), qualified, row.getLong(3), database), row.getInt(1) == 1);
+        SessionMark mark =
+                new SessionMark(lockedVersionAndName[2], qualified, Long.parseLong(lockedVersionAndName[1]), database);
+        return Optional.of(new Taken(mark, lockedVersionAndName[0].equals("1")));
     }
 
     @Override
@@ -80,7 +93,7 @@ public final class MySqlMarks implements SessionMarks {
         String prefix = other.key().substring(0, other.key().lastIndexOf(' ') + 1);
         for (int slot = 0; slot < SLOTS; slot++) {
             String name = prefix + slot;
-            Taken taken = Sql.of("SELECT GET_LOCK(?, 0), DATABASE()", name)
+            Taken taken = Sql.of("SELECT GET_LOCK(?, 0), DATABASE()" + ON_PRIMARY, name)
                     .rows(
                             connection,
                             Sql.UNTIMED,
@@ -102,7 +115,7 @@ public final class MySqlMarks implements SessionMarks {
 
     @Override
     public Removal unmark(Connection connection, SessionMark mark) throws SQLException {
-        return Sql.of("SELECT RELEASE_LOCK(?), DATABASE()", mark.key())
+        return Sql.of("SELECT RELEASE_LOCK(?), DATABASE()" + ON_PRIMARY, mark.key())
                 .rows(connection, Sql.UNTIMED, row -> new Removal(row.getInt(1) == 1, database(row, 2)))
                 .get(0);
     }
@@ -110,6 +123,24 @@ public final class MySqlMarks implements SessionMarks {
     @Override
     public boolean unmarksInTransaction() {
         return false;
+    }
+
+    @Override
+    public Optional<Boolean> replaceReadOnly(Connection connection, boolean isReadOnly) throws SQLException {
+        // Use SHOW, because MySQL has only the first name of the variable, and older versions of MariaDB the second.
+        boolean was = Sql.of("SHOW VARIABLES WHERE Variable_name IN ('transaction_read_only', 'tx_read_only')")
+                .rows(connection, Sql.UNTIMED, row -> row.getString(2))
+                .contains("ON");
+        Sql.of("SET SESSION TRANSACTION READ " + (isReadOnly ? "ONLY" : "WRITE"))
+                .write(connection, Sql.UNTIMED);
+        return Optional.of(was);
+    }
+
+    @Override
+    public String identity(Connection connection) throws SQLException {
+        return MySqlSession.url(connection)
+                + Sql.of("SELECT CONCAT_WS(' ', CURRENT_USER(), DATABASE())" + ON_PRIMARY)
+                        .rows(connection, Sql.UNTIMED, row -> row.getString(1));
     }
 
     @Override
@@ -202,7 +233,7 @@ public final class MySqlMarks implements SessionMarks {
 
     @Override
     public @Nullable String home(Connection connection) throws SQLException {
-        return Sql.of("SELECT DATABASE()")
+        return Sql.of("SELECT DATABASE()" + ON_PRIMARY)
                 .rows(connection, Sql.UNTIMED, row -> row.getString(1))
                 .get(0);
     }
@@ -221,7 +252,8 @@ public final class MySqlMarks implements SessionMarks {
         if (List.of("vitess", "tidb").stream().anyMatch(version.toLowerCase(Locale.ROOT)::contains)) {
             return Optional.of("it is " + version + ", whose sessions are spread over several servers");
         }
-        List<String> settings = Sql.of("SHOW GLOBAL VARIABLES WHERE Variable_name IN ('wsrep_on', 'wsrep_provider',"
+        // Ask for the session's variables, which include the global ones: Percona's cluster has no global wsrep_on.
+        List<String> settings = Sql.of("SHOW VARIABLES WHERE Variable_name IN ('wsrep_on', 'wsrep_provider',"
                         + " 'group_replication_single_primary_mode')")
                 .rows(connection, Sql.UNTIMED, row -> row.getString(1) + "=" + row.getString(2));
         boolean isGalera = settings.contains("wsrep_on=ON") && !settings.contains("wsrep_provider=none");

@@ -5,6 +5,8 @@ import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.fence.FenceVersion;
 import io.mandate.election.internal.jdbc.fence.SessionMark;
 import io.mandate.election.internal.jdbc.fence.SessionMarks;
+import io.mandate.election.internal.jdbc.sql.DriverInternals;
+import io.mandate.election.internal.jdbc.sql.MySqlSession;
 import io.mandate.election.internal.jdbc.sql.Savepoints;
 import io.mandate.election.internal.jdbc.sql.Sql;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
@@ -13,9 +15,11 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * with separate tables use different locks.
  */
 public final class PostgresMarks implements SessionMarks {
-    /** The start of every query. Its SQL comment keeps Pgpool-II from sending the query to a standby. */
-    private static final String SELECT = "/*NO LOAD BALANCE*/ SELECT ";
+    /** How long an idle connection may take to hear a notification. Only a start that is refused waits that long. */
+    private static final Duration HEARING_MAX = Duration.ofSeconds(1);
 
     private static final String READS_COMMITTED = "current_setting('transaction_isolation') LIKE 'read %committed'";
 
@@ -35,16 +39,34 @@ public final class PostgresMarks implements SessionMarks {
      */
     private record Answer(@Nullable SessionMark mark, long version, boolean isFresh) {}
 
+    /**
+     * Returns a query that proxies send where they send writes. Pgpool-II heeds the comment, and others the FOR UPDATE,
+     * which locks nothing here, because it does not reach into a WITH query.
+     *
+     * @param selection what follows the word SELECT
+     */
+    private static Sql onPrimary(Sql selection) {
+        return Sql.of("/*NO LOAD BALANCE*/ WITH answer AS (SELECT ")
+                .plus(selection)
+                .plus(") SELECT * FROM answer FOR UPDATE");
+    }
+
+    private static Sql onPrimary(String selection, Object... parameters) {
+        return onPrimary(Sql.of(selection, parameters));
+    }
+
     @Override
     public @Nullable SessionMark markIf(FenceTable table, Sql condition) throws SQLException {
         // Both statements go in one request. At READ COMMITTED, the second statement takes its snapshot after the lock.
-        List<Answer> answers = Sql.of(SELECT + "version, pg_try_advisory_lock_shared(key), key, current_schema(),")
+        Sql marking = Sql.of("version, pg_try_advisory_lock_shared(key), key, current_schema(),")
                 .plus(" (pg_identify_object('pg_catalog.pg_class'::regclass, relation, 0)).identity")
                 .plus(" FROM (SELECT version, tableoid AS relation, ")
                 .plus(key(table, "tableoid", Sql.of(FenceVersion.stampOfRow())))
                 .plus(" AS key FROM " + table.name() + " WHERE resource = ? AND ", table.resource())
                 .plus(condition)
-                .plus(" OFFSET 0) fence; ")
+                .plus(" AND NOT pg_is_in_recovery() OFFSET 0) fence");
+        List<Answer> answers = onPrimary(marking)
+                .plus("; ")
                 .plus(rereading(table))
                 .rowsOfAll(table.connection(), PostgresMarks::answer);
         SessionMark mark = answers.isEmpty() ? null : answers.get(0).mark();
@@ -62,15 +84,20 @@ public final class PostgresMarks implements SessionMarks {
         return null;
     }
 
+    /**
+     * Returns the second statement of {@code markIf}. It has the columns of the first, because with
+     * {@code prepareThreshold=-1} the driver describes only one statement of a request.
+     */
     private static Sql rereading(FenceTable table) {
-        return Sql.of(
-                SELECT + "version, " + READS_COMMITTED + " FROM " + table.name() + " WHERE resource = ?",
+        return onPrimary(
+                "version, " + READS_COMMITTED + ", NULL::bigint, NULL::name, NULL::text FROM " + table.name()
+                        + " WHERE resource = ?",
                 table.resource());
     }
 
     private static Answer answer(ResultSet row) throws SQLException {
         long version = row.getLong(1);
-        if (row.getMetaData().getColumnCount() == 2) {
+        if (row.getString(3) == null) {
             return new Answer(null, version, row.getBoolean(2));
         }
         requireLocked(row.getBoolean(2), row.getString(3));
@@ -88,7 +115,7 @@ public final class PostgresMarks implements SessionMarks {
         try {
             mark = markIf(table, condition);
         } catch (SQLException failure) {
-            if (!SqlFailures.isMissingTable(failure)) {
+            if (!SqlFailures.isNotAllowed(failure)) {
                 throw failure;
             }
         }
@@ -100,7 +127,7 @@ public final class PostgresMarks implements SessionMarks {
 
     @Override
     public SessionMark copy(Connection connection, SessionMark other) throws SQLException {
-        return Sql.of(SELECT + "pg_try_advisory_lock_shared(?), current_schema()", Long.parseLong(other.key()))
+        return onPrimary("pg_try_advisory_lock_shared(?), current_schema()", Long.parseLong(other.key()))
                 .rows(connection, Sql.UNTIMED, row -> {
                     requireLocked(row.getBoolean(1), other.key());
                     return new SessionMark(other.key(), other.table(), other.version(), schema(row, 2));
@@ -116,7 +143,7 @@ public final class PostgresMarks implements SessionMarks {
 
     @Override
     public Removal unmark(Connection connection, SessionMark mark) throws SQLException {
-        return Sql.of(SELECT + "pg_advisory_unlock_shared(?), current_schema()", Long.parseLong(mark.key()))
+        return onPrimary("pg_advisory_unlock_shared(?), current_schema()", Long.parseLong(mark.key()))
                 .rows(connection, Sql.UNTIMED, row -> new Removal(row.getBoolean(1), schema(row, 2)))
                 .get(0);
     }
@@ -127,16 +154,40 @@ public final class PostgresMarks implements SessionMarks {
      */
     @Override
     public String replaceIsolation(Connection connection, String level) throws SQLException {
-        return Sql.of(SELECT + "was, set_config('default_transaction_isolation', ?, false)", level)
-                .plus(" FROM (SELECT current_setting('default_transaction_isolation') AS was OFFSET 0) level")
-                .rows(connection, Sql.UNTIMED, row -> row.getString(1))
-                .get(0);
+        return replaceSetting(connection, "default_transaction_isolation", level);
+    }
+
+    @Override
+    public Optional<Boolean> replaceReadOnly(Connection connection, boolean isReadOnly) throws SQLException {
+        return Optional.of(replaceSetting(connection, "default_transaction_read_only", isReadOnly ? "on" : "off")
+                .equals("on"));
+    }
+
+    @Override
+    public Optional<Boolean> forbidWritesOfTransaction(Connection connection) throws SQLException {
+        Sql.of("SET TRANSACTION READ ONLY").write(connection, Sql.UNTIMED);
+        return replaceReadOnly(connection, true);
+    }
+
+    private static String replaceSetting(Connection connection, String name, String value) throws SQLException {
+        return text(
+                connection,
+                onPrimary(
+                        "was, set_config(?, ?, false) FROM (SELECT current_setting(?) AS was OFFSET 0) setting",
+                        name,
+                        value,
+                        name));
+    }
+
+    @Override
+    public String identity(Connection connection) throws SQLException {
+        return MySqlSession.url(connection)
+                + text(connection, onPrimary("concat_ws(' ', current_user, current_schemas(false))"));
     }
 
     @Override
     public List<Long> holders(FenceTable table, long stamp) throws SQLException {
-        return Sql.of(SELECT + "pid")
-                .plus(locks(table, stamp))
+        return onPrimary(Sql.of("pid").plus(locks(table, stamp)))
                 .rows(table.connection(), table.timeout(), row -> row.getLong(1));
     }
 
@@ -164,8 +215,7 @@ public final class PostgresMarks implements SessionMarks {
         String refusal = "";
         for (String termination : PostgresServer.TERMINATIONS) {
             try {
-                var unused = Sql.of(SELECT + termination)
-                        .plus(locks(table, stamp))
+                var unused = onPrimary(Sql.of(termination).plus(locks(table, stamp)))
                         .rows(connection, table.timeout(), row -> row.getBoolean(1));
                 return Optional.empty();
             } catch (SQLException failure) {
@@ -197,8 +247,10 @@ public final class PostgresMarks implements SessionMarks {
 
     @Override
     public @Nullable String home(Connection connection) throws SQLException {
-        return Sql.of(SELECT + "coalesce((SELECT nspname FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n")
-                .plus(" ON n.oid = relnamespace WHERE c.oid = to_regclass(?)), current_schema())", FenceTable.NAME)
+        return onPrimary(
+                        "coalesce((SELECT nspname FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n"
+                                + " ON n.oid = relnamespace WHERE c.oid = to_regclass(?)), current_schema())",
+                        FenceTable.NAME)
                 .rows(connection, Sql.UNTIMED, row -> row.getString(1))
                 .get(0);
     }
@@ -234,11 +286,30 @@ public final class PostgresMarks implements SessionMarks {
 
     @Override
     public Optional<Long> sessionId(Connection connection) throws SQLException {
-        return Optional.of(Sql.of(SELECT + "pg_backend_pid()").number(connection));
+        return Optional.of(onPrimary("pg_backend_pid()").number(connection));
+    }
+
+    /**
+     * Tests whether the idle connection hears the other's notification, which only its own session can deliver. A
+     * second look follows a request, so that neither a slow machine nor a proxy that reads only on demand is refused.
+     */
+    @Override
+    public boolean keepsSessionWhileIdle(Connection idle, Connection other) throws SQLException {
+        String channel = "mandate_" + UUID.randomUUID().toString().replace("-", "");
+        Sql.of("LISTEN " + channel).write(idle, Sql.UNTIMED);
+        Sql.of("NOTIFY " + channel).write(other, Sql.UNTIMED);
+        Boolean hasHeard = DriverInternals.hears(idle, channel, HEARING_MAX);
+        Sql.of("UNLISTEN " + channel).write(idle, Sql.UNTIMED);
+        return !Objects.equals(hasHeard, false)
+                || Objects.equals(DriverInternals.hears(idle, channel, Duration.ZERO), true);
+    }
+
+    private static String text(Connection connection, Sql query) throws SQLException {
+        return query.rows(connection, Sql.UNTIMED, row -> row.getString(1)).get(0);
     }
 
     private static boolean isTrue(Connection connection, String condition) throws SQLException {
-        return Sql.of(SELECT + condition)
+        return onPrimary(condition)
                 .rows(connection, Sql.UNTIMED, row -> row.getBoolean(1))
                 .get(0);
     }

@@ -1,15 +1,16 @@
-package io.mandate.election.job;
+package io.mandate.election.internal.jdbc.sessions;
 
 import io.mandate.election.Term;
 import io.mandate.election.internal.jdbc.fence.SessionMark;
 import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
 import io.mandate.election.internal.jdbc.sql.DriverInternals;
+import io.mandate.election.internal.jdbc.sql.PoolInternals;
+import io.mandate.election.internal.jdbc.sql.Reconnection;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.election.spi.retry.LogText;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
@@ -17,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A database session that has the mark of a {@link SessionGuard}, and the rules for removing the mark. The mark must
- * stay while the job's work can still commit, and must be gone before others use the session, because a successor would
- * end the session while they use it (invariant E15). Thread-safe.
+ * A database session that has the mark of a session guard, and the rules for removing the mark. The mark must stay
+ * while the job's work can still commit, and must be gone before others use the session, because a successor would end
+ * the session while they use it (invariant E15). Thread-safe.
  */
 final class MarkedSession {
     private static final Logger LOG = LoggerFactory.getLogger(MarkedSession.class);
@@ -28,7 +29,7 @@ final class MarkedSession {
             MarkedSession.class,
             "job-has-lost-its-mark",
             "until the connection was closed, a replaced leader could have committed on it",
-            "do not release all locks of the session, as by DISCARD ALL, and do not let the driver reconnect");
+            "do not release all locks of the session, as by DISCARD ALL");
 
     private static final CallerWarning SCHEMA_CHANGED = new CallerWarning(
             MarkedSession.class,
@@ -37,35 +38,36 @@ final class MarkedSession {
             "name one schema for the guard's tables (mandate.guard.schema), or reset the schema before the close");
 
     /** The pool's connection through which the session was last used, and the thread that has used it. */
-    private record Borrowing(Connection connection, Thread thread, boolean hasLeftTransaction) {}
+    private record Use(Connection connection, Thread thread, boolean hasLeftTransaction) {}
 
     final Connection physical;
 
     private final Term term;
     private final SessionFence fence;
     private final SessionMark mark;
+    private final Object login;
     private final DataSource source;
     private final SessionFence.Connections more;
-    private final AtomicReference<Borrowing> latest;
+    private final AtomicReference<Use> latest;
 
-    MarkedSession(
-            Term term,
-            SessionFence fence,
-            SessionMark mark,
-            Connection physical,
-            DataSource source,
-            SessionFence.Connections more,
-            Connection borrowed) {
+    /** @param login the driver's session that has got the mark */
+    MarkedSession(Term term, SessionFence fence, SessionMark mark, Connection physical, Object login, Borrowing first) {
         this.term = term;
         this.fence = fence;
         this.mark = mark;
         this.physical = physical;
-        this.source = source;
-        this.more = more;
-        this.latest = new AtomicReference<>(new Borrowing(borrowed, Thread.currentThread(), false));
+        this.login = login;
+        this.source = first.source();
+        this.more = first.again();
+        this.latest = new AtomicReference<>(new Use(first.connection(), Thread.currentThread(), false));
     }
 
-    private Borrowing borrowing() {
+    /** Whether the driver has opened another session in the place of the marked one. */
+    boolean isReplaced() {
+        return Reconnection.of(physical).session() != login;
+    }
+
+    private Use latestUse() {
         return Objects.requireNonNull(latest.get());
     }
 
@@ -74,12 +76,12 @@ final class MarkedSession {
      * borrowing, which keeps the mark.
      */
     boolean adopt(Connection borrowed) throws SQLException {
-        Borrowing earlier = borrowing();
-        return isOver(earlier) && latest.compareAndSet(earlier, new Borrowing(borrowed, Thread.currentThread(), false));
+        Use earlier = latestUse();
+        return isOver(earlier) && latest.compareAndSet(earlier, new Use(borrowed, Thread.currentThread(), false));
     }
 
-    private static boolean isOver(Borrowing borrowing) throws SQLException {
-        return borrowing.hasLeftTransaction || borrowing.connection.isClosed();
+    private static boolean isOver(Use use) throws SQLException {
+        return use.hasLeftTransaction || use.connection.isClosed();
     }
 
     /**
@@ -88,27 +90,34 @@ final class MarkedSession {
      * job may commit it when it next borrows the session.
      */
     boolean release(boolean hasChosenSchema) {
-        Connection connection = borrowing().connection;
+        Connection connection = latestUse().connection;
         try {
             if (connection.isClosed()) {
-                // The pool has already taken the session back, and may have lent it again, so do not use it.
+                // The session has ended, or the pool has taken it back and may have lent it again, so do not use it.
+                if (physical.isClosed()) {
+                    PoolInternals.evictAtClose(connection);
+                }
                 return physical.isClosed();
+            } else if (isReplaced()) {
+                // The driver may still have the marked session, and return to it.
+                PoolInternals.discard(connection, physical, source);
+                return true;
             }
             if (!connection.getAutoCommit()) {
                 rollBack(connection);
             } else if (SessionFence.isInTransaction(connection)) {
-                latest.set(new Borrowing(connection, Thread.currentThread(), true));
+                latest.set(new Use(connection, Thread.currentThread(), true));
                 return false;
             }
             report(fence.unmark(connection, mark), hasChosenSchema);
             // If the term is over and the fence has changed, discard the session, because a successor that has seen the
             // mark may be about to end it.
             if (term.remaining().isZero() && !fence.isCurrent(connection, mark)) {
-                discard(connection, physical, source);
+                PoolInternals.discard(connection, physical, source);
             }
         } catch (SQLException | RuntimeException failure) {
             logFailure(failure);
-            discard(connection, physical, source);
+            PoolInternals.discard(connection, physical, source);
         }
         return true;
     }
@@ -131,24 +140,24 @@ final class MarkedSession {
 
     /**
      * Removes the mark if this thread has returned the session to its pool with the mark still set. Returns true in
-     * that case, and otherwise false. It happens, for example, if a job closes the connection that
-     * {@code Statement.getConnection} returns.
+     * that case, and otherwise false. It happens, for example, if a job closes the connection that {@code unwrap}
+     * returns.
      */
     boolean cleanIfLeftByThisThread() {
-        Borrowing last = borrowing();
+        Use last = latestUse();
         try {
             if (last.thread != Thread.currentThread() || !isOver(last)) {
                 return false;
             }
             if (last.hasLeftTransaction && SessionFence.isInTransaction(physical)) {
                 // Discard the session, because its next user would commit the job's open transaction without the guard.
-                discard(physical, physical, source);
+                PoolInternals.discard(physical, physical, source);
             } else if (!physical.isClosed()) {
                 fence.unmarkInPool(physical, mark);
             }
         } catch (SQLException | RuntimeException failure) {
             logFailure(failure);
-            discard(physical, physical, source);
+            PoolInternals.discard(physical, physical, source);
         }
         return true;
     }
@@ -163,34 +172,6 @@ final class MarkedSession {
                             + " task's session\" remedy=\"leave a spare connection in the pool\"",
                     LogText.word(term.election()),
                     LogText.escaped(SqlFailures.summary(failure)));
-        }
-    }
-
-    /** Aborts a session, and then makes a statement fail on it, so that its pool notices and evicts the connection. */
-    static void discard(Connection borrowed, Connection physical, DataSource source) {
-        try {
-            physical.abort(Runnable::run);
-            // Close it too, because H2 ignores the abort.
-            physical.close();
-            try (Statement failing = borrowed.createStatement()) {
-                failing.execute("SELECT 1");
-            }
-        } catch (SQLException expected) {
-            // HikariCP evicts a connection by itself only if it sees an SQLState of class 08, which H2 does not use.
-            // Otherwise ask the pool to replace its connections.
-            if (!String.valueOf(expected.getSQLState()).startsWith("08") || borrowed == physical) {
-                renew(source);
-            }
-        } catch (RuntimeException failure) {
-            logFailure(failure);
-        }
-    }
-
-    private static void renew(DataSource source) {
-        try {
-            DriverInternals.renewConnections(source);
-        } catch (SQLException | RuntimeException failure) {
-            logFailure(failure);
         }
     }
 

@@ -1,0 +1,141 @@
+package io.mandate.election.internal.jdbc.sessions;
+
+import io.mandate.election.Term;
+import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
+import io.mandate.election.spi.jdbc.SessionUse;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** The session guards under which a thread works. A task that the thread hands over gets the same guards. Immutable. */
+public final class GuardScope {
+    private static final GuardScope NONE = new GuardScope(List.of(), false);
+    private static final ThreadLocal<@Nullable GuardScope> CURRENT = new ThreadLocal<>();
+
+    /** One element for each term of the nested calls, the outermost first. */
+    private final List<TermSessions> guards;
+
+    /** Whether a scheduler has started this thread's task, or a task that has led to it. */
+    private final boolean wasScheduled;
+
+    private GuardScope(List<TermSessions> guards, boolean wasScheduled) {
+        this.guards = List.copyOf(guards);
+        this.wasScheduled = wasScheduled;
+    }
+
+    /** Returns this thread's scope, which may have no guard. */
+    public static GuardScope current() {
+        GuardScope scope = CURRENT.get();
+        return scope == null ? NONE : scope;
+    }
+
+    public boolean isActive() {
+        return !guards.isEmpty();
+    }
+
+    /**
+     * Runs work under the guards of this scope, and under a guard for the term.
+     *
+     * @param isWithinLock whether the term is a lock's, which is released when the work returns
+     */
+    public <T extends @Nullable Object> T call(
+            Term term,
+            SessionFence.Settings settings,
+            BiConsumer<DataSource, SessionUse> observer,
+            boolean isWithinLock,
+            Callable<T> work)
+            throws Exception {
+        if (guards.stream().anyMatch(guard -> guard.term == term)) {
+            return work.call();
+        }
+        TermSessions added = new TermSessions(term, settings, observer);
+        List<TermSessions> all = new ArrayList<>(guards);
+        all.add(added);
+        Runnable endOfOvertime = isWithinLock ? TermAccess.stateOf(term).allowOvertime() : () -> {};
+        try {
+            return new GuardScope(all, wasScheduled).run(work);
+        } finally {
+            endOfOvertime.run();
+            if (isWithinLock && !term.remaining().isZero()) {
+                added.lift();
+            }
+        }
+    }
+
+    /** Returns a task that runs in this scope on any thread, and for which a hand-over of the terms waits. */
+    public <T extends @Nullable Object> Callable<T> handOver(Callable<T> task) {
+        return isActive() ? awaited(task, null) : task;
+    }
+
+    /**
+     * As {@link #handOver(Callable)}, for a task of a scheduler. A delayed task that descends from a scheduled task is
+     * returned as it is, because such a chain has no end, and would be refused for ever after a change of leader.
+     */
+    public <T extends @Nullable Object> Callable<T> handOver(Callable<T> task, ScheduledFuture<?> schedule) {
+        boolean isDelayed = schedule.getDelay(TimeUnit.NANOSECONDS) > 0;
+        return !isActive() || (wasScheduled && isDelayed) ? task : new GuardScope(guards, true).awaited(task, schedule);
+    }
+
+    private <T extends @Nullable Object> Callable<T> awaited(Callable<T> task, @Nullable ScheduledFuture<?> schedule) {
+        Callable<T> awaited = () -> run(task);
+        for (TermSessions guard : guards) {
+            awaited = TermAccess.stateOf(guard.term).awaited(awaited, schedule);
+        }
+        return awaited;
+    }
+
+    private <T extends @Nullable Object> T run(Callable<T> work) throws Exception {
+        GuardScope before = current();
+        CURRENT.set(this);
+        try {
+            return work.call();
+        } finally {
+            CURRENT.set(before.isActive() ? before : null);
+            for (TermSessions guard : guards) {
+                if (!before.guards.contains(guard)) {
+                    guard.sweep();
+                }
+            }
+        }
+    }
+
+    /**
+     * Opens a connection under the guards of this scope. Where data sources wrap each other, only the outermost one
+     * guards, because a wrapper may still choose the tenant's schema.
+     */
+    public Connection connect(DataSource source, Callable<Connection> open) throws Exception {
+        if (!isActive()) {
+            return open.call();
+        }
+        for (TermSessions guard : guards) {
+            guard.requireNoRefusal();
+        }
+        Connection real = outside(open);
+        return guards.stream().allMatch(TermSessions::isLifted)
+                ? real
+                : new GuardedConnection(guards, new Borrowing(real, source, () -> outside(open))).proxy;
+    }
+
+    /** Makes a call in which this thread borrows connections without a guard. */
+    static <T extends @Nullable Object> T outside(Callable<T> call) throws SQLException {
+        GuardScope before = CURRENT.get();
+        CURRENT.set(null);
+        try {
+            return call.call();
+        } catch (SQLException | RuntimeException failure) {
+            throw failure;
+        } catch (Exception undeclared) {
+            throw new SQLException(undeclared);
+        } finally {
+            CURRENT.set(before);
+        }
+    }
+}

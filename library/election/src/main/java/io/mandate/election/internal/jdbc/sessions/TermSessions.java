@@ -1,0 +1,116 @@
+package io.mandate.election.internal.jdbc.sessions;
+
+import io.mandate.election.Term;
+import io.mandate.election.guard.GuardException;
+import io.mandate.election.internal.jdbc.fence.SessionMark;
+import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
+import io.mandate.election.internal.jdbc.fence.marks.Verdict;
+import io.mandate.election.spi.jdbc.SessionUse;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLNonTransientException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** The database sessions of one call under a session guard, and of the tasks that it hands over. Thread-safe. */
+final class TermSessions {
+    final Term term;
+    final BiConsumer<DataSource, SessionUse> observer;
+
+    private final SessionFence fence;
+
+    /**
+     * The sessions that have a mark. They are keyed by the driver's connection, because a pool wraps that connection
+     * anew for each borrowing.
+     */
+    private final Map<Connection, MarkedSession> marked = new ConcurrentHashMap<>();
+
+    /**
+     * A database's refusal of the term; null until there is one. A refused term has ended, so further borrowings fail
+     * without using a pool.
+     */
+    private volatile @Nullable GuardException refusal;
+
+    private volatile boolean isLifted;
+
+    TermSessions(Term term, SessionFence.Settings settings, BiConsumer<DataSource, SessionUse> observer) {
+        this.term = term;
+        this.fence = new SessionFence(term, settings);
+        this.observer = observer;
+    }
+
+    /** Whether the guard is lifted, because the work has returned while its lock was still held. */
+    boolean isLifted() {
+        return isLifted;
+    }
+
+    /** Returns the session if it still has a mark from an earlier or an enclosing borrowing, and otherwise null. */
+    @Nullable
+    MarkedSession known(Connection physical) {
+        return marked.computeIfPresent(physical, (same, session) -> session.isReplaced() ? null : session);
+    }
+
+    /**
+     * Has a session pass the fence.
+     *
+     * @param home as for {@link SessionFence#pass}
+     * @throws SQLException if the term is refused, or the database cannot be guarded
+     */
+    Verdict pass(Borrowing borrowing, @Nullable String home) throws SQLException {
+        try {
+            return fence.pass(borrowing.connection(), home, borrowing::second);
+        } catch (GuardException refused) {
+            refusal = refused;
+            throw refusedBy(refused);
+        }
+    }
+
+    /**
+     * Remembers a session that has just got a mark. If the guard was lifted meanwhile, removes the mark and returns
+     * null, because {@link #lift} may have missed the session.
+     *
+     * @param login the driver's session from before it was marked
+     */
+    @Nullable
+    MarkedSession add(Borrowing borrowing, Connection physical, Object login, SessionMark mark) throws SQLException {
+        MarkedSession session = new MarkedSession(term, fence, mark, physical, login, borrowing);
+        marked.put(physical, session);
+        if (isLifted) {
+            marked.remove(physical);
+            fence.unmark(borrowing.connection(), mark);
+            return null;
+        }
+        return session;
+    }
+
+    /** Removes a session's mark if possible, just before its connection is closed and goes back to its pool. */
+    void release(MarkedSession session, boolean hasChosenSchema) {
+        if (session.release(hasChosenSchema)) {
+            marked.remove(session.physical, session);
+        }
+    }
+
+    /** Removes the marks from the sessions that this thread has given back to their pools still marked. */
+    void sweep() {
+        marked.values().removeIf(MarkedSession::cleanIfLeftByThisThread);
+    }
+
+    void lift() {
+        isLifted = true;
+        marked.values().forEach(MarkedSession::retire);
+    }
+
+    void requireNoRefusal() throws SQLException {
+        GuardException earlier = refusal;
+        if (earlier != null && !isLifted) {
+            throw refusedBy(earlier);
+        }
+    }
+
+    private static SQLException refusedBy(GuardException refused) {
+        return new SQLNonTransientException(refused.getMessage(), SessionFence.REFUSED, refused);
+    }
+}
