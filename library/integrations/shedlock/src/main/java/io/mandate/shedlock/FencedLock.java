@@ -50,14 +50,8 @@ public final class FencedLock implements SimpleLock {
         return new FencedLock(lock, configuration, terms);
     }
 
-    static Term innermostTerm() {
-        Term term = OF_THREAD.get().peekLast();
-        if (term == null) {
-            throw new IllegalStateException(
-                    "this thread holds no lock of a MandateLockProvider: get the term in the locked"
-                            + " method, and pass it on");
-        }
-        return term;
+    static Optional<Term> innermostTerm() {
+        return Optional.ofNullable(OF_THREAD.get().peekLast());
     }
 
     /**

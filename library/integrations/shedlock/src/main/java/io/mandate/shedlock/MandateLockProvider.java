@@ -59,6 +59,17 @@ public final class MandateLockProvider implements ExtensibleLockProvider {
      * @throws IllegalStateException if the current thread holds no lock of a {@code MandateLockProvider}
      */
     public static Term currentTerm() {
+        return findCurrentTerm()
+                .orElseThrow(() -> new IllegalStateException("this thread holds no lock of a MandateLockProvider: get"
+                        + " the term in the locked method, and pass it on"));
+    }
+
+    /**
+     * As {@link #currentTerm}, but empty if the current thread holds no such lock.
+     *
+     * @since 0.1
+     */
+    public static Optional<Term> findCurrentTerm() {
         return FencedLock.innermostTerm();
     }
 

@@ -10,6 +10,7 @@ import io.mandate.spring.boot.internal.annotations.WithLockAdvisor;
 import io.mandate.spring.boot.internal.jobs.JobDefaults;
 import io.mandate.spring.boot.internal.jobs.LeaderJob;
 import io.mandate.spring.boot.internal.jobs.PartitionedJobs;
+import io.mandate.spring.boot.internal.sessions.Escapes;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -84,6 +85,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                 beans, bean, job, startedByLeader, List.of(beans.getBeanNamesForType(ApplicationCandidates.class))));
         candidates.all().forEach(this::complete);
         beans.getBeanProvider(LeaseStore.class).ifUnique(candidates::compareJobsWith);
+        candidates.stopWith(beans.getBean(TasksAtShutdown.class));
     }
 
     private void complete(ApplicationCandidate candidate) {
@@ -139,6 +141,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                         LeaderOnly.class, method, "nothing would stop the bean", "Annotate the class.");
             }
             interception.requireOfLeader(name, type, method);
+            defaults.warnIfLeftOut(method);
             LeaderWork work = candidate(annotation.election()).work();
             if (isEssential(method)) {
                 work.addEssential(name + "." + method.getName());
@@ -150,6 +153,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                 .keySet()
                 .forEach(method -> {
                     interception.require(WithLock.class, name, type, method);
+                    defaults.warnIfLeftOut(method);
                     locks.check(method, type).ifPresent(lock -> lockNames.put(lock, method));
                 });
         annotated(type, AnnotatedBeans::listenerOfGain)
@@ -192,6 +196,10 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
         }
         LeaderJob.of(name, singleton(name), method, annotation, texts, defaults).ifPresent(job -> {
             candidate.add(job);
+            defaults.reports().add(candidate.name(), job.name(), job.work().report());
+            if (job.work().isGuardedAsItIs()) {
+                Escapes.warnOfOtherWays(beans, name);
+            }
             if (annotation.partitions() > 1) {
                 partitionedJobs.put(name, method);
             }

@@ -21,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -170,8 +171,8 @@ public final class ApplicationCandidate {
         }
     }
 
-    CompletableFuture<Void> stop() {
-        return election().map(Election::closeAsync).orElseGet(() -> CompletableFuture.completedFuture(null));
+    CompletableFuture<Void> stop(Function<Election, CompletableFuture<Void>> close) {
+        return election().map(close).orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
     private void lead(Term term) throws ExecutionException {

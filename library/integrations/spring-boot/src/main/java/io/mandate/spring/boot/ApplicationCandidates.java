@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
@@ -38,6 +39,7 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
     private final Set<String> lockNames = new ConcurrentSkipListSet<>();
 
     private volatile @Nullable LeaseStore store;
+    private volatile Function<Election, CompletableFuture<Void>> close = Election::closeAsync;
 
     /** Completes when the candidates have stopped; null while they are not running. */
     private volatile @Nullable CompletableFuture<Boolean> running;
@@ -82,6 +84,10 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
 
     void compareJobsWith(LeaseStore shared) {
         store = shared;
+    }
+
+    void stopWith(TasksAtShutdown tasks) {
+        close = election -> tasks.close(election, stopTimeout);
     }
 
     void addLock(String name) {
@@ -162,7 +168,7 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
         ApplicationCandidate candidate = in(election);
         Optional<Election> left = candidate.election();
         if (isRunning()) {
-            candidate.stop().thenRun(() -> startAgain(candidate, left));
+            candidate.stop(Election::closeAsync).thenRun(() -> startAgain(candidate, left));
         }
     }
 
@@ -179,7 +185,8 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
 
     /**
      * Hands over and leaves all elections. Blocks until that is done or the stop timeout has passed, so that the other
-     * beans of this lifecycle phase stop afterwards.
+     * beans of this lifecycle phase stop afterwards. When the context closes, an election that waits only for tasks of
+     * its jobs is left later, after Spring's executors have stopped.
      */
     @Override
     public void stop() {
@@ -190,7 +197,7 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
         CompletableFuture<Boolean> stopped = running;
         running = null;
         CompletableFuture<Void> left = CompletableFuture.allOf(
-                        all().stream().map(ApplicationCandidate::stop).toArray(CompletableFuture<?>[]::new))
+                        all().stream().map(each -> each.stop(close)).toArray(CompletableFuture<?>[]::new))
                 .completeOnTimeout(null, stopTimeout.toMillis(), TimeUnit.MILLISECONDS);
         return stopped == null ? left : left.thenRun(() -> stopped.complete(true));
     }

@@ -7,6 +7,7 @@ import io.mandate.spring.boot.internal.annotations.WithLockAdvisor;
 import io.mandate.spring.boot.internal.calls.Calls;
 import io.mandate.spring.boot.internal.calls.ManagerListeners;
 import io.mandate.spring.boot.internal.jobs.JobDefaults;
+import io.mandate.spring.boot.internal.sessions.GuardReports;
 import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -76,6 +77,18 @@ public class LeaderAnnotationsConfiguration {
     @Bean
     JobDefaults mandateJobDefaults(JobProperties properties, ApplicationContext context) {
         return new JobDefaults(properties, context);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static GuardReports mandateGuardReports() {
+        return new GuardReports();
+    }
+
+    /** This bean must not depend on the candidates, because Spring would then stop it before them. */
+    @Bean
+    TasksAtShutdown mandateTasksAtShutdown(ApplicationContext context, ConfigurableListableBeanFactory beans) {
+        return new TasksAtShutdown(context, beans);
     }
 
     @Bean

@@ -4,6 +4,7 @@ import io.mandate.election.spi.Frameworks;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.spring.boot.ApplicationCandidates;
 import io.mandate.spring.boot.internal.EndpointAccess;
+import io.mandate.spring.boot.internal.sessions.GuardReports;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -26,14 +27,15 @@ class ActuatorConfiguration {
     static class Endpoints {
         @Bean
         @ConditionalOnAvailableEndpoint
-        MandateEndpoint mandateEndpoint(LeaseStore store, ApplicationCandidates candidates, Environment environment) {
+        MandateEndpoint mandateEndpoint(
+                LeaseStore store, ApplicationCandidates candidates, GuardReports guards, Environment environment) {
             // Spring Boot before 3.4 offers every operation of an exposed endpoint, so there the endpoint itself must
             // refuse actions.
             boolean bootLimitsAccess = ClassUtils.isPresent(
                     "org.springframework.boot.actuate.endpoint.Access", Endpoints.class.getClassLoader());
             boolean allowsActions =
                     Frameworks.behavesLike("0.0.4") || EndpointAccess.allowsActions("mandate", environment);
-            return new MandateEndpoint(store, candidates, !bootLimitsAccess && !allowsActions);
+            return new MandateEndpoint(store, candidates, guards, !bootLimitsAccess && !allowsActions);
         }
     }
 

@@ -4,14 +4,18 @@ import io.mandate.election.Term;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.election.spi.retry.LogText;
-import io.mandate.shedlock.MandateLockProvider;
 import io.mandate.spring.boot.MandateConfigurationException;
 import io.mandate.spring.boot.internal.AsyncCalls;
 import io.mandate.spring.boot.internal.SessionGuarding;
 import io.mandate.spring.boot.internal.SessionGuards;
+import io.mandate.spring.boot.internal.sessions.Escapes;
+import io.mandate.spring.boot.internal.sessions.GuardReports;
+import io.mandate.spring.boot.internal.sessions.GuardReports.Form;
 import java.lang.annotation.Annotation;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -21,12 +25,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.Advisor;
+import org.springframework.aop.ClassFilter;
+import org.springframework.aop.Pointcut;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.support.ComposablePointcut;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.interceptor.BeanFactoryTransactionAttributeSourceAdvisor;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
@@ -40,15 +48,11 @@ import org.springframework.util.ClassUtils;
  * post-processor arranges each proxy as lock, guard, transaction.
  */
 final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInitializingSingleton {
-    static final String ANNOTATION = "net.javacrumbs.shedlock.spring.annotation.SchedulerLock";
 
     private static final Logger LOG = LoggerFactory.getLogger(GuardedSchedulerLocks.class);
 
     private static final String SHEDLOCKS_PROVIDERS = "net.javacrumbs.shedlock.provider.";
     private static final String SHEDLOCKS_ADVISORS = "net.javacrumbs.shedlock.spring.aop";
-
-    private static final boolean HAS_PROVIDER = ClassUtils.isPresent(
-            "io.mandate.shedlock.MandateLockProvider", GuardedSchedulerLocks.class.getClassLoader());
 
     private static final CallerWarning OTHER_PROVIDER = new CallerWarning(
             GuardedSchedulerLocks.class,
@@ -62,33 +66,40 @@ final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInitializin
             "the caller's transaction has its connection from before the lock, so a replaced holder can commit it",
             "call the method outside a transaction");
 
-    private final BeanFactory beans;
-    private volatile boolean hasLockedMethod;
+    private final ConfigurableListableBeanFactory beans;
+    private final boolean isOn;
+    private final Set<String> lockedBeans = ConcurrentHashMap.newKeySet();
 
-    GuardedSchedulerLocks(BeanFactory beans) {
+    /** @param isOn whether the properties ask for the guard */
+    GuardedSchedulerLocks(ConfigurableListableBeanFactory beans, boolean isOn) {
         this.beans = beans;
+        this.isOn = isOn;
     }
 
     /** The guard's advice. Its type identifies the guard among a proxy's advisors. */
     private record Guarding(BeanFactory beans) implements MethodInterceptor {
         @Override
         public @Nullable Object invoke(MethodInvocation call) throws Throwable {
-            Optional<Term> term = termOfLock();
+            Optional<Term> term = Escapes.termOfLock();
+            String method = ClassUtils.getQualifiedMethodName(call.getMethod());
             if (!SessionGuard.isActive()) {
-                String place = "method=" + ClassUtils.getQualifiedMethodName(call.getMethod());
                 if (term.isEmpty()) {
-                    OTHER_PROVIDER.log(place);
+                    OTHER_PROVIDER.log("method=" + method);
                 } else if (TransactionSynchronizationManager.isActualTransactionActive()) {
-                    IN_TRANSACTION.log(place);
+                    IN_TRANSACTION.log("method=" + method);
                 }
             }
-            return term.isEmpty() ? call.proceed() : proceedIn(term.get(), call);
+            GuardReports.Report report = beans.getBean(GuardReports.class)
+                    .ofSchedulerLock(method, term.isEmpty() ? Form.NONE : Form.SESSION);
+            return term.isEmpty() ? call.proceed() : proceedIn(term.get(), report, call);
         }
 
-        private @Nullable Object proceedIn(Term term, MethodInvocation call) throws Exception {
-            SessionGuard guard = beans.getBean(SessionGuards.class).guard();
+        private @Nullable Object proceedIn(Term term, GuardReports.Report report, MethodInvocation call)
+                throws Exception {
             try {
-                return guard.callWithinLock(term, () -> AsyncCalls.proceed(call))
+                return report.observe(
+                                beans.getBean(SessionGuards.class).guard(),
+                                guard -> guard.callWithinLock(term, () -> AsyncCalls.proceed(call)))
                         .orElse(null);
             } catch (Exception failure) {
                 // Log that the lock had expired. If the next holder has ended the session, the failure itself looks
@@ -106,26 +117,21 @@ final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInitializin
 
     /**
      * Returns the guard's advisor. It must be a bean, so that Spring proxies the annotated beans in each of ShedLock's
-     * interception modes.
+     * interception modes. It matches no method unless the guard is on.
      */
-    static Advisor advisor(BeanFactory beans, @Nullable ClassLoader classes) {
-        Class<? extends Annotation> lock =
-                ClassUtils.resolveClassName(ANNOTATION, classes).asSubclass(Annotation.class);
-        return new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, lock, true), new Guarding(beans));
-    }
-
-    private static Optional<Term> termOfLock() {
-        try {
-            return HAS_PROVIDER ? Optional.of(MandateLockProvider.currentTerm()) : Optional.empty();
-        } catch (IllegalStateException ofAnotherProvider) {
-            return Optional.empty();
-        }
+    static Advisor advisor(ConfigurableListableBeanFactory beans, boolean isOn) {
+        Class<? extends Annotation> lock = ClassUtils.resolveClassName(
+                        Escapes.SCHEDULER_LOCK, beans.getBeanClassLoader())
+                .asSubclass(Annotation.class);
+        Pointcut locked = new AnnotationMatchingPointcut(null, lock, true);
+        return new DefaultPointcutAdvisor(
+                isOn ? locked : new ComposablePointcut((ClassFilter) type -> false), new Guarding(beans));
     }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof Advised proxy && indexOf(proxy, GuardedSchedulerLocks::isGuard) >= 0) {
-            hasLockedMethod = true;
+            lockedBeans.add(name);
             int transaction = indexOf(proxy, BeanFactoryTransactionAttributeSourceAdvisor.class::isInstance);
             int lock = indexOf(proxy, GuardedSchedulerLocks::isLock);
             if (transaction >= 0 && lock > transaction) {
@@ -167,8 +173,11 @@ final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInitializin
     @Override
     public void afterSingletonsInstantiated() {
         try {
-            if (hasLockedMethod) {
+            if (!lockedBeans.isEmpty()) {
                 beans.getBean(SessionGuards.class).check();
+                lockedBeans.forEach(name -> Escapes.warnOfOtherWays(beans, name));
+            }
+            if (isOn) {
                 warnOfOtherProviders();
             }
         } catch (IllegalArgumentException refused) {
@@ -184,7 +193,7 @@ final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInitializin
     private void warnOfOtherProviders() {
         beans.getBeanProvider(LockProvider.class).stream()
                 .map(provider -> provider.getClass().getName())
-                .filter(type -> !HAS_PROVIDER || type.startsWith(SHEDLOCKS_PROVIDERS))
+                .filter(type -> !Escapes.HAS_PROVIDER || type.startsWith(SHEDLOCKS_PROVIDERS))
                 .forEach(type -> OTHER_PROVIDER.log("provider=" + type));
     }
 }

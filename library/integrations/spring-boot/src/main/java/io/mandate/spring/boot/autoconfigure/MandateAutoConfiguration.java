@@ -18,6 +18,7 @@ import io.mandate.spring.boot.internal.SessionGuards;
 import io.mandate.spring.boot.internal.WatchedDataSources;
 import io.mandate.spring.boot.internal.jpa.EarlierEntities;
 import io.mandate.spring.boot.internal.jpa.SessionAges;
+import io.mandate.spring.boot.internal.sessions.Escapes;
 import io.mandate.spring.boot.jdbc.TransactionalGuards;
 import io.mandate.spring.integration.MandateLockRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -45,9 +46,6 @@ import org.springframework.boot.convert.DurationStyle;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Condition;
-import org.springframework.context.annotation.ConditionContext;
-import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
@@ -55,7 +53,6 @@ import org.springframework.context.annotation.Role;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
-import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -234,39 +231,38 @@ public class MandateAutoConfiguration {
     }
 
     /**
-     * Guards {@code @SchedulerLock} methods. This is off with {@code mandate.enabled=false}, because each start would
-     * then issue the same tokens again.
+     * Guards {@code @SchedulerLock} methods. The properties are no condition of these beans, because ahead-of-time
+     * processing would decide such a condition at build time.
      */
     @Configuration(proxyBeanMethods = false)
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    @ConditionalOnClass(name = GuardedSchedulerLocks.ANNOTATION)
-    @Conditional(SchedulerLocks.AreGuarded.class)
+    @ConditionalOnClass(name = Escapes.SCHEDULER_LOCK)
     static class SchedulerLocks {
-        static final class AreGuarded implements Condition {
-            @Override
-            public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-                boolean areGuarded =
-                        SessionGuarding.of(context.getEnvironment()).coversAllJobs()
-                                && MandateProperties.isEnabled(context.getEnvironment());
-                if (areGuarded && !ClassUtils.isPresent(JDBC, context.getClassLoader())) {
-                    throw new MandateConfigurationException(
-                            SessionGuarding.ALL_JOBS + " protects SQL databases, and Spring JDBC is missing.",
-                            "Add spring-boot-starter-jdbc, or remove the property.");
-                }
-                return areGuarded;
+        @Bean
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        static Advisor mandateSchedulerLockAdvisor(ConfigurableListableBeanFactory beans, Environment environment) {
+            return GuardedSchedulerLocks.advisor(beans, areGuarded(beans, environment));
+        }
+
+        @Bean
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        static GuardedSchedulerLocks mandateGuardedSchedulerLocks(
+                ConfigurableListableBeanFactory beans, Environment environment) {
+            return new GuardedSchedulerLocks(beans, areGuarded(beans, environment));
+        }
+
+        /**
+         * The guard is off with {@code mandate.enabled=false}, because each start would issue the same tokens again.
+         */
+        private static boolean areGuarded(ConfigurableListableBeanFactory beans, Environment environment) {
+            boolean areGuarded =
+                    SessionGuarding.of(environment).coversAllJobs() && MandateProperties.isEnabled(environment);
+            if (areGuarded && !ClassUtils.isPresent(JDBC, beans.getBeanClassLoader())) {
+                throw new MandateConfigurationException(
+                        SessionGuarding.ALL_JOBS + " protects SQL databases, and Spring JDBC is missing.",
+                        "Add spring-boot-starter-jdbc, or remove the property.");
             }
-        }
-
-        @Bean
-        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-        static Advisor mandateSchedulerLockAdvisor(ConfigurableListableBeanFactory beans) {
-            return GuardedSchedulerLocks.advisor(beans, beans.getBeanClassLoader());
-        }
-
-        @Bean
-        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-        static GuardedSchedulerLocks mandateGuardedSchedulerLocks(ConfigurableListableBeanFactory beans) {
-            return new GuardedSchedulerLocks(beans);
+            return areGuarded;
         }
     }
 

@@ -10,6 +10,7 @@ import io.mandate.election.ScheduleHealth;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.spring.boot.ApplicationCandidate;
 import io.mandate.spring.boot.ApplicationCandidates;
+import io.mandate.spring.boot.internal.sessions.GuardReports;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -35,9 +36,11 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 public final class MandateEndpoint {
     private final LeaseStore store;
     private final ApplicationCandidates candidates;
+    private final GuardReports guards;
     private final boolean refusesActions;
 
-    MandateEndpoint(LeaseStore store, ApplicationCandidates candidates, boolean refusesActions) {
+    MandateEndpoint(LeaseStore store, ApplicationCandidates candidates, GuardReports guards, boolean refusesActions) {
+        this.guards = guards;
         this.refusesActions = refusesActions;
         this.store = store;
         this.candidates = candidates;
@@ -56,10 +59,16 @@ public final class MandateEndpoint {
                         .election()
                         .ifPresent(
                                 election -> elections.put(election.name(), describe(election, candidate.schedules()))));
-        return new TreeMap<>(Map.of("store", store.guarantees().store(), "elections", elections));
+        Map<String, Object> report =
+                new TreeMap<>(Map.of("store", store.guarantees().store(), "elections", elections));
+        Map<String, Object> locked = guards.describeSchedulerLocks();
+        if (!locked.isEmpty()) {
+            report.put("schedulerLocks", locked);
+        }
+        return report;
     }
 
-    private static Map<String, Object> describe(Election election, List<LeaderSchedule> schedules) {
+    private Map<String, Object> describe(Election election, List<LeaderSchedule> schedules) {
         Map<String, Object> report = new ConcurrentSkipListMap<>();
         report.put("candidate", election.candidate());
         report.put("state", election.health().state().name());
@@ -68,6 +77,7 @@ public final class MandateEndpoint {
                 .ifPresent(refusal -> report.put("refusal", refusal));
         Map<String, Map<String, Object>> jobs = new ConcurrentSkipListMap<>();
         schedules.forEach(schedule -> jobs.put(schedule.name(), describe(schedule.health())));
+        jobs.forEach((name, job) -> guards.describe(election.name(), name).ifPresent(guard -> job.put("guard", guard)));
         report.put("jobs", jobs);
         CompletableFuture<Void> stored = election.jobs()
                 .listWithPartitions()

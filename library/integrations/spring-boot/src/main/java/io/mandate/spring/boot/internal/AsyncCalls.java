@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RunnableScheduledFuture;
+import java.util.function.BinaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -69,21 +70,33 @@ public final class AsyncCalls {
             Optional.ofNullable(new DirectFieldAccessor(executor).getPropertyValue("adaptedExecutor"))
                     .ifPresent(AsyncCalls::decorateIfKnown);
         } else if (executor instanceof TaskExecutorAdapter) {
-            addDecorator(executor, task -> inQueue(task, SessionGuard::handOver));
-        } else if (executor instanceof ThreadPoolTaskScheduler || executor instanceof SimpleAsyncTaskExecutor) {
-            // Give a periodic task no guard. It outlives the run that scheduled it, so with that run's guard it would
-            // be refused forever after the next change of leader.
-            addDecorator(
-                    executor,
-                    task -> task instanceof RunnableScheduledFuture<?> scheduled && scheduled.isPeriodic()
-                            ? task
-                            : handedOver(task, SessionGuard::handOver));
+            addDecorator(executor, (given, task) -> inQueue(task, SessionGuard::handOver));
+        } else if (isFollowedScheduler(executor.getClass())) {
+            addDecorator(executor, AsyncCalls::inScheduler);
         }
+    }
+
+    /**
+     * Whether the tasks of this kind of scheduler get the guard, which they can since Spring Boot 3.4 at the latest.
+     */
+    static boolean isFollowedScheduler(Class<?> type) {
+        return TaskScheduler.class.isAssignableFrom(type)
+                && (ThreadPoolTaskScheduler.class.isAssignableFrom(type)
+                        || SimpleAsyncTaskExecutor.class.isAssignableFrom(type))
+                && ReflectionUtils.findField(type, DECORATOR, TaskDecorator.class) != null;
+    }
+
+    /** Wraps a scheduler's task, unless it is periodic, for the reason that {@link RepeatedTasks} gives. */
+    private static Runnable inScheduler(Runnable given, Runnable task) {
+        if (given instanceof RunnableScheduledFuture<?> scheduled) {
+            return scheduled.isPeriodic() ? task : handedOver(task, once -> SessionGuard.handOver(once, scheduled));
+        }
+        return handedOver(task, SessionGuard::handOver);
     }
 
     /** Makes an executor propagate both a {@code @GuardedJob} and a {@link SessionGuard} to its tasks. */
     static void decorate(Object executor) {
-        if (!addDecorator(executor, task -> inQueue(task, GuardedRuns::handOver))) {
+        if (!addDecorator(executor, (given, task) -> inQueue(task, GuardedRuns::handOver))) {
             NOT_FOLLOWED.log("type=" + executor.getClass().getName());
         }
     }
@@ -91,14 +104,16 @@ public final class AsyncCalls {
     /**
      * Wraps the decorator that the application may have set, which is read by reflection because Spring has no getter.
      * Returns false if the executor takes no decorator.
+     *
+     * @param outer gets the task as the executor has it, and as the application has decorated it
      */
-    private static boolean addDecorator(Object executor, TaskDecorator outer) {
+    private static boolean addDecorator(Object executor, BinaryOperator<Runnable> outer) {
         DirectFieldAccessor fields = new DirectFieldAccessor(executor);
         if (fields.getPropertyType(DECORATOR) != TaskDecorator.class) {
             return false;
         }
         TaskDecorator own = fields.getPropertyValue(DECORATOR) instanceof TaskDecorator set ? set : task -> task;
-        fields.setPropertyValue(DECORATOR, (TaskDecorator) task -> outer.decorate(own.decorate(task)));
+        fields.setPropertyValue(DECORATOR, (TaskDecorator) task -> outer.apply(task, own.decorate(task)));
         return true;
     }
 

@@ -3,11 +3,14 @@ package io.mandate.spring.boot.internal;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
+import io.mandate.election.spi.retry.LogText;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactoryUtils;
@@ -23,6 +26,9 @@ import org.springframework.util.function.SingletonSupplier;
  * stale leader's writes. Thread-safe.
  */
 public final class SessionGuards {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionGuards.class);
+    private static final String FEATURE_NOT_SUPPORTED = "0A000";
+
     private final ListableBeanFactory beans;
     private final SessionGuarding guarding;
     private final SessionGuard guard;
@@ -88,8 +94,25 @@ public final class SessionGuards {
         try {
             SessionGuard.on(watched(dataSource, name, orLeaveOut));
         } catch (GuardException unfit) {
+            // Only the guard's statements have failed. Jobs may never use a further data source, so that need not stop
+            // the start.
+            if (unfit.getCause() instanceof SQLException reason
+                    && FEATURE_NOT_SUPPORTED.equals(reason.getSQLState())
+                    && !isMain(name)) {
+                LOG.warn(
+                        "data-source-cannot-be-guarded bean={} consequence=\"a guarded job fails when it uses this data"
+                                + " source\" cause=\"{}\"",
+                        LogText.word(name),
+                        LogText.escaped(unfit.getMessage() + orLeaveOut));
+                return;
+            }
             throw new IllegalArgumentException("data source '" + name + "': " + unfit.getMessage() + orLeaveOut, unfit);
         }
+    }
+
+    /** Whether the bean is the only data source, or the primary one. */
+    private boolean isMain(String name) {
+        return beans.getBeanProvider(DataSource.class).getIfUnique() == beans.getBean(name);
     }
 
     /**

@@ -3,6 +3,8 @@ package io.mandate.spring.boot.internal;
 import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.Unguarded;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
+import io.mandate.spring.boot.internal.sessions.Escapes;
+import io.mandate.spring.boot.internal.sessions.GuardReports;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.sql.Connection;
@@ -17,11 +19,13 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.RawTargetAccess;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.task.TaskExecutor;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.scheduling.TaskScheduler;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
@@ -45,10 +49,12 @@ public final class WatchedDataSources implements BeanPostProcessor {
     private final SingletonSupplier<Optional<JobObserver>> observer;
 
     private final SessionGuarding guarding;
+    private final SingletonSupplier<GuardReports> reports;
 
     /** @param isGuardedJob whether a method's own annotation asks for a guard */
     public WatchedDataSources(ListableBeanFactory beans, SessionGuarding guarding, Predicate<Method> isGuardedJob) {
         this.guarding = guarding;
+        this.reports = SingletonSupplier.of(() -> beans.getBean(GuardReports.class));
         this.observer = SingletonSupplier.of(
                 () -> beans.getBeanProvider(JobObserver.class).stream().findFirst());
         this.hasJob = SingletonSupplier.of(() -> guarding.coversAllJobs()
@@ -72,27 +78,29 @@ public final class WatchedDataSources implements BeanPostProcessor {
         if (bean instanceof Advised proxy && AsyncCalls.areMadeBy(proxy) && hasJob.obtain()) {
             AsyncCalls.follow(proxy);
         }
+        if (bean instanceof TaskScheduler
+                && AsyncCalls.isFollowedScheduler(AopProxyUtils.ultimateTargetClass(bean))
+                && hasJob.obtain()) {
+            return RepeatedTasks.withoutGuard(bean);
+        }
         return bean instanceof DataSource dataSource && (observer.obtain().isPresent() || hasJob.obtain())
-                ? watched(
-                        dataSource, guarding.unguardedDataSources().contains(name.replaceFirst("^scopedTarget\\.", "")))
+                ? watched(dataSource, name.replaceFirst("^scopedTarget\\.", ""))
                 : bean;
     }
 
-    /**
-     * Wraps a data source in a proxy that shows its connections to the guards, unless it has such a proxy already.
-     *
-     * @param isLeftOut true if the data source is configured as unguarded, so that the session guard must ignore it
-     */
-    private DataSource watched(DataSource target, boolean isLeftOut) {
+    /** Wraps a data source in a proxy that shows its connections to the guards, unless it has such a proxy already. */
+    private DataSource watched(DataSource target, String name) {
+        if (target instanceof TransactionAwareDataSourceProxy aware && !(target instanceof WatchedDataSource)) {
+            // Wrap the target instead of Spring's proxy, because transactions are bound to the target, and the proxy
+            // hands out the target's connections.
+            aware.setTargetDataSource(watched(Objects.requireNonNull(aware.getTargetDataSource()), name));
+            return aware;
+        }
+        reports.obtain().name(WatchedDataSource.targetOf(target), name);
         if (target instanceof WatchedDataSource) {
             return target;
         }
-        if (target instanceof TransactionAwareDataSourceProxy aware) {
-            // Wrap the target instead of Spring's proxy, because transactions are bound to the target, and the proxy
-            // hands out the target's connections.
-            aware.setTargetDataSource(watched(Objects.requireNonNull(aware.getTargetDataSource()), isLeftOut));
-            return aware;
-        }
+        boolean isLeftOut = guarding.unguardedDataSources().contains(name);
         ProxyFactory proxy = new ProxyFactory(target);
         proxy.setProxyTargetClass(canBeExtended(ClassUtils.getUserClass(target)));
         proxy.addInterface(Watched.class);
@@ -119,6 +127,9 @@ public final class WatchedDataSources implements BeanPostProcessor {
     }
 
     private Connection connect(DataSource target, MethodInvocation call) throws Exception {
+        if (guarding.coversAllJobs()) {
+            Escapes.warnOfLockInCode();
+        }
         return GuardedRuns.connect(target, () -> {
             Connection real = (Connection) AsyncCalls.proceed(call).orElseThrow();
             return observer.obtain().map(test -> test.opened(real)).orElse(real);

@@ -6,7 +6,10 @@ import io.mandate.spring.boot.JobProperties;
 import io.mandate.spring.boot.LeaderScheduled;
 import io.mandate.spring.boot.internal.JobGuards;
 import io.mandate.spring.boot.internal.SessionGuarding;
+import io.mandate.spring.boot.internal.sessions.Escapes;
+import io.mandate.spring.boot.internal.sessions.GuardReports;
 import io.micrometer.observation.ObservationRegistry;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -59,6 +62,17 @@ public final class JobDefaults implements ApplicationListener<ApplicationReadyEv
             return Optional.empty();
         }
         return Optional.of(guards().sessions());
+    }
+
+    public GuardReports reports() {
+        return context.getBean(GuardReports.class);
+    }
+
+    /** Warns of a method with {@code @LeaderOnly} or {@code @WithLock} if the properties seem to guard it. */
+    public void warnIfLeftOut(Method method) {
+        if (SessionGuarding.of(context.getEnvironment()).coversAllJobs()) {
+            Escapes.warnIfScheduled(method);
+        }
     }
 
     public boolean spreads(LeaderScheduled annotation) {

@@ -13,6 +13,8 @@ import io.mandate.spring.boot.internal.calls.Calls;
 import io.mandate.spring.boot.internal.calls.Coroutines;
 import io.mandate.spring.boot.internal.calls.ReactiveCalls;
 import io.mandate.spring.boot.internal.calls.TermScope;
+import io.mandate.spring.boot.internal.sessions.GuardReports;
+import io.mandate.spring.boot.internal.sessions.GuardReports.Form;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import jakarta.annotation.PostConstruct;
@@ -64,6 +66,7 @@ public final class JobMethod implements RunWork {
     private final boolean suspends;
     private final RunObservations observations;
     private final SchedulerLockFirst schedulerLock;
+    private final GuardReports.Report report;
 
     /** Supplies the guard for the runs of a {@code GuardedJob}; null for any other job. */
     private final @Nullable Supplier<GuardedRuns> guarded;
@@ -76,10 +79,13 @@ public final class JobMethod implements RunWork {
             Object bean,
             Method declared,
             ObservationRegistry registry,
+            GuardReports reports,
             @Nullable Supplier<GuardedRuns> guarded,
             @Nullable SessionGuard sessionGuard) {
         this.sessionGuard = sessionGuard;
         this.guarded = guarded;
+        this.report =
+                reports.create(guarded != null ? Form.EXACTLY_ONCE : sessionGuard != null ? Form.SESSION : Form.NONE);
         this.bean = bean;
         this.method = AopUtils.selectInvocableMethod(declared, bean.getClass());
         this.suspends = KotlinDetector.isSuspendingFunction(declared);
@@ -108,6 +114,10 @@ public final class JobMethod implements RunWork {
 
     public boolean isGuardedAsItIs() {
         return sessionGuard != null;
+    }
+
+    public GuardReports.Report report() {
+        return report;
     }
 
     private void requireSignature() {
@@ -155,7 +165,10 @@ public final class JobMethod implements RunWork {
             TermScope current = TermScope.enter(run.term());
             try {
                 if (sessionGuard != null) {
-                    sessionGuard.around(same -> call(run, current, observation)).run(run);
+                    report.observe(sessionGuard, guard -> {
+                        guard.around(same -> call(run, current, observation)).run(run);
+                        return run;
+                    });
                 } else if (guarded == null) {
                     call(run, current, observation);
                 } else {

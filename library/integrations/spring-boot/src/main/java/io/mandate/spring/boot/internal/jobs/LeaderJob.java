@@ -69,7 +69,7 @@ public record LeaderJob(
             JobDefaults defaults) {
         Supplier<GuardedRuns> once = guarded(name, bean, method, texts, defaults);
         SessionGuard asItIs = once == null ? defaults.sessionGuard(annotation).orElse(null) : null;
-        JobMethod work = new JobMethod(bean, method, defaults.observations(), once, asItIs);
+        JobMethod work = new JobMethod(bean, method, defaults.observations(), defaults.reports(), once, asItIs);
         if (new JobPartition(name, 0, annotation.partitions()).count() > 1) {
             work.requirePartitionable();
         }

@@ -1,0 +1,136 @@
+package io.mandate.spring.boot.internal.sessions;
+
+import io.mandate.election.Term;
+import io.mandate.election.job.SessionGuard;
+import io.mandate.election.job.Unguarded;
+import io.mandate.election.spi.jdbc.CallerWarning;
+import io.mandate.election.spi.retry.LogText;
+import io.mandate.shedlock.MandateLockProvider;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.Schedules;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Warns of work that a team may believe to be under the session guard, and that is not (invariant J7). Thread-safe. */
+public final class Escapes {
+    /** The name of ShedLock's annotation. */
+    public static final String SCHEDULER_LOCK = "net.javacrumbs.shedlock.spring.annotation.SchedulerLock";
+
+    /** Whether Mandate's provider for ShedLock is on the class path. */
+    public static final boolean HAS_PROVIDER =
+            ClassUtils.isPresent("io.mandate.shedlock.MandateLockProvider", Escapes.class.getClassLoader());
+
+    private static final String R2DBC = "io.r2dbc.spi.ConnectionFactory";
+
+    private static final CallerWarning LOCK_IN_CODE = new CallerWarning(
+            Escapes.class,
+            "lock-in-code-not-guarded",
+            "mandate.jobs.guarded covers only @SchedulerLock methods, so a replaced holder of this lock can commit",
+            "use that annotation, or run the work in SessionGuard.on().callWithinLock(MandateLockProvider.currentTerm(),"
+                    + " …)");
+    private static final CallerWarning SCHEDULED = new CallerWarning(
+            Escapes.class,
+            "scheduled-method-not-guarded",
+            "mandate.jobs.guarded does not cover @Scheduled with @LeaderOnly or @WithLock, so a replaced leader can"
+                    + " commit",
+            "use @LeaderScheduled, or run the work in SessionGuard.on().call(CurrentTerm.get(), …)");
+    private static final CallerWarning OWN_THREADS = new CallerWarning(
+            Escapes.class,
+            "job-may-use-own-threads",
+            "the session guard does not follow a task to this executor by itself, so a replaced leader could commit there",
+            "if the job writes through it, submit SessionGuard.handOver(task), or use a ThreadPoolTaskExecutor bean");
+    private static final CallerWarning REACTIVE = new CallerWarning(
+            Escapes.class,
+            "r2dbc-not-guarded",
+            "the session guard covers only JDBC, so a replaced leader can commit through this connection factory",
+            "let jobs write through a DataSource");
+
+    private Escapes() {}
+
+    /** Returns the term of the lock that this thread has taken from Mandate's provider for ShedLock. */
+    public static Optional<Term> termOfLock() {
+        return HAS_PROVIDER ? MandateLockProvider.findCurrentTerm() : Optional.empty();
+    }
+
+    /** Warns if this thread, which is about to borrow a connection, holds a lock of ShedLock and has no guard. */
+    public static void warnOfLockInCode() {
+        termOfLock()
+                // A lock that was left to expire stays with its thread, which has gone on to other work.
+                .filter(term -> !term.remaining().isZero() && !SessionGuard.isActive() && !Unguarded.isDeclared())
+                .ifPresent(term -> LOCK_IN_CODE.log("election=" + LogText.word(term.election())));
+    }
+
+    /** Warns if Spring schedules a method that has {@code @LeaderOnly} or {@code @WithLock}, and nothing guards it. */
+    public static void warnIfScheduled(Method method) {
+        boolean isScheduled = AnnotatedElementUtils.hasAnnotation(method, Scheduled.class)
+                || AnnotatedElementUtils.hasAnnotation(method, Schedules.class);
+        if (isScheduled && !AnnotatedElementUtils.isAnnotated(method, SCHEDULER_LOCK)) {
+            SCHEDULED.log("method=" + ClassUtils.getQualifiedMethodName(method));
+        }
+    }
+
+    /** Warns of the ways in which a bean's guarded job can be seen to reach a database without the guard. */
+    public static void warnOfOtherWays(ConfigurableListableBeanFactory beans, String jobBean) {
+        if (ClassUtils.isPresent(R2DBC, beans.getBeanClassLoader())) {
+            Class<?> factory = ClassUtils.resolveClassName(R2DBC, beans.getBeanClassLoader());
+            for (String name : beans.getBeanNamesForType(factory, true, false)) {
+                REACTIVE.log("bean=" + LogText.word(name));
+            }
+        }
+        for (Class<?> type : ownClassesOf(beans, jobBean)) {
+            try {
+                ReflectionUtils.doWithFields(type, Escapes::warnOfExecutor, Escapes::isExecutor);
+            } catch (IllegalStateException fieldOfMissingType) {
+                // The class cannot be examined, which must not stop the start.
+            }
+        }
+    }
+
+    private static boolean isExecutor(Field field) {
+        return ExecutorService.class.isAssignableFrom(field.getType());
+    }
+
+    private static void warnOfExecutor(Field field) {
+        OWN_THREADS.log("field=" + field.getDeclaringClass().getName() + "." + field.getName());
+    }
+
+    /**
+     * Returns the class of a bean, and those of the beans that it depends on which come from the same jar or folder.
+     */
+    private static Set<Class<?>> ownClassesOf(ConfigurableListableBeanFactory beans, String first) {
+        Set<Class<?>> own = new HashSet<>();
+        Set<String> seen = new HashSet<>(List.of(first));
+        Object origin = null;
+        for (Deque<String> open = new ArrayDeque<>(seen); !open.isEmpty(); ) {
+            String name = open.remove();
+            Class<?> type = beans.containsBean(name) ? AutoProxyUtils.determineTargetClass(beans, name) : null;
+            if (type == null) {
+                continue;
+            }
+            Object source = ClassUtils.getUserClass(type).getProtectionDomain().getCodeSource();
+            origin = own.isEmpty() ? source : origin;
+            if (Objects.equals(origin, source)) {
+                own.add(ClassUtils.getUserClass(type));
+                for (String dependency : beans.getDependenciesForBean(name)) {
+                    if (seen.add(dependency)) {
+                        open.add(dependency);
+                    }
+                }
+            }
+        }
+        return own;
+    }
+}
