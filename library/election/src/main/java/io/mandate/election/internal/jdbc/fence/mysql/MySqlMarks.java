@@ -11,6 +11,7 @@ import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -131,8 +132,10 @@ public final class MySqlMarks implements SessionMarks {
         boolean was = Sql.of("SHOW VARIABLES WHERE Variable_name IN ('transaction_read_only', 'tx_read_only')")
                 .rows(connection, Sql.UNTIMED, row -> row.getString(2))
                 .contains("ON");
-        Sql.of("SET SESSION TRANSACTION READ " + (isReadOnly ? "ONLY" : "WRITE"))
-                .write(connection, Sql.UNTIMED);
+        // Connector/J refuses executeUpdate on a read-only connection, whatever the statement is.
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("SET SESSION TRANSACTION READ " + (isReadOnly ? "ONLY" : "WRITE"));
+        }
         return Optional.of(was);
     }
 

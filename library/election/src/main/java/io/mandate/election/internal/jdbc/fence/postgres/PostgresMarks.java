@@ -46,9 +46,9 @@ public final class PostgresMarks implements SessionMarks {
      * @param selection what follows the word SELECT
      */
     private static Sql onPrimary(Sql selection) {
-        return Sql.of("/*NO LOAD BALANCE*/ WITH answer AS (SELECT ")
+        return Sql.of("/*NO LOAD BALANCE*/ WITH mandate_answer AS (SELECT ")
                 .plus(selection)
-                .plus(") SELECT * FROM answer FOR UPDATE");
+                .plus(") SELECT * FROM mandate_answer FOR UPDATE");
     }
 
     private static Sql onPrimary(String selection, Object... parameters) {
