@@ -161,8 +161,9 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
     }
 
     /**
-     * Sets how long work may continue after it was asked to finish, before its thread is interrupted. The timeout must
-     * be between zero and one day; the default is 30 s.
+     * Sets how long work may continue after it was asked to finish, before its thread is interrupted. Tasks that it has
+     * handed over under a session guard are awaited as long. The timeout must be between zero and one day; the default
+     * is 30 s.
      */
     public ElectionBuilder drainTimeout(Duration timeout) {
         this.drainTimeout = Objects.requireNonNull(timeout, "drainTimeout");

@@ -19,6 +19,9 @@ public final class ReadOnlySession {
     private static final Set<Object> SESSIONS =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
+    /** The SQLState with which Connector/J refuses a write in a read-only session, without sending it. */
+    private static final String REFUSED_BY_CONNECTOR_J = "S1009";
+
     private final Connection connection;
     private final Object login;
     private final SessionMarks marks;
@@ -84,10 +87,11 @@ public final class ReadOnlySession {
      * Adds the reason and the remedies to the database's refusal of a write, and returns other failures as they are.
      */
     public SQLException explained(SQLException failure) {
-        return wasReadOnly || !SqlFailures.isReadOnly(failure)
+        boolean isRefusal = SqlFailures.isReadOnly(failure) || REFUSED_BY_CONNECTOR_J.equals(failure.getSQLState());
+        return wasReadOnly || !isRefusal
                 ? failure
                 : new SQLException(
-                        SqlFailures.summary(failure) + ". The job may only read here, because " + lack.getMessage(),
+                        SqlFailures.summary(failure) + "; the job may only read here, because " + lack.getMessage(),
                         failure.getSQLState(),
                         failure.getErrorCode(),
                         failure);
