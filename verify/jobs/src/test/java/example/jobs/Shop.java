@@ -249,6 +249,7 @@ final class Shop implements AutoCloseable {
                         "mandate.ttl=1m",
                         "logging.level.root=off",
                         "logging.level.io.mandate.election.job=warn",
+                        "logging.level.io.mandate.election.internal.jdbc.sessions=warn",
                         "logging.level.io.mandate.spring=warn")
                 .run();
         jdbc = context.getBean(JdbcTemplate.class);

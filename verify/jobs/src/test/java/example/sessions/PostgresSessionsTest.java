@@ -16,6 +16,8 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
@@ -78,6 +80,20 @@ class PostgresSessionsTest extends ServerContract {
 
         assertThat(SessionGuard.on().call(term(3), () -> run(withRole, "SELECT current_user")))
                 .containsExactly(role);
+
+        assertEnded(frozen);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"prepareThreshold=-1", "preferQueryMode=simple", "autosave=always"})
+    void aFrozenLeaderIsEndedWhicheverProtocolTheDriverUses(String setting) throws Exception {
+        DataSource pool = rig.pool(settings -> {
+            settings.setJdbcUrl(rig.url + "&" + setting);
+            settings.setMaximumPoolSize(2);
+        });
+        Connection frozen = frozenInTransaction(1, pool, insert(1, "old"));
+
+        as(2, () -> run(pool, insert(1, "next")));
 
         assertEnded(frozen);
     }

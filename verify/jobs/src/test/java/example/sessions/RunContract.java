@@ -91,6 +91,13 @@ abstract class RunContract {
     }
 
     @Test
+    void eachObjectLeadsBackToTheOneThatHasProducedIt() throws Exception {
+        inPieces(1, pieces -> inTransaction(pool, Identities::assertLeadBackTo));
+
+        assertThat(rig.authors()).containsExactly("job");
+    }
+
+    @Test
     void betweenPiecesTransactionsNestAndStatementsCommitByThemselves() throws Exception {
         inPieces(1, pieces -> {
             run(pool, insert(1, "alone"));

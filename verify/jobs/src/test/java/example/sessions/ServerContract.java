@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import example.jobs.Database;
-import io.mandate.election.internal.Proxies;
 import io.mandate.election.job.JdbcJob;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
@@ -33,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /** What a session guard also promises on PostgreSQL, MySQL and MariaDB. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -134,12 +134,15 @@ abstract class ServerContract extends SessionGuardContract {
     @Test
     void aTransactionThatTheDataSourceHasBegunIsGuardedAndStaysOpen() throws Exception {
         WatchedDataSource pool = rig.pool(settings -> settings.setMaximumPoolSize(2));
-        DataSource beginning = JdbcJob.watch(Proxies.of(DataSource.class, (method, arguments) -> {
-            Connection connection = pool.unwatched().getConnection();
-            connection.setAutoCommit(false);
-            run(connection, "SELECT count(*) FROM invoice", "SAVEPOINT of_data_source");
-            return connection;
-        }));
+        DataSource beginning = JdbcJob.watch(new DelegatingDataSource(pool.unwatched()) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = super.getConnection();
+                connection.setAutoCommit(false);
+                run(connection, "SELECT count(*) FROM invoice", "SAVEPOINT of_data_source");
+                return connection;
+            }
+        });
         as(1, () -> run(beginning, "ROLLBACK TO SAVEPOINT of_data_source"));
         Connection frozen = frozenInTransaction(1, beginning, "ROLLBACK TO SAVEPOINT of_data_source");
 

@@ -35,6 +35,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** What a session guard promises on every database. */
 @Timeout(180)
@@ -159,6 +162,29 @@ abstract class SessionGuardContract {
         assertThat(rig.authors()).containsExactly("request", "next");
     }
 
+    @Test
+    void eachObjectLeadsBackToTheOneThatHasProducedIt() throws Exception {
+        as(1, () -> {
+            try (Connection connection = old.getConnection()) {
+                Identities.assertLeadBackTo(connection);
+            }
+        });
+    }
+
+    @Test
+    void closingAStreamLeavesTheTransactionOpen() throws Exception {
+        JdbcTemplate jdbc = new JdbcTemplate(old);
+        as(
+                1,
+                () -> new TransactionTemplate(new JdbcTransactionManager(old)).executeWithoutResult(status -> {
+                    jdbc.queryForStream("SELECT id FROM invoice", (row, index) -> index)
+                            .close();
+                    jdbc.update(insert(1, "old"));
+                }));
+
+        assertThat(rig.authors()).containsExactly("old");
+    }
+
     private static Connection used(Connection connection) throws SQLException {
         run(connection, "SELECT 1");
         return connection;
@@ -246,6 +272,21 @@ abstract class SessionGuardContract {
         as(SessionGuard.on(), ofCounter("shop", 3, 100, 101, "shop"), () -> run(next, insert(2, "moved")));
 
         assertRefused(() -> as(SessionGuard.on(), ofCounter("shop", 1, 1, 200), () -> run(old, "SELECT 1")));
+    }
+
+    @Test
+    void aDatabaseOfAnotherStoreNamesTheRemediesAndLeavesTheTermItsOtherDatabases() throws Exception {
+        String own = createTenant();
+        as(SessionGuard.on(), ofCounter("shop", 1, 1, 50), () -> run(old, "SELECT 1"));
+        Term refused = ofCounter("shop", 2, 1, 60);
+
+        as(SessionGuard.on(), refused, () -> {
+            assertThatThrownBy(() -> run(next, "SELECT 1"))
+                    .hasMessageContainingAll("mandate.election", "mandate.guard.schema", "unguarded-data-sources");
+            writing(rig.pool(), own).close();
+        });
+
+        assertThat(refused.ended()).isNotDone();
     }
 
     @ParameterizedTest
