@@ -43,8 +43,7 @@ final class Modules {
         return switch (artifact.id()) {
             case "mandate-server" -> name.equals("io/mandate/server");
             case "mandate-cli", "mandate-demo" -> false;
-            // The baseline of 0.0.5 has internal.jpa, so that package is still compared.
-            default -> !name.matches("io/mandate/spring/boot/(autoconfigure|console|internal(/(?!jpa).*)?)");
+            default -> !name.matches("(io/mandate/spring/boot/(autoconfigure|console)|.*/internal)(/.*)?");
         };
     }
 

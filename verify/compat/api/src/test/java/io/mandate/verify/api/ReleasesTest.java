@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
@@ -18,6 +19,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("integration")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReleasesTest {
+    /** The baseline of 0.0.5 lists a package that its UPGRADING.md did not make public, and no baseline is edited. */
+    private static final Set<String> NEVER_PUBLIC = Set.of(
+            "2f435b65: io.mandate.spring.boot.internal.jpa.EarlierEntities is gone",
+            "2f435b65: mandate-spring-boot-starter: 'package io.mandate.spring.boot.internal.jpa' is gone or changed");
+
     private final Build build = Build.onClassPath();
 
     ReleasesTest() throws IOException {}
@@ -30,9 +36,10 @@ class ReleasesTest {
         for (Path release : releases()) {
             String baseline = Files.readString(surface.fileIn(release));
             assertThat(baseline).as("%s", surface.fileIn(release)).isNotBlank();
-            Offers.parse(baseline)
-                    .brokenBy(present)
-                    .forEach(broken -> breaks.add("  " + release.getFileName() + ": " + broken));
+            Offers.parse(baseline).brokenBy(present).stream()
+                    .map(broken -> release.getFileName() + ": " + broken)
+                    .filter(broken -> !NEVER_PUBLIC.contains(broken))
+                    .forEach(broken -> breaks.add("  " + broken));
         }
         if (!breaks.isEmpty()) {
             fail(
