@@ -57,7 +57,8 @@ class ReleasesTest {
                             Path.of("released/1230f2af"),
                             Path.of("released/771cf597"),
                             Path.of("released/076d16a0"),
-                            Path.of("released/2f435b65"));
+                            Path.of("released/2f435b65"),
+                            Path.of("released/e6153a92"));
             return releases;
         }
     }
