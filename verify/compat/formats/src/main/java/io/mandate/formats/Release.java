@@ -13,7 +13,8 @@ public enum Release {
     SECOND("1230f2af"),
     THIRD("771cf597"),
     FOURTH("076d16a0"),
-    FIFTH("2f435b65");
+    FIFTH("2f435b65"),
+    SIXTH("e6153a92");
 
     private final String commit;
 

@@ -5,12 +5,17 @@ import io.mandate.formats.files.FileTrees;
 import io.mandate.formats.library.ChangesFixture;
 import io.mandate.formats.library.GuardedJobsFixture;
 import io.mandate.formats.library.GuardedLedger;
+import io.mandate.formats.library.HandOverFixture;
 import io.mandate.formats.library.HistoryFixture;
 import io.mandate.formats.library.JobsFixture;
 import io.mandate.formats.library.KeysFixture;
+import io.mandate.formats.library.PartitionsFixture;
+import io.mandate.formats.library.PiecesFixture;
 import io.mandate.formats.library.RecordsFixture;
+import io.mandate.formats.library.SessionsFixture;
 import io.mandate.formats.library.SqlFixture;
 import io.mandate.formats.library.TransitFixture;
+import io.mandate.formats.library.UnfinishedFixture;
 import io.mandate.formats.node.ClusterFixture;
 import io.mandate.formats.node.CopyFixture;
 import io.mandate.formats.stores.RecordServer;
@@ -66,8 +71,22 @@ public final class WriteFixtures {
                 GuardedJobsFixture.write(target.resolve("sql"));
                 SqlFixture.writeNamedSchema(target.resolve("sql"));
             }
+            if (release.isAtLeast(Release.SIXTH)) {
+                writeSinceSixth(target, scratch);
+            }
         } finally {
             FileTrees.delete(scratch);
         }
+    }
+
+    private static void writeSinceSixth(Path target, Path scratch) throws Exception {
+        Path sessions = Files.createDirectory(target.resolve("sessions"));
+        for (SessionsFixture.Server server : SessionsFixture.Server.values()) {
+            SessionsFixture.write(server, sessions);
+        }
+        PiecesFixture.write(target.resolve("sql"));
+        PartitionsFixture.write(Files.createDirectory(target.resolve("partitions")), scratch.resolve("partitions"));
+        UnfinishedFixture.write(Files.createDirectory(target.resolve("unfinished")), scratch.resolve("unfinished"));
+        HandOverFixture.write(Files.createDirectory(target.resolve("hand-over")), scratch.resolve("hand-over"));
     }
 }

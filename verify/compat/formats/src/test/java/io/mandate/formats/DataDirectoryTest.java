@@ -135,7 +135,10 @@ class DataDirectoryTest {
         "FOURTH, newer-than-cluster, the leader lacks its entry 7",
         "FIFTH, untrusted, its data differ from those of the majority",
         "FIFTH, cluster-exists, the member at http://127.0.0.1:11382 knew it with another disk",
-        "FIFTH, newer-than-cluster, the leader lacks its entry 7"
+        "FIFTH, newer-than-cluster, the leader lacks its entry 7",
+        "SIXTH, untrusted, its data differ from those of the majority",
+        "SIXTH, cluster-exists, the member at http://127.0.0.1:11382 knew it with another disk",
+        "SIXTH, newer-than-cluster, the leader lacks its entry 7"
     })
     void aDirectoryThatTheReleaseHasMarkedDoesNotStart(Release release, String mark, String reason) throws IOException {
         FileTrees.unzip(release.fixture("node/restored.zip"), directory);

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class FixturesTest {
-    private static final int BYTES_MAX = 250_000;
+    private static final int BYTES_MAX = 300_000;
 
     @ParameterizedTest
     @EnumSource

@@ -118,7 +118,9 @@ class JobsTest extends OnReleasedKeys {
         "FOURTH, failed",
         "FOURTH, cut off",
         "FIFTH, failed",
-        "FIFTH, cut off"
+        "FIFTH, cut off",
+        "SIXTH, failed",
+        "SIXTH, cut off"
     })
     void aRunThatDidNotSucceedGetsItsSecondAttempt(Release release, String name) throws IOException {
         JobStatus before = afterTheEndOf(release, name);
@@ -141,7 +143,9 @@ class JobsTest extends OnReleasedKeys {
         "FOURTH, leader",
         "FOURTH, follower",
         "FIFTH, leader",
-        "FIFTH, follower"
+        "FIFTH, follower",
+        "SIXTH, leader",
+        "SIXTH, follower"
     })
     void aLeaderGivesWayToTheWeightOrTheTurnInAReleasedKey(Release release, String candidate) throws IOException {
         Election present = present();

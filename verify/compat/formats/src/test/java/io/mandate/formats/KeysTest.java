@@ -105,7 +105,9 @@ class KeysTest extends OnReleasedKeys {
         "FOURTH, '', mandate/schedule/reports",
         "FOURTH, weekly, mandate/schedules/weekly/reports",
         "FIFTH, '', mandate/schedule/reports",
-        "FIFTH, weekly, mandate/schedules/weekly/reports"
+        "FIFTH, weekly, mandate/schedules/weekly/reports",
+        "SIXTH, '', mandate/schedule/reports",
+        "SIXTH, weekly, mandate/schedules/weekly/reports"
     })
     void aScheduleContinuesAfterTheRecordedSlot(Release release, String name, String record) throws IOException {
         load(release);

@@ -8,12 +8,17 @@ import io.mandate.election.ElectionRuntime;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.formats.library.GuardedJobsFixture;
 import io.mandate.formats.library.GuardedLedger;
+import io.mandate.formats.library.HandOverFixture;
 import io.mandate.formats.library.HistoryFixture;
 import io.mandate.formats.library.JobsFixture;
 import io.mandate.formats.library.KeysFixture;
+import io.mandate.formats.library.PartitionsFixture;
+import io.mandate.formats.library.PiecesFixture;
 import io.mandate.formats.library.RecordsFixture;
+import io.mandate.formats.library.SessionsFixture;
 import io.mandate.formats.library.SqlFixture;
 import io.mandate.formats.library.TransitFixture;
+import io.mandate.formats.library.UnfinishedFixture;
 import io.mandate.formats.node.KeyDump;
 import io.mandate.formats.stores.RecordServer;
 import io.mandate.testkit.SimulatedStore;
@@ -38,8 +43,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Releases share stores and resources with the present library, so they must read what is written today. The present
- * library writes the fixtures again, and their lines must have the same fields as those of 0.0.5. They must also have
- * those of 0.0.2 to 0.0.4, apart from the additions that a release skips. Each addition is named here.
+ * library writes the fixtures again, and their lines must have the same fields as those of 0.0.6. They must also have
+ * those of 0.0.2 to 0.0.5, apart from the additions that a release skips. Each addition is named here.
  */
 @Tag("slow")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -63,6 +68,7 @@ class WrittenTodayTest {
         KeysFixture.write(today, scratch);
 
         assertThat(withoutMarks(shapesOfKeys(today, key -> true)))
+                .isEqualTo(withoutMarks(shapesOfKeys(Release.SIXTH.fixture("keys"), key -> true)))
                 .isEqualTo(withoutMarks(shapesOfKeys(Release.FIFTH.fixture("keys"), key -> true)))
                 .isEqualTo(withoutMarks(shapesOfKeys(Release.FOURTH.fixture("keys"), key -> true)));
         Set<String> shapes = without(without(shapesOfKeys(today, key -> true), COUNTER), TERM_OF_STORE_GUARD);
@@ -80,7 +86,9 @@ class WrittenTodayTest {
     void jobsHaveTheFieldsOfTheReleases() throws Exception {
         JobsFixture.write(today, scratch);
 
-        // The releases skip this line.
+        assertThat(withoutMarks(shapesOfKeys(today, key -> true)))
+                .isEqualTo(withoutMarks(shapesOfKeys(Release.SIXTH.fixture("jobs"), key -> true)));
+        // The releases before 0.0.6 skip this line.
         Set<String> known = without(shapesOfKeys(today, key -> true), "tally-#\t#\t#\t<time>");
         assertThat(withoutMarks(known))
                 .isEqualTo(withoutMarks(shapesOfKeys(Release.FIFTH.fixture("jobs"), key -> true)))
@@ -107,6 +115,7 @@ class WrittenTodayTest {
             assertThat(shapes(store.list("mandate/origin/", 10).toCompletableFuture().join().stream()
                             .flatMap(key -> Stream.concat(
                                     Stream.of(key.key()), key.value().lines()))))
+                    .isSubsetOf(shapesOfKeys(Release.SIXTH.fixture("changes"), key -> true))
                     .isSubsetOf(shapesOfKeys(Release.FIFTH.fixture("changes"), key -> true))
                     .containsAll(added)
                     .filteredOn(shape -> !added.contains(shape))
@@ -126,7 +135,7 @@ class WrittenTodayTest {
     }
 
     @Test
-    void aMoveOfHeldLocksWritesTheFieldsOfTheLatestRelease() throws Exception {
+    void aMoveOfHeldLocksWritesTheFieldsOfTheReleases() throws Exception {
         TransitFixture.write(today, scratch);
 
         // The candidates and histories of the movers depend on how their steps interleave.
@@ -134,26 +143,92 @@ class WrittenTodayTest {
         for (String store : List.of("source", "destination")) {
             assertThat(shapesOfKeys(today.resolve(store), read))
                     .as(store)
+                    .isEqualTo(shapesOfKeys(Release.SIXTH.fixture("transit/" + store), read))
                     .isEqualTo(shapesOfKeys(Release.FIFTH.fixture("transit/" + store), read));
         }
     }
 
     @Test
-    void aHistoryHasTheFieldsOfTheLatestRelease() throws Exception {
+    void aHistoryHasTheFieldsOfTheReleases() throws Exception {
         HistoryFixture.write(today, scratch);
 
         Predicate<String> read = key -> key.endsWith("/state");
-        assertThat(shapesOfKeys(today, read)).isEqualTo(shapesOfKeys(Release.FIFTH.fixture("history"), read));
+        assertThat(shapesOfKeys(today, read))
+                .isEqualTo(shapesOfKeys(Release.SIXTH.fixture("history"), read))
+                .isEqualTo(shapesOfKeys(Release.FIFTH.fixture("history"), read));
     }
 
     @Test
-    void guardedJobsAndNamedSchemasWriteTheRowsOfTheLatestRelease() throws Exception {
+    void guardedJobsAndNamedSchemasWriteTheRowsOfTheReleases() throws Exception {
         GuardedJobsFixture.write(today);
         SqlFixture.writeNamedSchema(today);
 
         for (String file : List.of(GuardedJobsFixture.FILE, SqlFixture.NAMED_SCHEMA)) {
-            assertThat(shapes(today.resolve(file))).as(file).isEqualTo(shapes(Release.FIFTH.fixture("sql/" + file)));
+            assertThat(shapes(today.resolve(file)))
+                    .as(file)
+                    .isEqualTo(shapes(Release.SIXTH.fixture("sql/" + file)))
+                    .isEqualTo(shapes(Release.FIFTH.fixture("sql/" + file)));
         }
+    }
+
+    @Test
+    void lanesAndEffectsWriteTheRowsOfTheLatestRelease() throws Exception {
+        PiecesFixture.write(today);
+
+        for (String file : List.of(PiecesFixture.LANES, PiecesFixture.EFFECTS)) {
+            assertThat(shapes(today.resolve(file))).as(file).isEqualTo(shapes(Release.SIXTH.fixture("sql/" + file)));
+        }
+    }
+
+    @Test
+    void partitionsHaveTheFieldsAndRowsOfTheLatestRelease() throws Exception {
+        PartitionsFixture.write(today, scratch);
+
+        Path released = Release.SIXTH.fixture("partitions");
+        // The histories of terms and the ends of slots may be written after the keys are saved.
+        Predicate<String> read = key -> !key.matches(".*/terms|mandate/schedules/.*");
+        assertThat(withoutMarks(shapesOfKeys(today, read))).isEqualTo(withoutMarks(shapesOfKeys(released, read)));
+        // The lines of the ledger come in the order in which the partitions have committed.
+        Predicate<String> ofGuard = row -> row.startsWith("INSERT INTO mandate_");
+        assertThat(rows(today.resolve(PartitionsFixture.TABLES)).stream().filter(ofGuard))
+                .containsExactlyElementsOf(rows(released.resolve(PartitionsFixture.TABLES)).stream()
+                        .filter(ofGuard)
+                        .toList());
+    }
+
+    @Test
+    void unfinishedSlotsHaveTheFieldsOfTheLatestRelease() throws Exception {
+        UnfinishedFixture.write(today, scratch);
+
+        Predicate<String> read = key -> key.endsWith("/state");
+        assertThat(shapesOfKeys(today, read)).isEqualTo(shapesOfKeys(Release.SIXTH.fixture("unfinished"), read));
+    }
+
+    @Test
+    void aMoveOfAnElectionWritesTheFieldsOfTheLatestRelease() throws Exception {
+        HandOverFixture.write(today, scratch);
+
+        Predicate<String> read = key -> key.matches("mandate/origin/[=+].*");
+        assertThat(shapesOfKeys(today, read)).isEqualTo(shapesOfKeys(Release.SIXTH.fixture("hand-over"), read));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"H2", "POSTGRESQL"})
+    void aSessionGuardWritesTheRowsOfTheLatestRelease(SessionsFixture.Server server) throws Exception {
+        SessionsFixture.write(server, today);
+
+        for (SessionsFixture.State state : SessionsFixture.State.values()) {
+            assertThat(rows(state.tables(server, today)))
+                    .as("%s", state)
+                    .isEqualTo(rows(state.tables(server, Release.SIXTH.fixture("sessions"))));
+        }
+    }
+
+    @Tag("servers")
+    @ParameterizedTest
+    @EnumSource(names = {"MARIADB", "MYSQL"})
+    void aSessionGuardOnMySqlWritesThemToo(SessionsFixture.Server server) throws Exception {
+        aSessionGuardWritesTheRowsOfTheLatestRelease(server);
     }
 
     /** The lines that a guard adds to those of the releases before 0.0.4. */
@@ -206,6 +281,7 @@ class WrittenTodayTest {
         GuardedLedger.write(kind, today, scratch);
 
         assertThat(shapes(today.resolve(file)))
+                .isEqualTo(shapes(Release.SIXTH.fixture("guards/" + file)))
                 .isEqualTo(shapes(Release.FIFTH.fixture("guards/" + file)))
                 .isEqualTo(shapes(Release.FOURTH.fixture("guards/" + file)));
         for (Release release : List.of(Release.SECOND, Release.THIRD)) {
@@ -222,6 +298,7 @@ class WrittenTodayTest {
         GuardedLedger.write(kind, today, scratch);
 
         assertThat(shapes(kind.in(today)))
+                .isEqualTo(shapes(kind.in(Release.SIXTH.fixture("guards"))))
                 .isEqualTo(shapes(kind.in(Release.FIFTH.fixture("guards"))))
                 .isEqualTo(shapes(kind.in(Release.FOURTH.fixture("guards"))));
         if (Release.THIRD.isAtLeast(kind.since())) {
@@ -237,7 +314,9 @@ class WrittenTodayTest {
         GuardedLedger.write(kind, today, scratch);
 
         Set<String> rows = rows(kind.in(today));
-        assertThat(rows).isEqualTo(rows(kind.in(Release.FIFTH.fixture("guards"))));
+        assertThat(rows)
+                .isEqualTo(rows(kind.in(Release.SIXTH.fixture("guards"))))
+                .isEqualTo(rows(kind.in(Release.FIFTH.fixture("guards"))));
         // No resource begins with a space, so 0.0.4 never reads this row.
         assertThat(without(rows, "INSERT INTO mandate_fence VALUES (' handover #', '#', #, #);"))
                 .isEqualTo(rows(kind.in(Release.FOURTH.fixture("guards"))));
@@ -254,6 +333,7 @@ class WrittenTodayTest {
         RecordsFixture.write(RecordServer.Kind.H2, today, scratch, RecordsFixture.LONG_TTL);
 
         assertThat(withoutMarks(shapes(today.resolve("h2.sql"))))
+                .isEqualTo(withoutMarks(shapes(Release.SIXTH.fixture("records/h2.sql"))))
                 .isEqualTo(withoutMarks(shapes(Release.FIFTH.fixture("records/h2.sql"))))
                 .isEqualTo(withoutMarks(shapes(Release.FOURTH.fixture("records/h2.sql"))));
         String counter = "INSERT INTO MANDATE VALUES ('keys/#', '#::#-#-#-#-#', STRINGTOUTF8('# mandate-keys-2 # # # "
@@ -298,6 +378,7 @@ class WrittenTodayTest {
     /** Masks what differs from one run to the next. The number in the name of a format stays. */
     private static Set<String> shapes(Stream<String> lines) {
         return lines.map(line -> line.replaceAll("\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z", "<time>")
+                        .replaceAll("\\d{4}-\\d\\d-\\d\\d [\\d:.]+[-+][\\d:]+", "<start of a session>")
                         .replaceAll("(?<=\\d )PT[-\\d.HMS]+ -?(?=\\d)", "<distance> ")
                         .replaceAll("-x\\p{XDigit}{16}\\b", MARK)
                         .replaceAll("(?<=base64\": \").*", "<session>")
