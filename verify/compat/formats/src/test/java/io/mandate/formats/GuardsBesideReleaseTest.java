@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -35,7 +36,7 @@ class GuardsBesideReleaseTest {
     private static final long MOVED = 5_000_000_000_000_001L;
 
     /** The releases from this one on share databases for every change, and the earlier ones every night. */
-    private static final Release RECENT = Release.FOURTH;
+    private static final Release RECENT = Release.SIXTH;
 
     enum Server {
         POSTGRESQL,
@@ -101,9 +102,19 @@ class GuardsBesideReleaseTest {
     }
 
     static Stream<Arguments> releasesWithFunctions() {
-        return Release.FOURTH
-                .andLater()
-                .flatMap(release -> Stream.of(Server.values()).map(server -> Arguments.of(server, release)));
+        return onEachServer(RECENT.andLater());
+    }
+
+    static Stream<Arguments> olderReleasesWithFunctions() {
+        return onEachServer(Release.FOURTH.andLater().filter(release -> !release.isAtLeast(RECENT)));
+    }
+
+    private static Stream<Arguments> onEachServer(Stream<Release> releases) {
+        return releases.flatMap(release -> Stream.of(Server.values()).map(server -> Arguments.of(server, release)));
+    }
+
+    static Stream<Arguments> releasesWithSessionGuard() {
+        return onEachServer(Release.SIXTH.andLater());
     }
 
     @ParameterizedTest
@@ -146,6 +157,40 @@ class GuardsBesideReleaseTest {
         onADatabase(server, release, ofRelease, ofToday);
     }
 
+    /** The marks of sessions are locks of the server, so no fixture has them. */
+    @ParameterizedTest(name = "{0}: that of {1}")
+    @MethodSource("releasesWithSessionGuard")
+    void sessionGuardsEndEachOthersSessions(Server server, Release release) throws Exception {
+        try (Database database = server.open()) {
+            Writer released = Writer.sessionGuard(ReleasedJars.of(release), database.source());
+            Writer present = Writer.sessionGuard(getClass().getClassLoader(), database.source());
+
+            assertSessionEnded(released, 5, () -> present.once(term(1, 6), "a", "successor"));
+            assertSessionEnded(present, 7, () -> released.once(term(1, 8), "b", "successor"));
+
+            assertThat(database.ledger()).isEqualTo("a\nb\n");
+        }
+    }
+
+    /** The frozen session has not written, so only its mark can make the successor end it. */
+    private static void assertSessionEnded(Writer frozen, long token, Callable<String> successor) throws Exception {
+        FutureTask<String> takeOver = new FutureTask<>(successor);
+        Exception outcome = catchException(() -> frozen.once(term(1, token), "frozen", connection -> {
+            Writer.readIn(connection);
+            // On a thread of its own, because a nested call would be guarded under both terms.
+            CompletableFuture.runAsync(takeOver, task -> new Thread(task, "successor").start())
+                    .join();
+            Writer.appendTo(connection, "frozen");
+            return "frozen";
+        }));
+
+        assertThat(takeOver)
+                .as("the successor of the writer that ended with %s", outcome)
+                .isDone();
+        assertThat(takeOver.get()).isEqualTo("successor");
+        assertThat(outcome).hasCauseInstanceOf(SQLException.class);
+    }
+
     @ParameterizedTest(name = "{0}: those of {1}")
     @MethodSource("releasesWithFunctions")
     void thePresentFunctionsAreInstalledOverThoseOfARelease(Server server, Release release) throws Exception {
@@ -155,6 +200,13 @@ class GuardsBesideReleaseTest {
             GuardFunctions present = server == Server.POSTGRESQL ? GuardFunctions.POSTGRESQL : GuardFunctions.MYSQL;
             upgradeFunctions(server, release, migrated, () -> migrated.run(present.script()));
         }
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "{0}: those of {1}")
+    @MethodSource("olderReleasesWithFunctions")
+    void theyAreInstalledOverThoseOfOlderReleasesToo(Server server, Release release) throws Exception {
+        thePresentFunctionsAreInstalledOverThoseOfARelease(server, release);
     }
 
     private interface Installation {

@@ -5,7 +5,10 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.concurrent.Callable;
 import java.util.function.Function;
+import javax.sql.DataSource;
 
 /** One way to do operations on the resource {@code ledger}: a guard of some build, or the installed SQL functions. */
 interface Writer {
@@ -38,9 +41,28 @@ interface Writer {
         }
     }
 
+    /** Sends a query that locks nothing on a connection. */
+    static void readIn(Object lent) {
+        try (Statement statement = ((Connection) lent).createStatement()) {
+            statement.execute("SELECT 1");
+        } catch (SQLException failed) {
+            throw new IllegalStateException(failed);
+        }
+    }
+
     /** See {@link GuardWriter#GuardWriter} for the arguments. */
     static Writer presentGuard(Object resource, boolean inCallersTransaction) {
         return new GuardWriter(resource, inCallersTransaction, true)::once;
+    }
+
+    /** The session guard of the build in this loader. It records no operations, and a refusal is an exception. */
+    static Writer sessionGuard(ClassLoader build, DataSource database) {
+        return (term, operationId, work) -> {
+            Object writer = build.loadClass(SessionWriter.class.getName())
+                    .getConstructor(DataSource.class, String.class, Function.class)
+                    .newInstance(database, term, work);
+            return (String) ((Callable<?>) writer).call();
+        };
     }
 
     /** As {@link #presentGuard}, with the jars of a release. */
