@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 record Program(String name, List<String> lines) {
     /** The oldest first. */
-    static final List<String> RELEASES = List.of("1230f2af", "771cf597", "076d16a0", "2f435b65");
+    static final List<String> RELEASES = List.of("1230f2af", "771cf597", "076d16a0", "2f435b65", "e6153a92");
 
     static final String TODAY = "today";
 
