@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Timeout;
 class RollingDeploymentsTest {
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final int INSTANCES = 3;
-    private static final String LAST_RELEASE = "2f435b65";
+    private static final String LAST_RELEASE = "e6153a92";
 
     /** The example starts faster without its web server and its actuator. */
     private static final String UNUSED_JARS =

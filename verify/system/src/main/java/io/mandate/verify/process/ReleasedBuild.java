@@ -6,7 +6,7 @@ import java.util.List;
 
 /** The unpacked distribution of a release, which verify/servers/install builds from the git history. */
 public record ReleasedBuild(Path home) {
-    private static final List<String> COMMITS = List.of("1230f2af", "771cf597", "076d16a0", "2f435b65");
+    private static final List<String> COMMITS = List.of("1230f2af", "771cf597", "076d16a0", "2f435b65", "e6153a92");
 
     /** So many of the latest releases are tested for every change, and the others every night. */
     private static final int RECENT = 1;
