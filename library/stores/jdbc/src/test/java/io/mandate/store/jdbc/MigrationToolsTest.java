@@ -50,6 +50,9 @@ class MigrationToolsTest {
     /** Release 0.0.5. */
     private static final String FIFTH = "2f435b65";
 
+    /** Release 0.0.6, the latest. */
+    private static final String SIXTH = "e6153a92";
+
     private enum Tool {
         FLYWAY,
         LIQUIBASE
@@ -84,21 +87,37 @@ class MigrationToolsTest {
         }
     }
 
-    static List<Arguments> releasedMigrations() {
+    static List<Arguments> latestMigrations() {
+        return migrationsOf(SIXTH);
+    }
+
+    static List<Arguments> olderMigrations() {
+        return migrationsOf(FOURTH, FIFTH);
+    }
+
+    private static List<Arguments> migrationsOf(String... releases) {
         List<Arguments> all = new ArrayList<>();
         for (String vendor : List.of("postgresql", "mysql", "mariadb", "h2", "sqlite")) {
             for (Tool tool : Tool.values()) {
-                all.add(Arguments.of(FIFTH, vendor, tool));
-                if (tool != Tool.FLYWAY || !vendor.matches("mysql|mariadb")) {
-                    all.add(Arguments.of(FOURTH, vendor, tool));
+                for (String release : releases) {
+                    if (!release.equals(FOURTH) || tool != Tool.FLYWAY || !vendor.matches("mysql|mariadb")) {
+                        all.add(Arguments.of(release, vendor, tool));
+                    }
                 }
             }
         }
         return all;
     }
 
+    @Tag("long")
     @ParameterizedTest
-    @MethodSource("releasedMigrations")
+    @MethodSource("olderMigrations")
+    void theChecksumsOfOlderReleasesStayValidToo(String release, String vendor, Tool tool) throws Exception {
+        theChecksumsOfTheReleasesStayValid(release, vendor, tool);
+    }
+
+    @ParameterizedTest
+    @MethodSource("latestMigrations")
     void theChecksumsOfTheReleasesStayValid(String release, String vendor, Tool tool) throws Exception {
         String url = database(vendor);
         copyReleased(release, vendor);
@@ -134,7 +153,7 @@ class MigrationToolsTest {
     @ParameterizedTest
     @CsvSource({"oracle, SQLCODE <> -955", "sqlserver, IF OBJECT_ID", "spanner, IF NOT EXISTS"})
     void theOtherFilesExpectTheirTablesAndKeepLiquibasesChecksums(String vendor, String check) throws Exception {
-        for (String release : List.of(FOURTH, FIFTH)) {
+        for (String release : List.of(FOURTH, FIFTH, SIXTH)) {
             copyReleased(release, vendor);
             List<ChangeSet> released = changeSets();
             copy(vendor, getClass().getClassLoader());
