@@ -113,7 +113,7 @@ class PoolsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"hikari, false", "tomcat, false", "dbcp, false", "hikari, true"})
+    @CsvSource({"hikari, false", "tomcat, false", "dbcp, false", "hikari, true", "tomcat, true", "dbcp, true"})
     void tasksThatHoldTheWholePoolEachPassTheFenceOfTheirTenant(String kind, boolean isChosenByWrapper)
             throws Exception {
         DataSource pool = JdbcJob.watch(new DelegatingDataSource(pool(kind, TENANTS)) {

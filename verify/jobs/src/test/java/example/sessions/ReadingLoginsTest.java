@@ -1,16 +1,22 @@
 package example.sessions;
 
 import static example.sessions.Rig.as;
+import static example.sessions.Rig.frozenInTransaction;
 import static example.sessions.Rig.insert;
 import static example.sessions.Rig.run;
+import static example.sessions.Rig.term;
+import static example.sessions.SessionGuardContract.assertEnded;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import example.jobs.Database;
 import io.mandate.election.job.JdbcJob;
+import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
+import java.sql.CallableStatement;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Types;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
@@ -32,25 +38,28 @@ class ReadingLoginsTest {
         @AutoClose
         final Rig rig;
 
-        private final String url;
+        final String user = "r" + UUID.randomUUID().toString().substring(0, 8);
+        final String url;
 
         Contract(Database database) throws SQLException {
             rig = new Rig(database.create());
-            String user = "r" + UUID.randomUUID().toString().substring(0, 8);
             rig.admin("CREATE USER " + user, "GRANT SELECT ON invoice TO " + user, insert(1, "theirs"));
             if (database == Database.POSTGRESQL) {
-                rig.admin("CREATE FUNCTION bill(n int) RETURNS int LANGUAGE sql SECURITY DEFINER AS"
-                        + " 'INSERT INTO invoice VALUES (n, ''function'') RETURNING n'");
+                rig.admin(
+                        "CREATE FUNCTION bill(n int) RETURNS int LANGUAGE sql SECURITY DEFINER AS"
+                                + " 'INSERT INTO invoice VALUES (n, ''function'') RETURNING n'",
+                        "CREATE FUNCTION answer() RETURNS int LANGUAGE sql AS 'SELECT 42'");
             } else {
                 rig.admin(
                         "CREATE FUNCTION bill(n INT) RETURNS INT DETERMINISTIC"
                                 + " BEGIN INSERT INTO invoice VALUES (n, 'function'); RETURN n; END",
-                        "GRANT EXECUTE ON FUNCTION bill TO " + user);
+                        "CREATE FUNCTION answer() RETURNS INT DETERMINISTIC RETURN 42",
+                        "GRANT EXECUTE ON * TO " + user);
             }
             url = rig.url.replaceFirst("user=\\w+", "user=" + user);
         }
 
-        DataSource reader(boolean autoCommit, int size) {
+        WatchedDataSource reader(boolean autoCommit, int size) {
             return rig.pool(pool -> {
                 pool.setJdbcUrl(url);
                 pool.setAutoCommit(autoCommit);
@@ -93,6 +102,73 @@ class ReadingLoginsTest {
         }
 
         @Test
+        void aSuccessorThatReadsThroughItHasShutOutTheOldLeader() throws Exception {
+            Connection frozen = frozenInTransaction(1, rig.pool(), insert(2, "old"));
+            WatchedDataSource reader = reader(true, 1);
+
+            as(SessionGuard.on(rig.pool(), reader), term(2), () -> run(reader, "SELECT author FROM invoice"));
+
+            assertEnded(frozen);
+        }
+
+        @Test
+        void itsFrozenSessionIsEndedAlthoughTheWriterMayNotEndIt() throws Exception {
+            as(1, () -> run(rig.pool(), "SELECT 1"));
+            String writer = "w" + user;
+            rig.admin(
+                    "GRANT SELECT ON mandate_fence TO " + user,
+                    "CREATE USER " + writer,
+                    "GRANT SELECT, INSERT, UPDATE ON mandate_fence TO " + writer);
+            WatchedDataSource writing = rig.pool(pool -> pool.setJdbcUrl(url.replace(user, writer)));
+            Connection frozen = frozenInTransaction(1, reader(true, 1), "SELECT author FROM invoice");
+
+            as(SessionGuard.on(writing, reader(true, 1)), term(2), () -> run(writing, "SELECT 1"));
+
+            assertThatThrownBy(() -> run(frozen, "SELECT 1")).isInstanceOf(SQLException.class);
+        }
+
+        @Test
+        void aTransactionThatTheSessionHasComeWithOnlyReadsToo() throws Exception {
+            DataSource pool = reader(false, 2).unwatched();
+            DataSource beginning = JdbcJob.watch(new DelegatingDataSource(pool) {
+                @Override
+                public Connection getConnection() throws SQLException {
+                    Connection connection = super.getConnection();
+                    run(connection, "SELECT author FROM invoice");
+                    return connection;
+                }
+            });
+
+            as(1, () -> {
+                try (Connection connection = beginning.getConnection()) {
+                    run(connection, "SELECT 1");
+                    connection.rollback();
+                    connection.getSchema();
+                    assertOnlyReads(connection);
+                }
+                try (Connection connection = beginning.getConnection()) {
+                    assertOnlyReads(connection);
+                }
+            });
+
+            assertWritesOutsideJobs(pool);
+        }
+
+        @Test
+        void itMayCallAFunctionThatOnlyReads() throws Exception {
+            DataSource reader = reader(true, 1);
+
+            as(1, () -> {
+                try (Connection connection = reader.getConnection();
+                        CallableStatement call = connection.prepareCall("{? = call answer()}")) {
+                    call.registerOutParameter(1, Types.INTEGER);
+                    call.execute();
+                    assertThat(call.getInt(1)).isEqualTo(42);
+                }
+            });
+        }
+
+        @Test
         void theJobsOwnReadOnlyTransactionNeitherEndsTheModeNorLeavesItBehind() throws Exception {
             DataSource reader = reader(true, 1);
 
@@ -116,24 +192,14 @@ class ReadingLoginsTest {
         }
 
         @Test
-        void aTransactionThatTheDataSourceHasBegunOnlyReadsToo() throws Exception {
-            DataSource pool = WatchedDataSource.targetOf(reader(false, 2));
-            DataSource beginning = JdbcJob.watch(new DelegatingDataSource(pool) {
-                @Override
-                public Connection getConnection() throws SQLException {
-                    Connection connection = super.getConnection();
-                    connection.setSchema("public");
-                    return connection;
-                }
-            });
+        void theWriterOwnsTheTablesAlthoughTheReaderComesFirstAndMayCreateThem() throws Exception {
+            rig.admin("GRANT CREATE ON SCHEMA public TO " + user);
+            WatchedDataSource reader = reader(true, 1);
 
-            as(1, () -> {
-                try (Connection connection = beginning.getConnection()) {
-                    assertOnlyReads(connection);
-                }
-            });
+            as(SessionGuard.on(rig.pool(), reader), term(1), () -> run(reader, "SELECT author FROM invoice"));
 
-            assertWritesOutsideJobs(pool);
+            assertThat(rig.admin("SELECT tableowner FROM pg_tables WHERE tablename = 'mandate_fence'"))
+                    .containsExactly("postgres");
         }
     }
 

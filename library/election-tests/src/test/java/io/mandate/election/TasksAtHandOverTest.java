@@ -5,15 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.ElectionShutdown;
+import io.mandate.election.spi.jdbc.TaskSubmission;
+import io.mandate.testkit.internal.StoppedTerm;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -25,17 +23,15 @@ class TasksAtHandOverTest {
     private static final Duration MOMENT = Duration.ofSeconds(1);
 
     private final VirtualCandidates candidates = new VirtualCandidates();
-    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
     private final Election leader = candidates.join("old");
 
     /** The tasks, which no executor runs, so that the test decides when they end. */
     private final List<Callable<?>> tasks = new ArrayList<>();
 
-    private Term term;
+    private Term term = StoppedTerm.of("none", "none", 1);
 
     @AfterEach
     void close() {
-        scheduler.shutdownNow();
         candidates.close();
     }
 
@@ -104,17 +100,23 @@ class TasksAtHandOverTest {
     @ParameterizedTest
     @ValueSource(strings = {"due", "cancelled", "tomorrow"})
     void aScheduledTaskIsAwaitedOnlyIfItIsDueInTime(String kind) {
-        CompletableFuture<Boolean> occupied = new CompletableFuture<>();
-        scheduler.execute(occupied::join);
-        ScheduledFuture<?> schedule = scheduler.schedule(() -> {}, kind.equals("tomorrow") ? 1 : 0, TimeUnit.DAYS);
-        runJob(false, () -> SessionGuard.handOver(() -> "reminded", schedule));
-        if (kind.equals("cancelled")) {
-            schedule.cancel(false);
-        }
+        Duration delay = kind.equals("tomorrow") ? Duration.ofDays(1) : MOMENT;
+        TaskSubmission submission =
+                new TaskSubmission(getClass(), delay, () -> kind.equals("cancelled"), Duration.ZERO);
+        runJob(false, () -> SessionGuard.handOver(() -> "reminded", submission));
         leader.resign();
 
         assertThat(leadsAfter(MOMENT)).isEqualTo(kind.equals("due"));
-        occupied.complete(true);
+    }
+
+    @Test
+    void aHandOverWaitsAsLongAsTheExecutorWouldAtAShutdown() {
+        Duration awaited = DRAIN_TIMEOUT.multipliedBy(4);
+        runJob(false, () -> SessionGuard.handOver(() -> "shipped", TaskSubmission.undelayed(awaited)));
+        leader.resign();
+
+        assertThat(leadsAfter(awaited.minus(MOMENT))).isTrue();
+        assertThat(leadsAfter(MOMENT.multipliedBy(2))).isFalse();
     }
 
     @ParameterizedTest

@@ -2,11 +2,11 @@ package io.mandate.election.internal;
 
 import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
+import io.mandate.election.spi.jdbc.TaskSubmission;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The state behind a {@link Term}, whose methods of the same names delegate to it. Thread-safe. */
@@ -56,12 +56,8 @@ public interface TermState {
     /** Called when a guard has refused a write of this term. This call does not end the term. */
     default void refused(Refusal refusal) {}
 
-    /**
-     * Returns a task that does the same as the given one, and for which a hand-over of this term waits.
-     *
-     * @param schedule tells when the task is due; null if it runs as soon as its executor has a thread
-     */
-    default <T extends @Nullable Object> Callable<T> awaited(Callable<T> task, @Nullable ScheduledFuture<?> schedule) {
+    /** Returns a task that does the same as the given one, and for which a hand-over of this term waits. */
+    default <T extends @Nullable Object> Callable<T> awaited(Callable<T> task, TaskSubmission submission) {
         return task;
     }
 

@@ -12,6 +12,7 @@ import io.mandate.election.internal.jdbc.fence.transaction.GuardedTransaction;
 import io.mandate.election.internal.jdbc.fence.transaction.Lanes;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.internal.threads.RunPool;
+import io.mandate.election.spi.jdbc.TaskSubmission;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -163,6 +164,15 @@ public final class GuardedRuns {
      */
     public static <T> Callable<T> handOver(Callable<T> task) {
         return RunThread.handOver(SessionGuard.handOver(task));
+    }
+
+    /**
+     * As {@link #handOver(Callable)}, for a framework that knows more of the task and its executor.
+     *
+     * @since 0.1
+     */
+    public static <T> Callable<T> handOver(Callable<T> task, TaskSubmission submission) {
+        return RunThread.handOver(SessionGuard.handOver(task, submission));
     }
 
     /**

@@ -7,8 +7,11 @@ import io.mandate.election.internal.jdbc.fence.JdbcGuardOptions;
 import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
 import io.mandate.election.internal.jdbc.fence.marks.SessionFence.Settings;
 import io.mandate.election.internal.jdbc.sessions.GuardScope;
+import io.mandate.election.internal.jdbc.sessions.Logins;
+import io.mandate.election.internal.jdbc.sessions.SessionOptions;
 import io.mandate.election.internal.jdbc.sql.SqlName;
 import io.mandate.election.spi.jdbc.SessionUse;
+import io.mandate.election.spi.jdbc.TaskSubmission;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -16,7 +19,6 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ScheduledFuture;
 import java.util.function.BiConsumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -44,9 +46,11 @@ import org.jspecify.annotations.Nullable;
 public final class SessionGuard {
     private final Settings settings;
 
+    private final Logins logins;
     private final BiConsumer<DataSource, SessionUse> observer;
 
-    private SessionGuard(Settings settings, BiConsumer<DataSource, SessionUse> observer) {
+    private SessionGuard(Settings settings, Logins logins, BiConsumer<DataSource, SessionUse> observer) {
+        this.logins = logins;
         this.settings = settings;
         this.observer = observer;
     }
@@ -55,21 +59,39 @@ public final class SessionGuard {
      * Returns a guard with the default settings, after it has checked that these data sources can be guarded. A data
      * source that does not answer now, or is not named here, is checked when a job first uses it.
      *
+     * <p>Name all data sources that have the same URL and different logins, the one that writes first. That one then
+     * creates the guard's tables, and passes the fence before the job reads through a login that cannot.
+     *
      * @throws GuardException with the reason and the remedies, if one of them cannot be guarded. Its cause has the
      *     SQLState {@code 0A000} if the guard's statements fail on a connection that works
      */
     public static SessionGuard on(WatchedDataSource... dataSources) {
+        SessionGuard guard = new SessionGuard(
+                new Settings(null, JdbcGuardOptions.LOCK_TIMEOUT_DEFAULT, true, true),
+                Logins.NONE,
+                (source, use) -> {});
         for (WatchedDataSource dataSource : dataSources) {
-            try {
-                SessionFence.check(dataSource.unwatched()::getConnection);
-            } catch (SQLFeatureNotSupportedException reason) {
-                throw new GuardException(String.valueOf(reason.getMessage()), reason);
-            } catch (SQLException | RuntimeException checkedAtFirstUse) {
-                // Leave the check to the first use: the database may be down, or a routing source have no tenant yet.
-            }
+            guard = guard.and(dataSource);
         }
-        return new SessionGuard(
-                new Settings(null, JdbcGuardOptions.LOCK_TIMEOUT_DEFAULT, true, true), (source, use) -> {});
+        return guard;
+    }
+
+    /**
+     * Returns this guard with one more data source, which is checked as in {@link #on}.
+     *
+     * @throws GuardException as {@link #on} does
+     * @since 0.1
+     */
+    public SessionGuard and(WatchedDataSource dataSource) {
+        DataSource target = dataSource.unwatched();
+        try {
+            return new SessionGuard(settings, logins.with(target, SessionFence.check(target::getConnection)), observer);
+        } catch (SQLFeatureNotSupportedException reason) {
+            throw new GuardException(String.valueOf(reason.getMessage()), reason);
+        } catch (SQLException | RuntimeException checkedAtFirstUse) {
+            // Leave the check to the first use: the database may be down, or a routing source have no tenant yet.
+            return this;
+        }
     }
 
     /**
@@ -83,6 +105,7 @@ public final class SessionGuard {
                         settings.timeout(),
                         settings.endsSessions(),
                         settings.createsTables()),
+                logins,
                 observer);
     }
 
@@ -94,7 +117,9 @@ public final class SessionGuard {
      */
     public SessionGuard lockTimeout(Duration timeout) {
         return new SessionGuard(
-                new Settings(settings.schema(), timeout, settings.endsSessions(), settings.createsTables()), observer);
+                new Settings(settings.schema(), timeout, settings.endsSessions(), settings.createsTables()),
+                logins,
+                observer);
     }
 
     /**
@@ -103,13 +128,13 @@ public final class SessionGuard {
      */
     public SessionGuard endStaleSessions(boolean end) {
         return new SessionGuard(
-                new Settings(settings.schema(), settings.timeout(), end, settings.createsTables()), observer);
+                new Settings(settings.schema(), settings.timeout(), end, settings.createsTables()), logins, observer);
     }
 
     /** Returns a guard that creates missing tables (true, the default), or leaves that to a migration (false). */
     public SessionGuard createTables(boolean create) {
         return new SessionGuard(
-                new Settings(settings.schema(), settings.timeout(), settings.endsSessions(), create), observer);
+                new Settings(settings.schema(), settings.timeout(), settings.endsSessions(), create), logins, observer);
     }
 
     /**
@@ -120,7 +145,7 @@ public final class SessionGuard {
      * @since 0.1
      */
     public SessionGuard observedBy(BiConsumer<DataSource, SessionUse> observer) {
-        return new SessionGuard(settings, Objects.requireNonNull(observer, "observer"));
+        return new SessionGuard(settings, logins, Objects.requireNonNull(observer, "observer"));
     }
 
     /** Returns work for a schedule, which runs the given work under this guard. */
@@ -157,7 +182,7 @@ public final class SessionGuard {
     private <T extends @Nullable Object> T call(Term term, boolean isWithinLock, Callable<T> work) throws Exception {
         return RunThread.ownRun() != null
                 ? work.call()
-                : GuardScope.current().call(term, settings, observer, isWithinLock, work);
+                : GuardScope.current().call(term, new SessionOptions(settings, logins, observer), isWithinLock, work);
     }
 
     /**
@@ -168,19 +193,16 @@ public final class SessionGuard {
      * timeout. A task that takes longer stays guarded, so it is refused once a successor has used the database.
      */
     public static <T extends @Nullable Object> Callable<T> handOver(Callable<T> task) {
-        return Unguarded.isDeclared() ? task : GuardScope.current().handOver(task);
+        return handOver(task, TaskSubmission.undelayed(Duration.ZERO));
     }
 
     /**
-     * As {@link #handOver(Callable)}, for a task that a scheduler runs once. A hand-over does not wait for the task if
-     * it is cancelled, or due after the drain timeout. A scheduled task that schedules a further one with a delay does
-     * not pass the guard on, because a task that repeats itself does not belong to the run that has started it.
+     * As {@link #handOver(Callable)}, for an integration that knows more of the task and its executor.
      *
-     * @param schedule tells when the task is due
      * @since 0.1
      */
-    public static <T extends @Nullable Object> Callable<T> handOver(Callable<T> task, ScheduledFuture<?> schedule) {
-        return Unguarded.isDeclared() ? task : GuardScope.current().handOver(task, schedule);
+    public static <T extends @Nullable Object> Callable<T> handOver(Callable<T> task, TaskSubmission submission) {
+        return Unguarded.isDeclared() ? task : GuardScope.current().handOver(task, submission);
     }
 
     /** Opens a connection, which is guarded if this thread is. */

@@ -5,7 +5,9 @@ import io.mandate.election.spi.TimedLockException;
 import io.mandate.election.spi.TimedLocks;
 import io.mandate.election.store.LeaseStore;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -38,6 +40,7 @@ public final class MandateLockProvider implements ExtensibleLockProvider {
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(30);
 
     private final TimedLocks locks;
+    private volatile Consumer<Term> observer = term -> {};
 
     /**
      * Creates a provider that keeps its locks in the given store. The caller remains responsible for closing the store.
@@ -74,6 +77,16 @@ public final class MandateLockProvider implements ExtensibleLockProvider {
     }
 
     /**
+     * Sets the one observer of this provider, for integrations. It is told of each lock on the thread that has acquired
+     * the lock, and must not block or throw.
+     *
+     * @since 0.1
+     */
+    public void observeWith(Consumer<Term> acquired) {
+        observer = Objects.requireNonNull(acquired, "acquired");
+    }
+
+    /**
      * Acquires a lock if it is free, without waiting for another holder.
      *
      * @param configuration the name and durations of the lock; the name may have up to 200 bytes of UTF-8
@@ -84,7 +97,10 @@ public final class MandateLockProvider implements ExtensibleLockProvider {
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
         try {
             return locks.tryAcquire(configuration.getName(), configuration.getLockAtMostUntil())
-                    .map(lock -> FencedLock.begin(lock, configuration));
+                    .map(lock -> {
+                        observer.accept(lock.term());
+                        return FencedLock.begin(lock, configuration);
+                    });
         } catch (TimedLockException failed) {
             throw FencedLock.translated(failed);
         }

@@ -42,6 +42,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** The session guard is never off in silence (invariant J7): the log and the actuator tell what it covers. */
 @Tag("integration")
@@ -81,6 +83,19 @@ class GuardCoverageTest {
 
         assertThat(log.getAll().contains("lock-in-code-not-guarded election=shedlock/" + name))
                 .isEqualTo(work.equals("bare"));
+    }
+
+    @Test
+    void aLockInCodeWithinATransactionIsLogged(CapturedOutput log) {
+        ApplicationContext app = instances.start(GUARDED, Database.class, Daily.class);
+
+        new TransactionTemplate(app.getBean(PlatformTransactionManager.class))
+                .executeWithoutResult(status -> app.getBean(LockProvider.class)
+                        .lock(new LockConfiguration(Instant.now(), "inside", Duration.ofHours(1), Duration.ZERO))
+                        .orElseThrow()
+                        .unlock());
+
+        assertThat(log).contains("lock-in-transaction-not-guarded election=shedlock/inside");
     }
 
     static class KeptSchedule {

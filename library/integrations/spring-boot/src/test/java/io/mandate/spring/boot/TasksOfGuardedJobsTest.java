@@ -1,17 +1,24 @@
 package io.mandate.spring.boot;
 
 import static io.mandate.testkit.Eventually.eventually;
+import static io.mandate.testkit.Eventually.holdsWithin;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.Term;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.spring.boot.JobsAsTheyAreTest.Annotated;
+import io.mandate.spring.boot.JobsAsTheyAreTest.Daily;
 import io.mandate.spring.boot.JobsAsTheyAreTest.Database;
 import io.mandate.spring.boot.JobsAsTheyAreTest.Job;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +34,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.core.task.TaskRejectedException;
 import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
@@ -58,6 +67,8 @@ class TasksOfGuardedJobsTest {
             };
             executor.setWaitForTasksToCompleteOnShutdown(true);
             executor.setAwaitTerminationSeconds(600);
+            executor.setQueueCapacity(1);
+            executor.setMaxPoolSize(1);
             return executor;
         }
 
@@ -74,7 +85,7 @@ class TasksOfGuardedJobsTest {
         @Bean
         ThreadPoolTaskScheduler decorated() {
             ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
-            scheduler.setTaskDecorator(task -> task::run);
+            scheduler.setTaskDecorator(task -> new FutureTask<>(task, true));
             return scheduler;
         }
 
@@ -109,14 +120,21 @@ class TasksOfGuardedJobsTest {
 
     private ConfigurableApplicationContext start(String properties) {
         return instances.start(
-                "mandate.ttl=5m " + properties, Executors.class, Database.class, Annotated.class, Server.class);
+                "mandate.ttl=5m " + properties,
+                Executors.class,
+                Database.class,
+                Annotated.class,
+                Server.class,
+                Calls.class);
     }
 
     private static Term inJob(ConfigurableApplicationContext app, Runnable body) {
         CompletableFuture<Term> ofRun = new CompletableFuture<>();
         app.getBean(Job.class).body.complete(term -> {
-            body.run();
-            ofRun.complete(term);
+            ofRun.completeAsync(() -> {
+                body.run();
+                return term;
+            }, Runnable::run);
         });
         return ofRun.join();
     }
@@ -190,24 +208,95 @@ class TasksOfGuardedJobsTest {
                 .isFalse();
     }
 
-    @Test
-    void aDelayedTaskIsTheRunsAndTheOneThatItSchedulesIsNot() {
-        ConfigurableApplicationContext app = start("");
-        TaskScheduler scheduler = app.getBean("decorated", TaskScheduler.class);
-        CompletableFuture<Boolean> second = new CompletableFuture<>();
+    /** Notes whether it is guarded, and schedules itself once more. */
+    private record Poll(TaskScheduler scheduler, List<Boolean> guarded) implements Runnable {
+        @Override
+        public void run() {
+            guarded.add(SessionGuard.isActive());
+            if (guarded.size() < 3) {
+                scheduler.schedule(this, Instant.now().plusSeconds(1));
+            }
+        }
+    }
 
-        assertThat(isGuarded(
-                        app,
-                        task -> scheduler.schedule(
-                                () -> {
-                                    scheduler.schedule(
-                                            () -> second.complete(SessionGuard.isActive()),
-                                            Instant.now().plusSeconds(1));
-                                    task.run();
-                                },
-                                Instant.now().plusMillis(50))))
-                .isTrue();
-        eventually("the second task runs", second::isDone);
-        assertThat(second).isCompletedWithValue(false);
+    @ParameterizedTest
+    @ValueSource(strings = {"decorated", "simple"})
+    void delayedTasksAreTheRunsUntilOneSchedulesItself(String bean) {
+        ConfigurableApplicationContext app = start("");
+        TaskScheduler scheduler = app.getBean(bean, TaskScheduler.class);
+        List<Boolean> guarded = new CopyOnWriteArrayList<>();
+        Runnable firstStep = () -> {
+            guarded.add(SessionGuard.isActive());
+            scheduler.schedule(new Poll(scheduler, guarded), Instant.now().plusSeconds(1));
+        };
+
+        inJob(app, () -> scheduler.schedule(firstStep, Instant.now().plusMillis(50)));
+
+        eventually("three tasks run", () -> guarded.size() == 3);
+        assertThat(guarded).containsExactly(true, true, false);
+    }
+
+    @SuppressWarnings("serial")
+    static class Registry extends ThreadPoolTaskScheduler {
+        final List<String> reports = List.of("daily");
+    }
+
+    @Test
+    void aSchedulerKeepsTheFieldsOfItsOwnClass() {
+        assertThat(instances
+                        .start("", Database.class, Daily.class, Registry.class)
+                        .getBean(Registry.class)
+                        .reports)
+                .containsExactly("daily");
+    }
+
+    static class Calls {
+        @Async("awaiting")
+        public Future<Boolean> later(Runnable task) {
+            task.run();
+            return CompletableFuture.completedFuture(true);
+        }
+    }
+
+    @Test
+    void aHandOverWaitsForNoCallThatWasCancelledOrRejected() {
+        ConfigurableApplicationContext app = start("mandate.drain-timeout=10m");
+        Calls calls = app.getBean(Calls.class);
+        CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
+        Term term = inJob(app, () -> {
+            calls.later(mayEnd::join);
+            calls.later(() -> {}).cancel(false);
+            assertThatThrownBy(() -> calls.later(() -> {})).isInstanceOf(TaskRejectedException.class);
+        });
+        mayEnd.complete(true);
+
+        assertThat(resign(app)).succeedsWithin(MINUTE);
+        assertThat(term.remaining()).isZero();
+    }
+
+    @Test
+    void aHandOverWaitsBeyondTheDrainTimeoutIfTheExecutorAwaitsItsTermination() {
+        ConfigurableApplicationContext app = start("mandate.drain-timeout=0s");
+        CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
+        Term term = inJob(app, () -> app.getBean(Calls.class).later(mayEnd::join));
+
+        CompletableFuture<Void> resigned = resign(app);
+        try {
+            assertThat(holdsWithin(
+                            Duration.ofMillis(500), () -> term.remaining().isZero()))
+                    .isFalse();
+        } finally {
+            mayEnd.complete(true);
+        }
+
+        assertThat(resigned).succeedsWithin(MINUTE);
+    }
+
+    private static CompletableFuture<Void> resign(ConfigurableApplicationContext app) {
+        return app.getBean(ApplicationCandidates.class)
+                .in("")
+                .election()
+                .orElseThrow()
+                .resign();
     }
 }

@@ -1,5 +1,10 @@
 package io.mandate.store.jdbc;
 
+import static io.mandate.election.internal.jdbc.pools.DriverLogins.DBCP;
+import static io.mandate.election.internal.jdbc.pools.DriverLogins.HIKARI;
+import static io.mandate.election.internal.jdbc.pools.DriverLogins.TOMCAT;
+
+import io.mandate.election.internal.jdbc.pools.DriverLogins;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -26,9 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class PoolLogins {
     private static final long START_POLL_MILLIS = 10;
-    private static final String HIKARI = "com.zaxxer.hikari.HikariDataSource";
-    private static final String TOMCAT = "org.apache.tomcat.jdbc.pool.DataSourceProxy";
-    private static final String DBCP = "org.apache.commons.dbcp2.BasicDataSource";
 
     private interface Reflective {
         Connection open(DataSource pool) throws SQLException, ReflectiveOperationException;
@@ -179,33 +181,19 @@ final class PoolLogins {
     }
 
     private static Connection tomcat(DataSource pool) throws SQLException, ReflectiveOperationException {
-        Method properties = pool.getClass().getMethod("getPoolProperties");
-        Method started = pool.getClass().getMethod("createPool");
-        Object single = Class.forName(
-                        "org.apache.tomcat.jdbc.pool.PooledConnection",
-                        true,
-                        started.getReturnType().getClassLoader())
-                .getConstructor(properties.getReturnType(), started.getReturnType())
-                .newInstance(properties.invoke(pool), started.invoke(pool));
-        get(single, "connect");
         return prepared(
-                get(pool, "getDefaultCatalog"), null, Collections.singleton(get(pool, "getInitSQL")), (Connection)
-                        require(single, "getConnection"));
+                get(pool, "getDefaultCatalog"),
+                null,
+                Collections.singleton(get(pool, "getInitSQL")),
+                DriverLogins.tomcat(pool));
     }
 
     private static Connection dbcp(DataSource pool) throws SQLException, ReflectiveOperationException {
-        // Call the pool's non-public factory method, because the driver's properties have no public getter.
-        Method factory = pool.getClass()
-                .getMethod("getConnection")
-                .getDeclaringClass()
-                .getDeclaredMethod("createConnectionFactory");
-        factory.setAccessible(true);
         return prepared(
                 get(pool, "getDefaultCatalog"),
                 get(pool, "getDefaultSchema"),
                 (Collection<?>) require(pool, "getConnectionInitSqls"),
-                (Connection)
-                        factory.getReturnType().getMethod("createConnection").invoke(factory.invoke(pool)));
+                DriverLogins.dbcp(pool));
     }
 
     private static Connection prepared(

@@ -1,11 +1,13 @@
 package io.mandate.election.internal.elections.candidate;
 
+import io.mandate.election.spi.jdbc.TaskSubmission;
+import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,47 +19,59 @@ final class HandedTasks {
      */
     private final Set<Task<?>> queued = Collections.newSetFromMap(new WeakHashMap<>());
 
-    private int running;
+    /** The running tasks, each with the number of threads that run it. */
+    private final Map<Task<?>, Integer> running = new HashMap<>();
 
-    /** @param schedule tells when the task is due; null if it is due at once */
-    synchronized <T extends @Nullable Object> Callable<T> add(Callable<T> work, @Nullable ScheduledFuture<?> schedule) {
-        Task<T> task = new Task<>(work, schedule);
+    synchronized <T extends @Nullable Object> Callable<T> add(Callable<T> work, TaskSubmission submission) {
+        Task<T> task = new Task<>(work, submission);
         queued.add(task);
         return task;
     }
 
     /** Whether a task is running, or is due within this time. */
-    synchronized boolean anyWithin(long nanos) {
-        return running > 0 || dueWithin(nanos).findAny().isPresent();
+    synchronized boolean anyWithin(Duration time) {
+        return unfinished(time).findAny().isPresent();
+    }
+
+    /** Whether a task is running or due whose executor would wait for it longer than this time. */
+    synchronized boolean anyAwaitedBeyond(Duration time) {
+        return unfinished(Duration.ZERO)
+                .anyMatch(task -> task.submission.awaitedFor().compareTo(time) > 0);
     }
 
     /** Returns how many tasks are running or due. */
     synchronized long count() {
-        return running + dueWithin(0).count();
+        return unfinished(Duration.ZERO).count();
     }
 
-    private Stream<Task<?>> dueWithin(long nanos) {
-        return queued.stream()
-                .filter(task -> task.schedule == null
-                        || (!task.schedule.isDone() && task.schedule.getDelay(TimeUnit.NANOSECONDS) <= nanos));
+    private Stream<Task<?>> unfinished(Duration dueWithin) {
+        return Stream.concat(running.keySet().stream(), queued.stream().filter(task -> task.isDueWithin(dueWithin)));
     }
 
     private synchronized void began(Task<?> task) {
         queued.remove(task);
-        running++;
+        running.merge(task, 1, Integer::sum);
     }
 
-    private synchronized void ended() {
-        running--;
+    private synchronized void ended(Task<?> task) {
+        running.computeIfPresent(task, (same, threads) -> threads == 1 ? null : threads - 1);
     }
 
     private final class Task<T extends @Nullable Object> implements Callable<T> {
         private final Callable<T> work;
-        private final @Nullable ScheduledFuture<?> schedule;
+        private final TaskSubmission submission;
 
-        Task(Callable<T> work, @Nullable ScheduledFuture<?> schedule) {
+        /** The time of the submission by the clock that executors use, which is not the event loop's. */
+        private final long submittedNanos = System.nanoTime();
+
+        Task(Callable<T> work, TaskSubmission submission) {
             this.work = work;
-            this.schedule = schedule;
+            this.submission = submission;
+        }
+
+        boolean isDueWithin(Duration time) {
+            return submission.delay().compareTo(time.plusNanos(System.nanoTime() - submittedNanos)) <= 0
+                    && !submission.isCancelled().getAsBoolean();
         }
 
         @Override
@@ -66,7 +80,7 @@ final class HandedTasks {
             try {
                 return work.call();
             } finally {
-                ended();
+                ended(this);
             }
         }
     }

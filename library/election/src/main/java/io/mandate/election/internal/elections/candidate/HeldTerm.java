@@ -12,12 +12,12 @@ import io.mandate.election.internal.threads.InterruptibleRun;
 import io.mandate.election.internal.threads.UserCodeExecutor;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.spi.jdbc.TaskSubmission;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -176,8 +176,8 @@ public final class HeldTerm implements TermState {
 
     /** A lock's release does not wait for tasks, because they may be waiting for the lock. */
     @Override
-    public <T extends @Nullable Object> Callable<T> awaited(Callable<T> task, @Nullable ScheduledFuture<?> schedule) {
-        return ofLock ? task : tasks.add(task, schedule);
+    public <T extends @Nullable Object> Callable<T> awaited(Callable<T> task, TaskSubmission submission) {
+        return ofLock ? task : tasks.add(task, submission);
     }
 
     @Override

@@ -12,8 +12,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Delays the release of a term whose work has returned until its {@link HandedTasks} have returned too, because the
- * successor would refuse their writes (invariant J7). The wait ends with the term, and with the drain timeout unless a
- * framework prolongs it. Methods run on the event loop unless they say otherwise.
+ * successor would refuse their writes (invariant J7). The wait ends with the term, and with the drain timeout unless
+ * the tasks' executors wait longer. In a hand-over they have said for how long, and at a shutdown a framework says when
+ * they stop. Methods run on the event loop unless they say otherwise.
  */
 public final class TaskDrain {
     private static final Logger LOG = LoggerFactory.getLogger(TaskDrain.class);
@@ -72,10 +73,13 @@ public final class TaskDrain {
 
     /** Runs the release once the term need not be kept, and at once if it has no tasks. */
     void await(HeldTerm term, Runnable release) {
-        long leftNanos = timeout.toNanos() - loop.now().nanosSince(start());
+        Duration waited = Duration.ofNanos(loop.now().nanosSince(start()));
+        boolean isOverdue = waited.compareTo(timeout) >= 0;
         Prolonged framework = prolonged;
-        boolean hasTasks = term.tasks.anyWithin(Math.max(0, leftNanos)) && !term.isOver();
-        isWaiting = hasTasks && (leftNanos > 0 || (framework != null && !framework.until.isDone()));
+        boolean hasTasks = term.tasks.anyWithin(isOverdue ? Duration.ZERO : timeout.minus(waited)) && !term.isOver();
+        isWaiting = hasTasks
+                && (!isOverdue
+                        || (framework == null ? term.tasks.anyAwaitedBeyond(waited) : !framework.until.isDone()));
         if (!isWaiting) {
             if (hasTasks) {
                 logOutlasting(term);
@@ -86,7 +90,7 @@ public final class TaskDrain {
         loop.schedule(POLL_NANOS, () -> await(term, release));
         if (framework != null) {
             framework.begun.complete(true);
-            if (leftNanos <= 0) {
+            if (isOverdue) {
                 framework.overdue.complete(true);
             }
         }

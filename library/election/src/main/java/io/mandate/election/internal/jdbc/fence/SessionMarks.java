@@ -62,8 +62,8 @@ public interface SessionMarks {
     }
 
     /**
-     * Makes the open transaction read-only, and returns whether the session's transactions are read-only by default.
-     * The result is empty if the database cannot do that.
+     * Keeps a session that is in a transaction from writing, and returns whether the session's transactions are
+     * read-only by default. The result is empty if the database cannot do that.
      */
     default Optional<Boolean> forbidWritesOfTransaction(Connection connection) throws SQLException {
         return Optional.empty();

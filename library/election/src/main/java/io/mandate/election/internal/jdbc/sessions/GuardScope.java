@@ -2,33 +2,32 @@ package io.mandate.election.internal.jdbc.sessions;
 
 import io.mandate.election.Term;
 import io.mandate.election.internal.TermAccess;
-import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
-import io.mandate.election.spi.jdbc.SessionUse;
+import io.mandate.election.spi.jdbc.TaskSubmission;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** The session guards under which a thread works. A task that the thread hands over gets the same guards. Immutable. */
 public final class GuardScope {
-    private static final GuardScope NONE = new GuardScope(List.of(), false);
+    private static final GuardScope NONE = new GuardScope(List.of(), Set.of());
     private static final ThreadLocal<@Nullable GuardScope> CURRENT = new ThreadLocal<>();
 
     /** One element for each term of the nested calls, the outermost first. */
     private final List<TermSessions> guards;
 
-    /** Whether a scheduler has started this thread's task, or a task that has led to it. */
-    private final boolean wasScheduled;
+    /** The kinds of the delayed tasks that have led to this thread's task, including that task. */
+    private final Set<Class<?>> delayed;
 
-    private GuardScope(List<TermSessions> guards, boolean wasScheduled) {
+    private GuardScope(List<TermSessions> guards, Set<Class<?>> delayed) {
         this.guards = List.copyOf(guards);
-        this.wasScheduled = wasScheduled;
+        this.delayed = Set.copyOf(delayed);
     }
 
     /** Returns this thread's scope, which may have no guard. */
@@ -47,21 +46,16 @@ public final class GuardScope {
      * @param isWithinLock whether the term is a lock's, which is released when the work returns
      */
     public <T extends @Nullable Object> T call(
-            Term term,
-            SessionFence.Settings settings,
-            BiConsumer<DataSource, SessionUse> observer,
-            boolean isWithinLock,
-            Callable<T> work)
-            throws Exception {
+            Term term, SessionOptions options, boolean isWithinLock, Callable<T> work) throws Exception {
         if (guards.stream().anyMatch(guard -> guard.term == term)) {
             return work.call();
         }
-        TermSessions added = new TermSessions(term, settings, observer);
+        TermSessions added = new TermSessions(term, options);
         List<TermSessions> all = new ArrayList<>(guards);
         all.add(added);
         Runnable endOfOvertime = isWithinLock ? TermAccess.stateOf(term).allowOvertime() : () -> {};
         try {
-            return new GuardScope(all, wasScheduled).run(work);
+            return new GuardScope(all, delayed).run(work);
         } finally {
             endOfOvertime.run();
             if (isWithinLock && !term.remaining().isZero()) {
@@ -70,26 +64,28 @@ public final class GuardScope {
         }
     }
 
-    /** Returns a task that runs in this scope on any thread, and for which a hand-over of the terms waits. */
-    public <T extends @Nullable Object> Callable<T> handOver(Callable<T> task) {
-        return isActive() ? awaited(task, null) : task;
-    }
-
     /**
-     * As {@link #handOver(Callable)}, for a task of a scheduler. A delayed task that descends from a scheduled task is
-     * returned as it is, because such a chain has no end, and would be refused for ever after a change of leader.
+     * Returns a task that runs in this scope on any thread, and for which a hand-over of the terms waits. A delayed
+     * task that descends from one of its own kind is returned as it is, because such a chain has no end, and would be
+     * refused for ever after a change of leader.
      */
-    public <T extends @Nullable Object> Callable<T> handOver(Callable<T> task, ScheduledFuture<?> schedule) {
-        boolean isDelayed = schedule.getDelay(TimeUnit.NANOSECONDS) > 0;
-        return !isActive() || (wasScheduled && isDelayed) ? task : new GuardScope(guards, true).awaited(task, schedule);
-    }
-
-    private <T extends @Nullable Object> Callable<T> awaited(Callable<T> task, @Nullable ScheduledFuture<?> schedule) {
-        Callable<T> awaited = () -> run(task);
+    public <T extends @Nullable Object> Callable<T> handOver(Callable<T> task, TaskSubmission submission) {
+        boolean isDelayed = submission.delay().compareTo(Duration.ZERO) > 0;
+        if (!isActive() || (isDelayed && delayed.contains(submission.kind()))) {
+            return task;
+        }
+        GuardScope scope = isDelayed ? after(submission.kind()) : this;
+        Callable<T> awaited = () -> scope.run(task);
         for (TermSessions guard : guards) {
-            awaited = TermAccess.stateOf(guard.term).awaited(awaited, schedule);
+            awaited = TermAccess.stateOf(guard.term).awaited(awaited, submission);
         }
         return awaited;
+    }
+
+    private GuardScope after(Class<?> delayedTask) {
+        Set<Class<?>> chain = new HashSet<>(delayed);
+        chain.add(delayedTask);
+        return new GuardScope(guards, chain);
     }
 
     private <T extends @Nullable Object> T run(Callable<T> work) throws Exception {

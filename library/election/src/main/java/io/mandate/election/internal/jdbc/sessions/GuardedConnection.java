@@ -29,7 +29,7 @@ final class GuardedConnection {
             setTransactionIsolation toString""".split("\\s", -1));
 
     /** The calls that look at a protection once it is established. All others are simply forwarded then. */
-    private static final Set<String> CHECKED = Set.of("close", "commit", "setReadOnly");
+    private static final Set<String> CHECKED = Set.of("close", "commit", "getSchema", "setReadOnly", "setSchema");
 
     final Connection proxy;
 
@@ -69,9 +69,13 @@ final class GuardedConnection {
             if (name.equals("close")) {
                 release();
                 isSettled = true;
-            } else if (name.equals("setReadOnly") && protection != null && protection.yieldsToSetReadOnly()) {
+            } else if (name.equals("setReadOnly") && protection != null) {
+                if (!protection.yieldsToSetReadOnly()) {
+                    protection.setReadOnly((Boolean) arguments[0]);
+                    return null;
+                }
                 release();
-            } else if (isSettled ? name.equals("commit") : !PASSIVE.contains(name)) {
+            } else if (isSettled ? !name.equals("setReadOnly") : !PASSIVE.contains(name)) {
                 settle();
             } else if (!isSettled) {
                 // A lazy proxy may borrow its real connection in this call, which must not get a second guard.

@@ -3,8 +3,8 @@ package io.mandate.election.internal.jdbc.sessions;
 import io.mandate.election.Term;
 import io.mandate.election.internal.jdbc.fence.SessionMark;
 import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
+import io.mandate.election.internal.jdbc.pools.PoolEviction;
 import io.mandate.election.internal.jdbc.sql.DriverInternals;
-import io.mandate.election.internal.jdbc.sql.PoolInternals;
 import io.mandate.election.internal.jdbc.sql.Reconnection;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.spi.jdbc.CallerWarning;
@@ -95,12 +95,12 @@ final class MarkedSession {
             if (connection.isClosed()) {
                 // The session has ended, or the pool has taken it back and may have lent it again, so do not use it.
                 if (physical.isClosed()) {
-                    PoolInternals.evictAtClose(connection);
+                    PoolEviction.evictAtClose(connection);
                 }
                 return physical.isClosed();
             } else if (isReplaced()) {
                 // The driver may still have the marked session, and return to it.
-                PoolInternals.discard(connection, physical, source);
+                PoolEviction.discard(connection, physical, source);
                 return true;
             }
             if (!connection.getAutoCommit()) {
@@ -113,11 +113,11 @@ final class MarkedSession {
             // If the term is over and the fence has changed, discard the session, because a successor that has seen the
             // mark may be about to end it.
             if (term.remaining().isZero() && !fence.isCurrent(connection, mark)) {
-                PoolInternals.discard(connection, physical, source);
+                PoolEviction.discard(connection, physical, source);
             }
         } catch (SQLException | RuntimeException failure) {
             logFailure(failure);
-            PoolInternals.discard(connection, physical, source);
+            PoolEviction.discard(connection, physical, source);
         }
         return true;
     }
@@ -151,13 +151,13 @@ final class MarkedSession {
             }
             if (last.hasLeftTransaction && SessionFence.isInTransaction(physical)) {
                 // Discard the session, because its next user would commit the job's open transaction without the guard.
-                PoolInternals.discard(physical, physical, source);
+                PoolEviction.discard(physical, physical, source);
             } else if (!physical.isClosed()) {
                 fence.unmarkInPool(physical, mark);
             }
         } catch (SQLException | RuntimeException failure) {
             logFailure(failure);
-            PoolInternals.discard(physical, physical, source);
+            PoolEviction.discard(physical, physical, source);
         }
         return true;
     }

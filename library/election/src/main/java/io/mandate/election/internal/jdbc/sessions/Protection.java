@@ -3,8 +3,8 @@ package io.mandate.election.internal.jdbc.sessions;
 import io.mandate.election.internal.jdbc.fence.marks.ReadOnlySession;
 import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
 import io.mandate.election.internal.jdbc.fence.marks.Verdict;
+import io.mandate.election.internal.jdbc.pools.PoolEviction;
 import io.mandate.election.internal.jdbc.sql.DriverInternals;
-import io.mandate.election.internal.jdbc.sql.PoolInternals;
 import io.mandate.election.internal.jdbc.sql.Reconnection;
 import io.mandate.election.spi.jdbc.SessionUse;
 import java.sql.Connection;
@@ -36,6 +36,9 @@ final class Protection {
     /** The marks that this borrowing has to remove. Those of an enclosing borrowing are not among them. */
     private final Map<TermSessions, MarkedSession> marks = new LinkedHashMap<>();
 
+    /** The replica's session to which {@code setReadOnly} has led the driver within a transaction; null if it has not. */
+    private @Nullable Object replica;
+
     private @Nullable ReadOnlySession readOnly;
     private boolean isNeeded;
 
@@ -62,7 +65,7 @@ final class Protection {
                 if (!guard.isLifted()) {
                     SessionUse use = protect(guard, home);
                     isNeeded |= use != SessionUse.REPLICA;
-                    guard.observer.accept(borrowing.source(), use);
+                    guard.options.observer().accept(borrowing.source(), use);
                 }
             }
         } catch (SQLFeatureNotSupportedException reason) {
@@ -105,7 +108,7 @@ final class Protection {
      * @throws SQLException if the driver has replaced a protected session
      */
     boolean holds() throws SQLException {
-        if (isReplaced() && isNeeded) {
+        if (isReplaced() && isNeeded && driver.session() != replica) {
             throw new SQLNonTransientConnectionException(
                     "the guarded session has ended, and the job must not go on in another one that the driver opens:"
                             + " borrow a new connection",
@@ -126,16 +129,20 @@ final class Protection {
      * That call can lead the driver to another server, and can end the session's read-only mode.
      */
     boolean yieldsToSetReadOnly() throws SQLException {
-        if (!isNeeded) {
-            return true;
-        }
         boolean isAffected = readOnly != null || driver.followsReadOnly();
-        if (isAffected && !isReplaced() && !SessionFence.isInTransaction(physical)) {
-            return true;
-        } else if (readOnly != null) {
+        return !isNeeded || (isAffected && !isReplaced() && !SessionFence.isInTransaction(physical));
+    }
+
+    /** Calls {@code setReadOnly} while the session stays protected. Some drivers allow that within a transaction. */
+    void setReadOnly(boolean isReadOnly) throws SQLException {
+        boolean wasProtected = !isReplaced();
+        if (readOnly != null) {
             readOnly.changesInTransaction();
         }
-        return false;
+        borrowing.connection().setReadOnly(isReadOnly);
+        if (isReadOnly && wasProtected && driver.followsReadOnly()) {
+            replica = driver.session();
+        }
     }
 
     /** Returns the exception to throw for a failure of the job's statement. */
@@ -148,7 +155,7 @@ final class Protection {
         marks.forEach((guard, session) -> guard.release(session, hasChosenSchema));
         boolean isRestored = readOnly == null || (readOnly.end() && !isReplaced());
         if (hasFailed || !isRestored) {
-            PoolInternals.discard(borrowing.connection(), physical, borrowing.source());
+            PoolEviction.discard(borrowing.connection(), physical, borrowing.source());
         }
         resumeReconnection.run();
     }

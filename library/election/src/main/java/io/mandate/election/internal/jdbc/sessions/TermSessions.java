@@ -5,20 +5,17 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.internal.jdbc.fence.SessionMark;
 import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
 import io.mandate.election.internal.jdbc.fence.marks.Verdict;
-import io.mandate.election.spi.jdbc.SessionUse;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** The database sessions of one call under a session guard, and of the tasks that it hands over. Thread-safe. */
 final class TermSessions {
     final Term term;
-    final BiConsumer<DataSource, SessionUse> observer;
+    final SessionOptions options;
 
     private final SessionFence fence;
 
@@ -36,10 +33,10 @@ final class TermSessions {
 
     private volatile boolean isLifted;
 
-    TermSessions(Term term, SessionFence.Settings settings, BiConsumer<DataSource, SessionUse> observer) {
+    TermSessions(Term term, SessionOptions options) {
         this.term = term;
-        this.fence = new SessionFence(term, settings);
-        this.observer = observer;
+        this.fence = new SessionFence(term, options.fence());
+        this.options = options;
     }
 
     /** Whether the guard is lifted, because the work has returned while its lock was still held. */
@@ -61,7 +58,11 @@ final class TermSessions {
      */
     Verdict pass(Borrowing borrowing, @Nullable String home) throws SQLException {
         try {
-            return fence.pass(borrowing.connection(), home, borrowing::second);
+            return fence.pass(
+                    borrowing.connection(),
+                    home,
+                    borrowing::second,
+                    options.logins().beside(borrowing.source()));
         } catch (GuardException refused) {
             refusal = refused;
             throw refusedBy(refused);

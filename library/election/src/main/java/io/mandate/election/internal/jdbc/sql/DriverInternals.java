@@ -90,7 +90,7 @@ public final class DriverInternals {
      * Warns once for each question that the driver lacks an expected method. It does not warn if the method exists and
      * has thrown, as on a closed connection, because that says nothing about the driver's version.
      */
-    static void warnOnce(String question, Exception cause) {
+    public static void warnOnce(String question, Exception cause) {
         if (!(cause instanceof InvocationTargetException) && UNANSWERED.add(question)) {
             LoggerFactory.getLogger(DriverInternals.class)
                     .warn(
@@ -169,7 +169,7 @@ public final class DriverInternals {
         }
     }
 
-    static Object get(Object target, String method) throws ReflectiveOperationException {
+    public static Object get(Object target, String method) throws ReflectiveOperationException {
         return target.getClass().getMethod(method).invoke(target);
     }
 
@@ -177,7 +177,7 @@ public final class DriverInternals {
      * Unwraps to the named type, or returns null. It tries three class loaders, because the driver may be visible only
      * to the pool, only to the application, or only to the guard.
      */
-    static @Nullable Object unwrapped(Wrapper wrapper, String typeName) throws SQLException {
+    public static @Nullable Object unwrapped(Wrapper wrapper, String typeName) throws SQLException {
         for (ClassLoader loader : new ClassLoader[] {
             wrapper.getClass().getClassLoader(),
             Thread.currentThread().getContextClassLoader(),

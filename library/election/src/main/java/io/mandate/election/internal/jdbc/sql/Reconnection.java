@@ -1,5 +1,9 @@
 package io.mandate.election.internal.jdbc.sql;
 
+import java.util.List;
+import java.lang.reflect.Field;
+import java.lang.reflect.Proxy;
+import java.lang.reflect.InaccessibleObjectException;
 import static io.mandate.election.internal.jdbc.sql.DriverInternals.get;
 import static io.mandate.election.internal.jdbc.sql.DriverInternals.unwrapped;
 import static io.mandate.election.internal.jdbc.sql.DriverInternals.warnOnce;
@@ -15,6 +19,8 @@ import java.util.Properties;
  * they replace a connection's session without closing the connection. No method makes a request. Immutable.
  */
 public final class Reconnection {
+    private static final String REPLICATION = "com.mysql.cj.jdbc.ha.ReplicationConnection";
+
     private enum Driver {
         MARIADB,
         CONNECTOR_J,
@@ -73,7 +79,7 @@ public final class Reconnection {
     /** Whether {@code setReadOnly} makes the driver switch between a session on the primary and one on a replica. */
     public boolean followsReadOnly() throws SQLException {
         return driver == Driver.CONNECTOR_J
-                ? unwrapped(physical, "com.mysql.cj.jdbc.ha.ReplicationConnection") != null
+                ? unwrapped(physical, REPLICATION) != null
                 : ofMariaDb("haMode").matches("REPLICATION|LOAD_BALANCE_READ");
     }
 
@@ -82,16 +88,28 @@ public final class Reconnection {
      * that no check before that call can notice. Returns the action that restores the setting.
      */
     public Runnable suspend() {
+        return turnOff("autoReconnect");
+    }
+
+    /**
+     * Keeps Connector/J from asking whether the session is read-only, and returns the action that restores the setting.
+     * In such a session the driver would refuse each call of a procedure, even of one that only reads.
+     */
+    public Runnable hideReadOnlySession() {
+        return turnOff("readOnlyPropagatesToServer");
+    }
+
+    private Runnable turnOff(String name) {
         try {
             if (driver == Driver.CONNECTOR_J) {
-                Object setting = ofConnectorJ("autoReconnect");
+                Object setting = ofConnectorJ(name);
                 if (Boolean.TRUE.equals(get(setting, "getValue"))) {
                     set(setting, false);
                     return () -> set(setting, true);
                 }
             }
         } catch (ReflectiveOperationException closedOrOtherVersion) {
-            warnOnce("auto-reconnect", closedOrOtherVersion);
+            warnOnce("settings", closedOrOtherVersion);
         }
         return () -> {};
     }
@@ -100,7 +118,7 @@ public final class Reconnection {
         try {
             setting.getClass().getMethod("setValue", Object.class).invoke(setting, value);
         } catch (ReflectiveOperationException otherVersion) {
-            warnOnce("auto-reconnect", otherVersion);
+            warnOnce("settings", otherVersion);
         }
     }
 
@@ -113,26 +131,29 @@ public final class Reconnection {
         return driver == Driver.CONNECTOR_J && balancesTransactions()
                 ? Optional.of("its driver changes the session after each commit; set"
                         + " ha.loadBalanceStrategy=serverAffinity and serverAffinityOrder, or use the URL for failover,"
-                        + " without 'loadbalance:'")
+                        + " which lists its hosts without 'loadbalance:' or 'replication:'")
                 : Optional.empty();
     }
 
+    /** Whether Connector/J picks one of several hosts for each transaction, as it also does with several sources. */
     private boolean balancesTransactions() throws SQLException {
-        if (unwrapped(physical, "com.mysql.cj.jdbc.ha.LoadBalancedConnection") == null) {
-            return false;
-        }
         try {
-            // The URL is parsed by the driver, because a host's own settings may contain commas.
-            Object url = Class.forName(
-                            "com.mysql.cj.conf.ConnectionUrl",
-                            true,
-                            physical.getClass().getClassLoader())
-                    .getMethod("getConnectionUrlInstance", String.class, Properties.class)
-                    .invoke(null, MySqlSession.url(physical), null);
+            Object replication = unwrapped(physical, REPLICATION);
+            Object writer = replication == null ? physical : get(replication, "getSourceConnection");
+            Class<?> balancer = Class.forName(
+                    "com.mysql.cj.jdbc.ha.LoadBalancedConnectionProxy", false, physical.getClass().getClassLoader());
+            Object handler =
+                    writer != null && Proxy.isProxyClass(writer.getClass()) ? Proxy.getInvocationHandler(writer) : null;
+            if (!balancer.isInstance(handler)) {
+                return false;
+            }
+            // The URL does not tell, because the driver makes one up for the sources.
+            Field hosts = balancer.getSuperclass().getDeclaredField("hostsList");
+            hosts.setAccessible(true);
             String strategy = String.valueOf(get(ofConnectorJ("ha.loadBalanceStrategy"), "getValue"));
-            return (Integer) get(url, "hostsCount") > 1
+            return ((List<?>) hosts.get(handler)).size() > 1
                     && !strategy.toLowerCase(Locale.ROOT).contains("serveraffinity");
-        } catch (ReflectiveOperationException otherVersion) {
+        } catch (ReflectiveOperationException | InaccessibleObjectException otherVersion) {
             warnOnce("load-balancing", otherVersion);
             return false;
         }

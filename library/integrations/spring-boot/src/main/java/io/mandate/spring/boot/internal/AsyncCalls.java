@@ -3,11 +3,16 @@ package io.mandate.spring.boot.internal;
 import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.CallerWarning;
+import io.mandate.election.spi.jdbc.TaskSubmission;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RunnableScheduledFuture;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BinaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -38,6 +43,9 @@ public final class AsyncCalls {
     private static final String REST_OF_CALL = AsyncCalls.class.getName();
 
     private static final String DECORATOR = "taskDecorator";
+
+    /** While this thread submits an {@code @Async} call: whether its executor has handed the guard over too. */
+    private static final ThreadLocal<@Nullable AtomicBoolean> IS_DECORATED = new ThreadLocal<>();
 
     private static final CallerWarning NOT_FOLLOWED = new CallerWarning(
             AsyncCalls.class,
@@ -72,31 +80,46 @@ public final class AsyncCalls {
         } else if (executor instanceof TaskExecutorAdapter) {
             addDecorator(executor, (given, task) -> inQueue(task, SessionGuard::handOver));
         } else if (isFollowedScheduler(executor.getClass())) {
-            addDecorator(executor, AsyncCalls::inScheduler);
+            Duration awaitedFor = awaitedFor(executor);
+            addDecorator(executor, (given, task) -> inScheduler(given, task, awaitedFor));
         }
     }
 
     /**
      * Whether the tasks of this kind of scheduler get the guard, which they can since Spring Boot 3.4 at the latest.
      */
-    static boolean isFollowedScheduler(Class<?> type) {
-        return TaskScheduler.class.isAssignableFrom(type)
-                && (ThreadPoolTaskScheduler.class.isAssignableFrom(type)
-                        || SimpleAsyncTaskExecutor.class.isAssignableFrom(type))
-                && ReflectionUtils.findField(type, DECORATOR, TaskDecorator.class) != null;
+    static boolean isFollowedScheduler(Class<?> scheduler) {
+        return TaskScheduler.class.isAssignableFrom(scheduler)
+                && (ThreadPoolTaskScheduler.class.isAssignableFrom(scheduler)
+                        || SimpleAsyncTaskExecutor.class.isAssignableFrom(scheduler))
+                && ReflectionUtils.findField(scheduler, DECORATOR) != null;
     }
 
-    /** Wraps a scheduler's task, unless it is periodic, for the reason that {@link RepeatedTasks} gives. */
-    private static Runnable inScheduler(Runnable given, Runnable task) {
-        if (given instanceof RunnableScheduledFuture<?> scheduled) {
-            return scheduled.isPeriodic() ? task : handedOver(task, once -> SessionGuard.handOver(once, scheduled));
+    /** Wraps a scheduler's task, unless it is periodic, for the reason that {@link ScheduledTasks} gives. */
+    private static Runnable inScheduler(Runnable given, Runnable task, Duration awaitedFor) {
+        if (!(given instanceof RunnableScheduledFuture<?> scheduled)) {
+            return handedOver(task, now -> SessionGuard.handOver(now, TaskSubmission.undelayed(awaitedFor)));
         }
-        return handedOver(task, SessionGuard::handOver);
+        Duration delay = Duration.ofNanos(scheduled.getDelay(TimeUnit.NANOSECONDS));
+        TaskSubmission submission =
+                new TaskSubmission(ScheduledTasks.kindOfTask(), delay, scheduled::isCancelled, awaitedFor);
+        return scheduled.isPeriodic() ? task : handedOver(task, once -> SessionGuard.handOver(once, submission));
+    }
+
+    /** Returns how long an executor is set to await its termination, which Spring offers no getter for. */
+    static Duration awaitedFor(Object executor) {
+        DirectFieldAccessor fields = new DirectFieldAccessor(executor);
+        return Stream.of("awaitTerminationMillis", "taskTerminationTimeout")
+                .filter(name -> fields.getPropertyType(name) == long.class)
+                .map(name -> Duration.ofMillis((Long) Objects.requireNonNull(fields.getPropertyValue(name))))
+                .findFirst()
+                .orElse(Duration.ZERO);
     }
 
     /** Makes an executor propagate both a {@code @GuardedJob} and a {@link SessionGuard} to its tasks. */
     static void decorate(Object executor) {
-        if (!addDecorator(executor, (given, task) -> inQueue(task, GuardedRuns::handOver))) {
+        TaskSubmission submission = TaskSubmission.undelayed(awaitedFor(executor));
+        if (!addDecorator(executor, (given, task) -> inQueue(task, work -> GuardedRuns.handOver(work, submission)))) {
             NOT_FOLLOWED.log("type=" + executor.getClass().getName());
         }
     }
@@ -130,18 +153,38 @@ public final class AsyncCalls {
         return wrapped;
     }
 
-    private static Runnable handedOver(Runnable task, UnaryOperator<Callable<Object>> handOver) {
-        Callable<Object> plain = Executors.callable(task);
-        Callable<Object> marked = handOver.apply(plain);
-        return marked == plain
-                ? task
-                : () -> {
-                    try {
-                        marked.call();
-                    } catch (Exception failure) {
-                        ReflectionUtils.rethrowRuntimeException(failure);
+    static Runnable handedOver(Runnable task, UnaryOperator<Callable<Object>> handOver) {
+        HandedOverTask handed = new HandedOverTask(Executors.callable(task), handOver);
+        if (!handed.isGuarded()) {
+            return task;
+        }
+        Optional.ofNullable(IS_DECORATED.get()).ifPresent(ofAsyncCall -> ofAsyncCall.set(true));
+        return handed;
+    }
+
+    /**
+     * Stops a hand-over from waiting for the tasks that a pool has rejected by an exception. Other policies of
+     * rejection may still run the task.
+     */
+    static void forgetRejected(ThreadPoolTaskExecutor executor) {
+        ThreadPoolExecutor pool;
+        try {
+            // A mock has no pool.
+            pool = executor.getThreadPoolExecutor();
+        } catch (IllegalStateException notInitialized) {
+            return;
+        }
+        if (pool != null && pool.getRejectedExecutionHandler().getClass() == ThreadPoolExecutor.AbortPolicy.class) {
+            pool.setRejectedExecutionHandler(new ThreadPoolExecutor.AbortPolicy() {
+                @Override
+                public void rejectedExecution(Runnable task, ThreadPoolExecutor full) {
+                    if (task instanceof HandedOverTask handed) {
+                        handed.forget();
                     }
-                };
+                    super.rejectedExecution(task, full);
+                }
+            });
+        }
     }
 
     /**
@@ -161,13 +204,28 @@ public final class AsyncCalls {
     }
 
     private static @Nullable Object handOver(MethodInvocation call) throws Throwable {
-        ((ProxyMethodInvocation) call).setUserAttribute(REST_OF_CALL, GuardedRuns.handOver(() -> proceed(call)));
-        return call.proceed();
+        HandedOverTask rest = new HandedOverTask(() -> proceed(call), GuardedRuns::handOver);
+        ((ProxyMethodInvocation) call).setUserAttribute(REST_OF_CALL, rest);
+        AtomicBoolean outer = IS_DECORATED.get();
+        AtomicBoolean isDecorated = new AtomicBoolean();
+        IS_DECORATED.set(isDecorated);
+        boolean isQueued = false;
+        try {
+            Object result = call.proceed();
+            isQueued = true;
+            return result;
+        } finally {
+            IS_DECORATED.set(outer);
+            // A cancelled call never reaches its second interceptor, but the executor's decorator still runs.
+            if (!isQueued || isDecorated.get()) {
+                rest.forget();
+            }
+        }
     }
 
     private static @Nullable Object takeOver(MethodInvocation call) throws Exception {
         Object rest = Objects.requireNonNull(((ProxyMethodInvocation) call).getUserAttribute(REST_OF_CALL));
-        return ((Optional<?>) ((Callable<?>) rest).call()).orElse(null);
+        return ((Optional<?>) ((HandedOverTask) rest).call()).orElse(null);
     }
 
     /** Proceeds with the call for a caller that cannot throw an arbitrary {@link Throwable}. */

@@ -5,6 +5,7 @@ import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import io.mandate.election.spi.retry.LogText;
 import java.sql.SQLException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -31,8 +32,10 @@ public final class SessionGuards {
 
     private final ListableBeanFactory beans;
     private final SessionGuarding guarding;
-    private final SessionGuard guard;
     private final SingletonSupplier<Boolean> checked = SingletonSupplier.of(this::checkDataSources);
+
+    /** The guard, which knows the data sources that were checked so far. */
+    private volatile SessionGuard guard;
 
     /** @param settings applies the properties to a guard */
     public SessionGuards(ListableBeanFactory beans, SessionGuarding guarding, UnaryOperator<SessionGuard> settings) {
@@ -73,6 +76,7 @@ public final class SessionGuards {
         }
         names.stream()
                 .filter(name -> !unguarded.contains(name) && !ScopedProxyUtils.isScopedTarget(name))
+                .sorted(Comparator.comparing(name -> !isMain(name)))
                 .forEach(this::check);
         return true;
     }
@@ -92,7 +96,7 @@ public final class SessionGuards {
         }
         String orLeaveOut = ". If jobs need no guard on it, name it in " + SessionGuarding.UNGUARDED_DATA_SOURCES;
         try {
-            SessionGuard.on(watched(dataSource, name, orLeaveOut));
+            guard = guard.and(watched(dataSource, name, orLeaveOut));
         } catch (GuardException unfit) {
             // Only the guard's statements have failed. Jobs may never use a further data source, so that need not stop
             // the start.

@@ -26,6 +26,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.task.TaskExecutor;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
@@ -70,6 +71,9 @@ public final class WatchedDataSources implements BeanPostProcessor {
         if (bean instanceof TaskExecutor && hasJob.obtain()) {
             AsyncCalls.decorateIfKnown(bean);
         }
+        if (guarding.coversAllJobs()) {
+            Escapes.watchIfProvider(bean);
+        }
         return bean;
     }
 
@@ -78,10 +82,13 @@ public final class WatchedDataSources implements BeanPostProcessor {
         if (bean instanceof Advised proxy && AsyncCalls.areMadeBy(proxy) && hasJob.obtain()) {
             AsyncCalls.follow(proxy);
         }
+        if (bean instanceof ThreadPoolTaskExecutor executor && hasJob.obtain()) {
+            AsyncCalls.forgetRejected(executor);
+        }
         if (bean instanceof TaskScheduler
                 && AsyncCalls.isFollowedScheduler(AopProxyUtils.ultimateTargetClass(bean))
                 && hasJob.obtain()) {
-            return RepeatedTasks.withoutGuard(bean);
+            return ScheduledTasks.advised(bean);
         }
         return bean instanceof DataSource dataSource && (observer.obtain().isPresent() || hasJob.obtain())
                 ? watched(dataSource, name.replaceFirst("^scopedTarget\\.", ""))

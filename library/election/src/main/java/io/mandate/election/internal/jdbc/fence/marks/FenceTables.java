@@ -50,7 +50,8 @@ final class FenceTables {
     static boolean areOutOfReach(Connection connection, SQLException failure) throws SQLException {
         return SqlFailures.isMissingTable(failure)
                 || STATES.contains(SqlStates.of(failure))
-                || (ERRORS_OF_MYSQL.contains(failure.getErrorCode()) && Dialect.of(connection) == Dialect.MYSQL);
+                || (ERRORS_OF_MYSQL.contains(failure.getErrorCode())
+                        && (connection.isClosed() || Dialect.of(connection) == Dialect.MYSQL));
     }
 
     static SQLException withRemedy(SQLException failure) {

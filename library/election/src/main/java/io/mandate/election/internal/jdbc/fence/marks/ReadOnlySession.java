@@ -2,6 +2,8 @@ package io.mandate.election.internal.jdbc.fence.marks;
 
 import io.mandate.election.internal.jdbc.fence.SessionMarks;
 import io.mandate.election.internal.jdbc.sql.AutoCommit;
+import io.mandate.election.internal.jdbc.sql.DriverInternals;
+import io.mandate.election.internal.jdbc.sql.Reconnection;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,14 +21,12 @@ public final class ReadOnlySession {
     private static final Set<Object> SESSIONS =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
-    /** The SQLState with which Connector/J refuses a write in a read-only session, without sending it. */
-    private static final String REFUSED_BY_CONNECTOR_J = "S1009";
-
     private final Connection connection;
     private final Object login;
     private final SessionMarks marks;
     private final SQLException lack;
     private final boolean wasReadOnly;
+    private final Runnable showToDriver;
 
     /** False if the mode may be gone in the next transaction, because it was set within one, or was changed since. */
     private boolean isCertain;
@@ -39,6 +39,8 @@ public final class ReadOnlySession {
         this.marks = OwnSessions.marksOf(connection);
         this.lack = lack;
         this.wasReadOnly = impose();
+        this.showToDriver =
+                Reconnection.of(DriverInternals.physical(connection)).hideReadOnlySession();
     }
 
     /**
@@ -87,8 +89,7 @@ public final class ReadOnlySession {
      * Adds the reason and the remedies to the database's refusal of a write, and returns other failures as they are.
      */
     public SQLException explained(SQLException failure) {
-        boolean isRefusal = SqlFailures.isReadOnly(failure) || REFUSED_BY_CONNECTOR_J.equals(failure.getSQLState());
-        return wasReadOnly || !isRefusal
+        return wasReadOnly || !SqlFailures.isReadOnly(failure)
                 ? failure
                 : new SQLException(
                         SqlFailures.summary(failure) + "; the job may only read here, because " + lack.getMessage(),
@@ -100,6 +101,7 @@ public final class ReadOnlySession {
     /** Restores the session's mode. Returns false if that is not safely possible, so the session must be discarded. */
     public boolean end() {
         SESSIONS.remove(login);
+        showToDriver.run();
         try {
             if (!connection.getAutoCommit() && SessionFence.isInTransaction(connection)) {
                 connection.rollback();

@@ -21,6 +21,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -106,16 +107,17 @@ public final class SessionFence {
     }
 
     /**
-     * Checks that the sessions of a database can be fenced, and writes nothing.
+     * Checks that the sessions of a database can be fenced, and writes nothing. Returns the database's URL.
      *
      * @throws SQLFeatureNotSupportedException with the reason and the remedies, if they cannot
      */
-    public static void check(Connections connections) throws SQLException {
+    public static String check(Connections connections) throws SQLException {
         try (Connection connection = connections.open();
                 AutoCommit idle = AutoCommit.on(connection)) {
             if (OwnSessions.require(idle.connection(), connections)) {
                 OwnSessions.tryMarks(connection);
             }
+            return MySqlSession.url(connection);
         } catch (SQLFeatureNotSupportedException reason) {
             throw unfit(reason);
         }
@@ -151,11 +153,12 @@ public final class SessionFence {
      * @throws io.mandate.election.guard.GuardException as {@link Fence#admit} does
      * @throws SQLFeatureNotSupportedException with the reason, if the database's sessions cannot be fenced
      */
-    public Verdict pass(Connection connection, @Nullable String home, Connections more) throws SQLException {
+    public Verdict pass(Connection connection, @Nullable String home, Connections more, OtherLogins others)
+            throws SQLException {
         SessionMarks marks = OwnSessions.marksOf(connection);
         if (!isInTransaction(connection)) {
             try (AutoCommit idle = AutoCommit.on(connection)) {
-                return passIdle(marks, idle.connection(), schemaOr(home), more);
+                return passIdle(marks, idle.connection(), schemaOr(home), more, others);
             } catch (SQLException failure) {
                 if (failure.getErrorCode() != TABLE_NOT_LOCKED || Dialect.of(connection) != Dialect.MYSQL) {
                     throw failure;
@@ -168,14 +171,15 @@ public final class SessionFence {
                 return new Verdict.Marked(mark);
             }
         }
-        return passBusy(marks, connection, more);
+        return passBusy(marks, connection, more, others);
     }
 
     private GuardSchema schemaOr(@Nullable String home) {
         return home == null || settings.schema() != null ? schema : new GuardSchema(new SqlName(home, true));
     }
 
-    private Verdict passIdle(SessionMarks marks, Connection connection, GuardSchema home, Connections more)
+    private Verdict passIdle(
+            SessionMarks marks, Connection connection, GuardSchema home, Connections more, OtherLogins others)
             throws SQLException {
         if (!OwnSessions.require(connection, more)) {
             return new Verdict.Replica();
@@ -185,18 +189,39 @@ public final class SessionFence {
             return known;
         }
         try {
-            return markOrTakeOver(marks, table(connection, home), home);
+            return markOrTakeOver(marks, table(connection, home), home, others);
         } catch (SQLException failure) {
             if (!FenceTables.areOutOfReach(connection, failure)) {
                 throw failure;
+            } else if (connection.isClosed()) {
+                // Druid drops a connection on which MySQL has denied a statement.
+                throw FenceTables.withRemedy(failure);
             }
+            // What this login is about to read must not change by a write of a replaced leader.
+            passWith(others.all());
             Verdict found = new Verdict.Unprivileged(FenceTables.withRemedy(failure));
             unprivileged.put(marks.identity(connection) + home.name(), found);
             return found;
         }
     }
 
-    private Verdict markOrTakeOver(SessionMarks marks, FenceTable table, GuardSchema home) throws SQLException {
+    /** Takes the fence over with the first of these logins that can. */
+    private void passWith(List<Connections> logins) throws SQLException {
+        for (Connections login : logins) {
+            try (Connection other = login.open();
+                    AutoCommit idle = AutoCommit.on(other)) {
+                SessionMarks marks = OwnSessions.marksOf(other);
+                if (passIdle(marks, idle.connection(), schema, login, OtherLogins.NONE)
+                        instanceof Verdict.Marked passed) {
+                    marks.unmark(other, passed.mark());
+                    return;
+                }
+            }
+        }
+    }
+
+    private Verdict markOrTakeOver(SessionMarks marks, FenceTable table, GuardSchema home, OtherLogins others)
+            throws SQLException {
         SQLException lack = null;
         for (int round = 0; round < ROUNDS_MAX; round++) {
             lack = null;
@@ -207,7 +232,8 @@ public final class SessionFence {
                     return new Verdict.Marked(mark);
                 }
             } catch (SQLException failure) {
-                if (!FenceTables.areOutOfReach(table.connection(), failure)) {
+                if (!FenceTables.areOutOfReach(table.connection(), failure)
+                        || table.connection().isClosed()) {
                     throw failure;
                 }
                 lack = failure;
@@ -215,7 +241,12 @@ public final class SessionFence {
             if (OwnSessions.isReplica(table.connection())) {
                 return new Verdict.Replica();
             }
-            takeOver(marks, table, home, lack != null && settings.createsTables());
+            boolean createsTables = lack != null && settings.createsTables();
+            if (createsTables) {
+                // Tables that a reading login has created would be closed to the login that writes.
+                passWith(others.earlier());
+            }
+            takeOver(marks, table, home, createsTables, others);
         }
         throw lack == null ? table.changedMeanwhile(null) : lack;
     }
@@ -224,7 +255,8 @@ public final class SessionFence {
      * Marks a session that is in an open transaction, or that cannot read the fence because of LOCK TABLES. A second
      * session passes the fence in its place, and its mark is copied to the busy session.
      */
-    private Verdict passBusy(SessionMarks marks, Connection busy, Connections more) throws SQLException {
+    private Verdict passBusy(SessionMarks marks, Connection busy, Connections more, OtherLogins others)
+            throws SQLException {
         GuardSchema home = schemaOr(settings.schema() == null ? marks.home(busy) : null);
         try (Connection other = more.open()) {
             if (DriverInternals.physical(other) == DriverInternals.physical(busy)
@@ -233,7 +265,7 @@ public final class SessionFence {
                         + " source has no second connection to that database; begin the transaction within the job");
             }
             try (AutoCommit idle = AutoCommit.on(other)) {
-                Verdict ofOther = passIdle(marks, idle.connection(), home, more);
+                Verdict ofOther = passIdle(marks, idle.connection(), home, more, others);
                 if (!(ofOther instanceof Verdict.Marked model)) {
                     return ofOther;
                 }
@@ -250,7 +282,8 @@ public final class SessionFence {
         }
     }
 
-    private void takeOver(SessionMarks marks, FenceTable table, GuardSchema home, boolean createsTables)
+    private void takeOver(
+            SessionMarks marks, FenceTable table, GuardSchema home, boolean createsTables, OtherLogins others)
             throws SQLException {
         Connection connection = table.connection();
         boolean wasReadOnly = connection.isReadOnly();
@@ -263,7 +296,7 @@ public final class SessionFence {
         SQLException lack = null;
         try {
             FenceTables.prepare(table, home, term, createsTables);
-            new SessionTakeOver(marks, term, settings.endsSessions()).run(table);
+            new SessionTakeOver(marks, term, settings.endsSessions(), others).run(table);
         } catch (SQLException failure) {
             if (!FenceTables.areOutOfReach(connection, failure)) {
                 throw failure;

@@ -11,10 +11,12 @@ import io.mandate.election.internal.jdbc.fence.FenceRow;
 import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.fence.FenceVersion;
 import io.mandate.election.internal.jdbc.fence.SessionMarks;
+import io.mandate.election.internal.jdbc.sql.AutoCommit;
 import io.mandate.election.internal.jdbc.sql.GuardLog;
 import io.mandate.election.internal.jdbc.sql.Sql;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.spi.retry.LogText;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;
@@ -58,8 +60,10 @@ final class SessionTakeOver {
     private final SessionMarks marks;
     private final Term term;
     private final boolean endsSessions;
+    private final OtherLogins others;
 
-    SessionTakeOver(SessionMarks marks, Term term, boolean endsSessions) {
+    SessionTakeOver(SessionMarks marks, Term term, boolean endsSessions, OtherLogins others) {
+        this.others = others;
         this.marks = marks;
         this.term = term;
         this.endsSessions = endsSessions;
@@ -194,7 +198,9 @@ final class SessionTakeOver {
                 }
                 if (waitedNanos >= Eviction.GRACE.toNanos() && obstacle.isEmpty()) {
                     obstacle = marks.end(table, stamp);
-                    if (obstacle.isEmpty() && ended.addAll(stale)) {
+                    if (obstacle.isPresent()) {
+                        endWithOtherLogins(table, stamp);
+                    } else if (ended.addAll(stale)) {
                         logEnded(table, stale);
                     }
                 }
@@ -207,6 +213,21 @@ final class SessionTakeOver {
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Lets each other login end the sessions that it may end, which include those of its own user. */
+    private void endWithOtherLogins(FenceTable table, long stamp) {
+        for (SessionFence.Connections login : others.all()) {
+            try (Connection other = login.open();
+                    AutoCommit idle = AutoCommit.on(other)) {
+                var unused = marks.end(
+                        new FenceTable(
+                                idle.connection(), table.dialect(), table.name(), table.resource(), table.timeout()),
+                        stamp);
+            } catch (SQLException | RuntimeException failure) {
+                LOG.debug("other-login-failed cause=\"{}\"", LogText.escaped(SqlFailures.summary(failure)));
             }
         }
     }

@@ -139,6 +139,19 @@ public final class MySqlMarks implements SessionMarks {
         return Optional.of(was);
     }
 
+    /**
+     * Ends the transaction, whose mode MySQL cannot change. It is one that the session has come with, as from a pool
+     * that does not roll back what an earlier borrower has read.
+     */
+    @Override
+    public Optional<Boolean> forbidWritesOfTransaction(Connection connection) throws SQLException {
+        if (connection.getAutoCommit()) {
+            return Optional.empty();
+        }
+        connection.commit();
+        return replaceReadOnly(connection, true);
+    }
+
     @Override
     public String identity(Connection connection) throws SQLException {
         return MySqlSession.url(connection)
@@ -153,17 +166,18 @@ public final class MySqlMarks implements SessionMarks {
 
     @Override
     public Optional<String> end(FenceTable table, long stamp) throws SQLException {
-        try {
-            for (Held lock : held(table, stamp)) {
+        Optional<String> obstacle = Optional.empty();
+        for (Held lock : held(table, stamp)) {
+            try {
                 endHolder(table.connection(), lock.name());
+            } catch (SQLException failure) {
+                if (failure.getErrorCode() != MySqlKill.DENIED) {
+                    throw failure;
+                }
+                obstacle = Optional.of(failure.getMessage() + "; " + MySqlKill.GRANT);
             }
-            return Optional.empty();
-        } catch (SQLException failure) {
-            if (failure.getErrorCode() != MySqlKill.DENIED) {
-                throw failure;
-            }
-            return Optional.of(failure.getMessage() + "; " + MySqlKill.GRANT);
         }
+        return obstacle;
     }
 
     /**

@@ -212,12 +212,28 @@ public final class PostgresMarks implements SessionMarks {
                     + " idle_in_transaction_session_timeout and idle_session_timeout, or connect directly and delete"
                     + " the row '" + PostgresServer.PGPOOL_ROW + "' of " + table.name());
         }
-        String refusal = "";
+        String refusal = terminate(table, locks(table, stamp));
+        if (refusal == null) {
+            return Optional.empty();
+        }
+        // One session that must not be ended fails the statement, so end those of this login apart.
+        var unused = terminate(
+                table,
+                locks(table, stamp)
+                        .plus(
+                                " AND pid IN (SELECT pid FROM pg_catalog.pg_stat_activity WHERE usename = session_user)"));
+        return Optional.of(refusal + "; GRANT pg_signal_backend to this role, or let all instances log in as one role;"
+                + " only a superuser can end a superuser's session");
+    }
+
+    /** Terminates the sessions of these locks. Returns null on success, and otherwise the server's refusal. */
+    private static @Nullable String terminate(FenceTable table, Sql locks) throws SQLException {
+        String refusal = null;
         for (String termination : PostgresServer.TERMINATIONS) {
             try {
-                var unused = onPrimary(Sql.of(termination).plus(locks(table, stamp)))
-                        .rows(connection, table.timeout(), row -> row.getBoolean(1));
-                return Optional.empty();
+                var unused = onPrimary(Sql.of(termination).plus(locks))
+                        .rows(table.connection(), table.timeout(), row -> row.getBoolean(1));
+                return null;
             } catch (SQLException failure) {
                 if (!SqlFailures.isNotAllowed(failure)) {
                     throw failure;
@@ -225,8 +241,7 @@ public final class PostgresMarks implements SessionMarks {
                 refusal = SqlFailures.summary(failure);
             }
         }
-        return Optional.of(refusal + "; GRANT pg_signal_backend to this role, or let all instances log in as one role;"
-                + " only a superuser can end a superuser's session");
+        return refusal;
     }
 
     private static Sql locks(FenceTable table, long stamp) {

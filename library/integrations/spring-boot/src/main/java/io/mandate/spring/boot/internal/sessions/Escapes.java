@@ -21,6 +21,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -41,6 +42,11 @@ public final class Escapes {
             "mandate.jobs.guarded covers only @SchedulerLock methods, so a replaced holder of this lock can commit",
             "use that annotation, or run the work in SessionGuard.on().callWithinLock(MandateLockProvider.currentTerm(),"
                     + " …)");
+    private static final CallerWarning LOCK_IN_TRANSACTION = new CallerWarning(
+            Escapes.class,
+            "lock-in-transaction-not-guarded",
+            "the transaction has its connection from before the lock, so a replaced holder can commit it",
+            "take the lock outside any transaction");
     private static final CallerWarning SCHEDULED = new CallerWarning(
             Escapes.class,
             "scheduled-method-not-guarded",
@@ -73,6 +79,19 @@ public final class Escapes {
                 .ifPresent(term -> LOCK_IN_CODE.log("election=" + LogText.word(term.election())));
     }
 
+    /** Makes a bean, if it is Mandate's provider, warn of each lock that is taken within an unguarded transaction. */
+    public static void watchIfProvider(Object bean) {
+        if (HAS_PROVIDER && bean instanceof MandateLockProvider provider) {
+            provider.observeWith(term -> {
+                if (TransactionSynchronizationManager.isActualTransactionActive()
+                        && !SessionGuard.isActive()
+                        && !Unguarded.isDeclared()) {
+                    LOCK_IN_TRANSACTION.log("election=" + LogText.word(term.election()));
+                }
+            });
+        }
+    }
+
     /** Warns if Spring schedules a method that has {@code @LeaderOnly} or {@code @WithLock}, and nothing guards it. */
     public static void warnIfScheduled(Method method) {
         boolean isScheduled = AnnotatedElementUtils.hasAnnotation(method, Scheduled.class)
@@ -100,7 +119,8 @@ public final class Escapes {
     }
 
     private static boolean isExecutor(Field field) {
-        return ExecutorService.class.isAssignableFrom(field.getType());
+        return ExecutorService.class.isAssignableFrom(field.getType())
+                && !field.getDeclaringClass().getName().startsWith("org.springframework.");
     }
 
     private static void warnOfExecutor(Field field) {
@@ -109,6 +129,7 @@ public final class Escapes {
 
     /**
      * Returns the class of a bean, and those of the beans that it depends on which come from the same jar or folder.
+     * Warns of the executors among the beans that these use.
      */
     private static Set<Class<?>> ownClassesOf(ConfigurableListableBeanFactory beans, String first) {
         Set<Class<?>> own = new HashSet<>();
@@ -119,6 +140,9 @@ public final class Escapes {
             Class<?> type = beans.containsBean(name) ? AutoProxyUtils.determineTargetClass(beans, name) : null;
             if (type == null) {
                 continue;
+            }
+            if (ExecutorService.class.isAssignableFrom(type)) {
+                OWN_THREADS.log("bean=" + LogText.word(name));
             }
             Object source = ClassUtils.getUserClass(type).getProtectionDomain().getCodeSource();
             origin = own.isEmpty() ? source : origin;

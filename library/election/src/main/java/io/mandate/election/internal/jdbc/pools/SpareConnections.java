@@ -1,0 +1,85 @@
+package io.mandate.election.internal.jdbc.pools;
+
+import static io.mandate.election.internal.jdbc.sql.DriverInternals.get;
+import static io.mandate.election.internal.jdbc.sql.DriverInternals.unwrapped;
+
+import io.mandate.election.internal.jdbc.sql.GuardLog;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import io.mandate.election.spi.retry.LogText;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens a connection for the guard's own statements beside a pool that is exhausted. The guard must not wait for such a
+ * pool, because all of its borrowers may be waiting for the guard.
+ */
+public final class SpareConnections {
+    /** How long a login beside the pool may wait for a session, which a pooler may not have. */
+    private static final int VALID_SECONDS_MAX = 2;
+
+    /** How many of Spring's delegating data sources are followed, in case they form a cycle. */
+    private static final int WRAPPERS_MAX = 8;
+
+    private SpareConnections() {}
+
+    /** Returns null if the pool has a connection left, if it is unknown, and if the login fails. */
+    public static @Nullable Connection besideExhausted(DataSource source) {
+        try {
+            Connection spare = logIn(source);
+            if (spare != null && !spare.isValid(VALID_SECONDS_MAX)) {
+                spare.close();
+                return null;
+            }
+            return spare;
+        } catch (ReflectiveOperationException | SQLException | RuntimeException failure) {
+            GuardLog.of("SpareConnections")
+                    .debug("no-spare-connection cause=\"{}\"", LogText.escaped(SqlFailures.summary(failure)));
+            return null;
+        }
+    }
+
+    private static @Nullable Connection logIn(DataSource source) throws ReflectiveOperationException, SQLException {
+        DataSource tomcat = tomcatBehind(source);
+        if (tomcat != null) {
+            return isFull(get(tomcat, "getNumActive"), get(tomcat, "getMaxActive"))
+                    ? DriverLogins.tomcat(tomcat)
+                    : null;
+        } else if (unwrapped(source, DriverLogins.DBCP) instanceof DataSource dbcp) {
+            return isFull(get(dbcp, "getNumActive"), get(dbcp, "getMaxTotal")) ? DriverLogins.dbcp(dbcp) : null;
+        } else if (unwrapped(source, DriverLogins.HIKARI) instanceof DataSource hikari) {
+            Object running = get(hikari, "getHikariPoolMXBean");
+            if (running != null && isFull(get(running, "getActiveConnections"), get(hikari, "getMaximumPoolSize"))) {
+                DataSource driver = (DataSource) get(running, "getUnwrappedDataSource");
+                return get(hikari, "getUsername") instanceof String user
+                        ? driver.getConnection(user, (String) get(hikari, "getPassword"))
+                        : driver.getConnection();
+            }
+        }
+        return null;
+    }
+
+    private static boolean isFull(Object active, Object size) {
+        return (Integer) size > 0 && (Integer) active >= (Integer) size;
+    }
+
+    /** Tomcat's pool does not answer {@code unwrap}, so the targets of Spring's wrappers are followed. */
+    private static @Nullable DataSource tomcatBehind(DataSource source) {
+        return Stream.iterate(source, each -> each != null, SpareConnections::targetOf)
+                .limit(WRAPPERS_MAX)
+                .filter(each -> Stream.<Class<?>>iterate(each.getClass(), type -> type != null, Class::getSuperclass)
+                        .anyMatch(type -> type.getName().equals(DriverLogins.TOMCAT)))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static @Nullable DataSource targetOf(DataSource wrapper) {
+        try {
+            return get(wrapper, "getTargetDataSource") instanceof DataSource target ? target : null;
+        } catch (ReflectiveOperationException noWrapper) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,7 @@
+/**
+ * Does by reflection what JDBC cannot ask of a connection pool: to drop a connection, and to log in beside the pool.
+ */
+@NullMarked
+package io.mandate.election.internal.jdbc.pools;
+
+import org.jspecify.annotations.NullMarked;
