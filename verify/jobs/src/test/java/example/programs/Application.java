@@ -27,13 +27,21 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
-/** An application with JDBC, JPA, MyBatis, Spring Batch, a second data source and two tenants. */
+/** An application with JDBC, JPA, MyBatis, Spring Batch, further data sources, tenants and executors. */
 @EnableAutoConfiguration
 @EnableAsync
 @Import(Application.Services.class)
 class Application {
     static final ThreadLocal<String> TENANT = new ThreadLocal<>();
+
+    /** The size of the pool that the tenants with a schema share. */
+    static final int SCHEMA_CONNECTIONS = 3;
+
+    /** The threads of an executor: more than the tasks that programs can keep waiting. */
+    static final int THREADS = 32;
 
     interface Notes {
         @Insert("INSERT INTO note VALUES (#{id}, 'mybatis')")
@@ -48,14 +56,20 @@ class Application {
         public CompletableFuture<Object> later(Supplier<Object> work) {
             return CompletableFuture.completedFuture(work.get());
         }
+
+        @Async
+        public void meanwhile(Runnable work) {
+            work.run();
+        }
     }
 
-    /** A job that runs what the test has queued. */
+    /** A job that runs what the test has queued, one piece in each run. */
     static class Job {
         final Queue<Runnable> queued = new ConcurrentLinkedQueue<>();
 
         void runQueued() {
-            for (Runnable next = queued.poll(); next != null; next = queued.poll()) {
+            Runnable next = queued.poll();
+            if (next != null) {
                 next.run();
             }
         }
@@ -109,6 +123,19 @@ class Application {
     }
 
     @Bean
+    HikariDataSource schemas(Wire wire, @Value("${archive}") String url) {
+        HikariDataSource pool = pool(wire, url);
+        pool.setAutoCommit(false);
+        pool.setMaximumPoolSize(SCHEMA_CONNECTIONS);
+        return pool;
+    }
+
+    @Bean
+    HikariDataSource reader(Wire wire, @Value("${reader}") String url) {
+        return pool(wire, url);
+    }
+
+    @Bean
     Tenants tenants(Wire wire, @Value("${ash}") String ash, @Value("${birch}") String birch) {
         Tenants tenants = new Tenants();
         tenants.setTargetDataSources(Map.of("ash", pool(wire, ash), "birch", pool(wire, birch)));
@@ -145,5 +172,29 @@ class Application {
         SqlSessionFactory built = factory.getObject();
         built.getConfiguration().addMapper(Notes.class);
         return built;
+    }
+
+    /** Has one thread. */
+    @Bean
+    ThreadPoolTaskExecutor queue() {
+        return new ThreadPoolTaskExecutor();
+    }
+
+    @Bean
+    ThreadPoolTaskScheduler taskScheduler() {
+        return scheduler(THREADS);
+    }
+
+    @Bean
+    ThreadPoolTaskScheduler busyScheduler() {
+        return scheduler(1);
+    }
+
+    /** By default, a scheduler would refuse tasks from the very beginning of a shutdown, with or without Mandate. */
+    private static ThreadPoolTaskScheduler scheduler(int threads) {
+        ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
+        scheduler.setPoolSize(threads);
+        scheduler.setAcceptTasksAfterContextClose(true);
+        return scheduler;
     }
 }

@@ -8,7 +8,9 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -22,7 +24,6 @@ import org.springframework.batch.core.launch.JobLauncher;
 import org.springframework.batch.core.repository.JobRepository;
 import org.springframework.batch.core.step.builder.StepBuilder;
 import org.springframework.batch.item.database.builder.JdbcCursorItemReaderBuilder;
-import org.springframework.core.task.AsyncTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
@@ -92,7 +93,7 @@ enum Move {
     DDL(app ->
             execute(app, "CREATE TABLE IF NOT EXISTS made (id INT)", "ALTER TABLE made ADD c" + app.nextId() + " INT")),
     TRUNCATE(app -> execute(app, "TRUNCATE TABLE note")),
-    VACUUM(app -> execute(app, app.isPostgres ? "VACUUM note" : "ANALYZE TABLE note")),
+    VACUUM(app -> execute(app, app.databases.isPostgres ? "VACUUM note" : "ANALYZE TABLE note")),
     PROCEDURE(app -> execute(app, "CALL twice(" + app.nextId() + ")")),
     TEMPORARY_TABLE(app -> execute(
             app,
@@ -132,14 +133,45 @@ enum Move {
         }
         return "both";
     }),
-    EXECUTOR(app -> app.context
-            .getBean("applicationTaskExecutor", AsyncTaskExecutor.class)
-            .submit(() -> app.note(app.jdbc, "task"))
-            .get()),
+    EXECUTOR(app -> Tasks.executor(app).submit(() -> app.note(app.jdbc, "task")).get()),
     ASYNC(app -> app.context
             .getBean(Application.Services.class)
             .later(() -> jpa(app).execute(status -> app.note(app.jdbc, "async")))
-            .get());
+            .get()),
+    TEMPLATE_STREAM(Streams::ofTemplate),
+    TEMPLATE_STREAM_IN_TRANSACTION(app -> jdbc(app).execute(status -> Streams.ofTemplate(app))),
+    CLIENT_STREAM(Streams::ofClient),
+    CLIENT_STREAM_IN_TRANSACTION(app -> jpa(app).execute(status -> Streams.ofClient(app))),
+    JPA_STREAM(Streams::ofOwnEntityManager),
+    JPA_STREAM_IN_TRANSACTION(app -> jpa(app).execute(status -> Streams.ofJpa(app, entities(app)))),
+    CONNECTION_OF_STATEMENTS(app -> Identity.follow(app, Identity::ofStatements)),
+    STATEMENT_OF_RESULT_SETS(app -> Identity.follow(app, Identity::ofResultSets)),
+    CONNECTION_OF_METADATA(app -> Identity.follow(app, Identity::ofMetadata)),
+    STATEMENT_OF_METADATA_ROWS(app -> Identity.follow(app, Identity::ofMetadataRows)),
+    STATEMENT_OF_GENERATED_KEYS(app -> Identity.follow(app, Identity::ofGeneratedKeys)),
+    READING_LOGIN(app -> app.note(
+            app.jdbc,
+            "read "
+                    + new JdbcTemplate(app.dataSource("reader"))
+                            .queryForList("SELECT id FROM customer")
+                            .size())),
+    TENANT_TASKS(Tasks::ofTenants),
+    LATE_TASK(Tasks::ofExecutor),
+    LATE_ASYNC(Tasks::async),
+    QUEUED_TASKS(Tasks::queued),
+    TASK_OF_TASK(Tasks::ofTask),
+    TASK_IN_TRANSACTION(Tasks::inTransaction),
+    ONE_SHOT(Tasks::oneShot),
+    CRON(Routines::cron),
+    CRON_THAT_FIRES_LATE(Routines::cronThatFiresLate),
+    PERIODIC(Routines::periodic),
+    SELF_SCHEDULING(Routines::selfScheduling);
+
+    /** The moves that leave {@link Leftovers}. */
+    static final Set<Move> LEAVING_WORK = EnumSet.range(LATE_TASK, SELF_SCHEDULING);
+
+    /** The moves whose work repeats, and so has no guard. */
+    static final Set<Move> ROUTINES = EnumSet.range(CRON, SELF_SCHEDULING);
 
     private interface Action {
         Object on(Instance app) throws Exception;

@@ -1,6 +1,7 @@
 package example.programs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import example.jobs.Database;
 import io.mandate.election.Term;
@@ -8,10 +9,12 @@ import io.mandate.election.job.JdbcJob;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.testkit.internal.StoppedTerm;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +32,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 class UnchangedJobsTest {
     private static final int MOVES = Move.values().length;
 
+    /** All that a job's user can observe. */
+    private record Outcome(List<String> results, List<String> statements, Map<String, String> tables) {}
+
     private long token;
     private int freezes;
 
@@ -40,7 +46,7 @@ class UnchangedJobsTest {
         verify(database, programs(MOVES + 10), List.of(beyondTransactions));
     }
 
-    /** {@code -Dprograms} are compared, and {@code -Dfrozen} of them are frozen. */
+    /** {@code -Dprograms} are compared, and {@code -Dfrozen} of them are frozen, but for those with a routine. */
     @Tag("long")
     @ParameterizedTest
     @EnumSource(names = {"POSTGRESQL", "MYSQL", "MARIADB"})
@@ -48,14 +54,17 @@ class UnchangedJobsTest {
         verify(
                 database,
                 programs(Integer.getInteger("programs", 300)),
-                programs(Integer.getInteger("frozen", MOVES + 5)));
+                programs(Integer.getInteger("frozen", MOVES + 5)).stream()
+                        .filter(program -> Collections.disjoint(program, Move.ROUTINES))
+                        .toList());
     }
 
     @Test
     void aLeaderThatFreezesWhileItCreatesTheTablesKeepsNobodyWaiting() {
-        try (Instance app = new Instance(Database.POSTGRESQL, Application.GuardedJob.class)) {
+        try (Databases databases = new Databases(Database.POSTGRESQL);
+                Instance app = new Instance(databases, Application.GuardedJob.class)) {
             Runnable dropTables =
-                    () -> app.admin("main").execute("DROP TABLE IF EXISTS mandate_fence, mandate_operation");
+                    () -> databases.admin("main").execute("DROP TABLE IF EXISTS mandate_fence, mandate_operation");
 
             assertThat(staleCommits(app, List.of(Move.AUTO_COMMIT), true, dropTables))
                     .isEmpty();
@@ -67,18 +76,21 @@ class UnchangedJobsTest {
     }
 
     private void verify(Database database, List<List<Move>> compared, List<List<Move>> frozen) {
-        try (Instance plain = new Instance(database, Application.PlainJob.class);
-                Instance guarded = new Instance(database, Application.GuardedJob.class)) {
-            for (List<Move> program : compared) {
-                Instance.Outcome expected = plain.runAsJob(program);
-                assertThat(expected.results())
-                        .as("only three moves fail by themselves")
-                        .allMatch(result -> result.contains(" threw ")
-                                == result.matches("(?s)(DUPLICATE_KEY|REQUIRES_NEW|READ_ONLY).*"));
-                assertThat(guarded.runAsJob(program)).as("%s", program).isEqualTo(expected);
-            }
-            for (String name : guarded.direct.keySet()) {
-                assertThat(guarded.admin(name).queryForList("SELECT resource FROM mandate_fence", String.class))
+        try (Databases ofPlain = new Databases(database);
+                Databases ofGuarded = new Databases(database);
+                Instance plain = new Instance(ofPlain, Application.PlainJob.class);
+                Instance guarded = new Instance(ofGuarded, Application.GuardedJob.class)) {
+            assertSoftly(softly -> {
+                for (List<Move> program : compared) {
+                    Outcome expected = runAsJob(plain, program);
+                    assertThat(expected.results()).allMatch(Instance::isAsIntended);
+                    softly.assertThat(runAsJob(guarded, program))
+                            .as("%s", program)
+                            .isEqualTo(expected);
+                }
+            });
+            for (String name : ofGuarded.direct.keySet()) {
+                assertThat(ofGuarded.admin(name).queryForList("SELECT resource FROM mandate_fence", String.class))
                         .contains("sessions/shop");
             }
             for (List<Move> program : frozen) {
@@ -99,16 +111,41 @@ class UnchangedJobsTest {
         }
     }
 
+    /** Runs a program in the scheduled method, and then what it has left behind, whose statements have no order. */
+    private static Outcome runAsJob(Instance app, List<Move> program) {
+        app.databases.reset();
+        app.wire.statements.clear();
+        Leftovers left = new Leftovers();
+        List<String> results = new ArrayList<>(inNextRun(app, () -> app.run(program, left)));
+        List<String> statements = new ArrayList<>(app.wire.statements);
+        if (!left.tasks.isEmpty() || !left.routines.isEmpty()) {
+            inNextRun(app, List::of);
+            app.wire.statements.clear();
+            results.addAll(left.tasks.finish());
+            results.addAll(left.routines.finish());
+            app.wire.statements.stream().sorted().forEach(statements::add);
+        }
+        return new Outcome(results, statements, app.databases.tables());
+    }
+
+    private static List<String> inNextRun(Instance app, Supplier<List<String>> work) {
+        return CompletableFuture.supplyAsync(work, app.context.getBean(Application.Job.class).queued::add)
+                .join();
+    }
+
     /** Without the fence, the first step with a stale commit is enough. */
     private List<Integer> staleCommits(Instance app, List<Move> program, boolean isFenced, Runnable setUp) {
         List<Integer> stale = new ArrayList<>();
         for (int step = 1; isFenced || stale.isEmpty(); step++) {
-            app.reset();
+            app.databases.reset();
             setUp.run();
             Wire.Freeze freeze = app.wire.freezeBefore(step);
             Term term = nextTerm();
-            CompletableFuture<List<String>> run = new CompletableFuture<>();
-            new Thread(() -> run.complete(isFenced ? as(term, () -> app.run(program)) : app.run(program))).start();
+            Leftovers left = new Leftovers();
+            CompletableFuture<List<String>> run = CompletableFuture.supplyAsync(
+                            () -> isFenced ? as(term, () -> app.run(program, left)) : app.run(program, left),
+                            work -> new Thread(work).start())
+                    .thenApplyAsync(results -> left.tasks.finish(), work -> new Thread(work).start());
             CompletableFuture.anyOf(freeze.reached(), run).join();
             if (run.isDone()) {
                 app.wire.freezeBefore(0);
@@ -118,12 +155,12 @@ class UnchangedJobsTest {
             Map<String, String> seen;
             try {
                 as(nextTerm(), () -> readEachDatabase(app));
-                seen = app.tables();
+                seen = app.databases.tables();
             } finally {
                 freeze.thawed().complete(true);
             }
             run.join();
-            if (!app.tables().equals(seen)) {
+            if (!app.databases.tables().equals(seen)) {
                 stale.add(step);
             }
         }
@@ -131,7 +168,7 @@ class UnchangedJobsTest {
     }
 
     private static List<String> readEachDatabase(Instance app) {
-        return app.direct.values().stream()
+        return app.databases.direct.values().stream()
                 .flatMap(database -> new JdbcTemplate(JdbcJob.watch(database))
                         .queryForList("SELECT text FROM note", String.class).stream())
                 .toList();
