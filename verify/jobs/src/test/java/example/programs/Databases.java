@@ -16,6 +16,9 @@ final class Databases implements AutoCloseable {
     /** The tenants that have a schema each, and share a pool. MySQL's schemas are databases. */
     static final List<String> SCHEMAS = List.of("oak", "pine");
 
+    /** Counts runs. No move uses it. */
+    private static final String TALLY = "CREATE TABLE tally (id INT PRIMARY KEY, total INT)";
+
     final boolean isPostgres;
 
     /** The URLs by the names of the application's properties. */
@@ -37,6 +40,7 @@ final class Databases implements AutoCloseable {
             }
             add(name, isPostgres ? urls.get("archive") + "&currentSchema=" + name : server.create());
         }
+        admin("archive").execute(TALLY);
         fillMain();
         addReader();
     }
@@ -51,6 +55,7 @@ final class Databases implements AutoCloseable {
         JdbcTemplate main = admin("main");
         main.execute("CREATE TABLE customer (id INT PRIMARY KEY, secret VARCHAR(30))");
         main.execute("CREATE TABLE ticket (id SERIAL PRIMARY KEY, note INT)");
+        main.execute(TALLY);
         String body = "BEGIN INSERT INTO note VALUES (n, 'call'); COMMIT; INSERT INTO note VALUES (-n, 'call'); END";
         main.execute("CREATE PROCEDURE twice(n INT) " + (isPostgres ? "LANGUAGE plpgsql AS $$" + body + "$$" : body));
         String batch = "org/springframework/batch/core/schema-" + (isPostgres ? "postgresql" : "mysql") + ".sql";
@@ -86,6 +91,9 @@ final class Databases implements AutoCloseable {
         admin("main").update("DELETE FROM ticket");
         admin("main").update("DELETE FROM customer");
         admin("main").update("INSERT INTO customer VALUES (1, 'a'), (2, 'b'), (3, 'c')");
+        admin("main").update("DELETE FROM tally");
+        admin("archive").update("DELETE FROM tally");
+        admin("archive").update("INSERT INTO tally VALUES (0, 0)");
     }
 
     /** Returns the committed content of the application's tables. */
@@ -94,6 +102,7 @@ final class Databases implements AutoCloseable {
         direct.keySet().forEach(database -> tables.put(database, rows(database, "* FROM note ORDER BY id")));
         tables.put("customer", rows("main", "* FROM customer ORDER BY id"));
         tables.put("ticket", rows("main", "note FROM ticket ORDER BY note"));
+        tables.put("tally", rows("main", "* FROM tally ORDER BY id") + rows("archive", "* FROM tally"));
         tables.put("batch", rows("main", "count(*) AS steps, sum(version) AS writes FROM BATCH_STEP_EXECUTION"));
         tables.put(
                 "made",

@@ -30,6 +30,11 @@ final class Instance implements AutoCloseable {
                 job == Application.PlainJob.class ? MandateAutoConfiguration.class.getName() : "");
     }
 
+    /** @param jobs adds the jobs, their store and their properties */
+    Instance(Databases databases, SpringApplicationBuilder jobs) {
+        this(databases, jobs, "");
+    }
+
     private Instance(Databases databases, SpringApplicationBuilder jobs, String excluded) {
         this.databases = databases;
         context = jobs.sources(Application.class)
@@ -100,7 +105,8 @@ final class Instance implements AutoCloseable {
 
     /** Whether a result is a failure exactly if its move fails by itself, as three do. */
     static boolean isAsIntended(String result) {
-        return result.contains(" threw ") == result.matches("(?s)(DUPLICATE_KEY|REQUIRES_NEW|READ_ONLY).*");
+        boolean hasFailed = result.contains(" threw ") || result.endsWith(": FAILED");
+        return hasFailed == result.matches("(?s)(DUPLICATE_KEY|REQUIRES_NEW|READ_ONLY).*");
     }
 
     @Override

@@ -264,7 +264,8 @@ enum Move {
 
     private static Object springBatch(Instance app) throws Exception {
         JobRepository repository = app.context.getBean(JobRepository.class);
-        var step = new StepBuilder("copy", repository)
+        // Spring Batch would mix up two applications in one JVM whose steps have the same name and id.
+        var step = new StepBuilder("copy-" + UUID.randomUUID(), repository)
                 .<Integer, Integer>chunk(2, app.context.getBean(PlatformTransactionManager.class))
                 .reader(new JdbcCursorItemReaderBuilder<Integer>()
                         .name("customers")

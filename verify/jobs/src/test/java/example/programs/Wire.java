@@ -12,18 +12,35 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Stands between an application's pools and the driver. It records the job's statements, and can freeze it. */
 final class Wire {
-    /** A freeze before a statement or commit, be it the job's or the guard's. */
-    record Freeze(AtomicInteger stepsLeft, CompletableFuture<Boolean> reached, CompletableFuture<Boolean> thawed) {}
+    /** A freeze before a statement or commit. */
+    record Freeze(
+            AtomicInteger stepsLeft,
+            boolean countsGuard,
+            CompletableFuture<Boolean> reached,
+            CompletableFuture<Boolean> thawed) {
+        Freeze(int step, boolean countsGuard) {
+            this(new AtomicInteger(step), countsGuard, new CompletableFuture<>(), new CompletableFuture<>());
+        }
+
+        void hold() {
+            reached.complete(true);
+            thawed.join();
+        }
+    }
 
     /** The statements and commits that the guard has not issued. */
     final List<String> statements = new CopyOnWriteArrayList<>();
 
-    private volatile Freeze freeze =
-            new Freeze(new AtomicInteger(), new CompletableFuture<>(), new CompletableFuture<>());
+    private volatile Freeze freeze = new Freeze(0, true);
 
+    /** Counts the steps of the job and of the guard. Step 0 never comes. */
     Freeze freezeBefore(int step) {
-        freeze = new Freeze(new AtomicInteger(step), new CompletableFuture<>(), new CompletableFuture<>());
-        return freeze;
+        return plan(new Freeze(step, true));
+    }
+
+    Freeze plan(Freeze next) {
+        freeze = next;
+        return next;
     }
 
     DataSource to(String url) {
@@ -65,9 +82,8 @@ final class Wire {
             statements.add(statement);
         }
         Freeze present = freeze;
-        if (present.stepsLeft.decrementAndGet() == 0) {
-            present.reached.complete(true);
-            present.thawed.join();
+        if ((present.countsGuard || !isOfGuard) && present.stepsLeft.decrementAndGet() == 0) {
+            present.hold();
         }
     }
 }
