@@ -3,7 +3,6 @@ package io.mandate.verify.bank;
 import io.mandate.election.Election;
 import io.mandate.store.jdbc.JdbcStore;
 import io.mandate.verify.bank.plan.Setup;
-import io.mandate.verify.bank.plan.Way;
 import java.io.File;
 import java.net.URI;
 import java.nio.file.Files;
@@ -37,7 +36,7 @@ record Build(String classPath, boolean hasSessionGuard) {
     }
 
     boolean canRun(Setup setup) {
-        return hasSessionGuard || setup.way() != Way.SESSION;
+        return hasSessionGuard || !setup.way().hasSessionGuard();
     }
 
     private static Path origin(Class<?> type) {

@@ -1,5 +1,6 @@
 package io.mandate.verify.bank;
 
+import io.mandate.fixtures.FailoverUrl;
 import io.mandate.fixtures.PgBouncer;
 import io.mandate.fixtures.Pgpool;
 import io.mandate.verify.bank.plan.Plan;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Database implements AutoCloseable {
     private final Servers servers;
     private final Server server;
+    private final @Nullable FailoverUrl failover;
     private final String name;
     private final String administratorsUrl;
     private @Nullable PgBouncer pgBouncer;
@@ -26,6 +28,7 @@ final class Database implements AutoCloseable {
     Database(Servers servers, Setup setup, String name) throws IOException, SQLException, InterruptedException {
         this.servers = servers;
         this.server = setup.server();
+        this.failover = setup.failover();
         this.name = name;
         this.administratorsUrl = servers.url(server);
         administer("CREATE DATABASE " + name);
@@ -68,7 +71,7 @@ final class Database implements AutoCloseable {
             pgpool = new Pgpool(servers.postgres());
             return pgpool.url(name);
         }
-        return directUrl();
+        return failover == null ? directUrl() : failover.of(directUrl());
     }
 
     /** Pgpool-II sends reads to the standby, which must have their tables. */

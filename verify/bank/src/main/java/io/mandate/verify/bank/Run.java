@@ -14,14 +14,19 @@ import java.util.function.Predicate;
 
 /** {@code ./dev bank} and {@code ./dev seed bank}. The exit code is 1 if there is a fault, and 2 if nothing ran. */
 public final class Run {
-    private static final String ARGUMENTS = "minutes [1-9]\\d{0,4}( released| session)?|seed -?\\d{1,18}( released)?";
+    private static final String ARGUMENTS =
+            "minutes [1-9]\\d{0,4}( released| session| failover)?|seed -?\\d{1,18}( released)?";
 
     private Run() {}
 
-    /** The arguments are "minutes" or "seed", a number, and optionally "released" or, after minutes, "session". */
+    /**
+     * The arguments are "minutes" or "seed", a number, and optionally "released" or, after minutes, "session" or
+     * "failover".
+     */
     public static void main(String[] arguments) throws Exception {
         if (!String.join(" ", arguments).matches(ARGUMENTS)) {
-            System.err.println("usage: ./dev bank MINUTES [released|session], or ./dev seed bank SEED [released]");
+            System.err.println(
+                    "usage: ./dev bank MINUTES [released|session|failover], or ./dev seed bank SEED [released]");
             System.exit(2);
         }
         long number = Long.parseLong(arguments[1]);
@@ -32,7 +37,11 @@ public final class Run {
             System.err.println("seed " + number + " needs SessionGuard, which 0.0.4 lacks: leave out \"released\"");
             System.exit(2);
         }
-        Predicate<Setup> isWanted = option.equals("session") ? setup -> setup.way() == Way.SESSION : build::canRun;
+        Predicate<Setup> isWanted = switch (option) {
+            case "session" -> setup -> setup.way().hasSessionGuard();
+            case "failover" -> setup -> setup.way() == Way.FAILOVER;
+            default -> build::canRun;
+        };
         Path log = Files.createTempFile("mandate-bank-", ".log");
         System.out.println("The branches log to " + log);
         Totals totals = new Totals();

@@ -44,7 +44,7 @@ final class Totals {
     }
 
     private final Map<Setup, Sum> bySetup = new TreeMap<>(
-            Comparator.comparing(Setup::server).thenComparing(Setup::isolation).thenComparing(Setup::way));
+            Comparator.comparing(Setup::server).thenComparing(Setup::isolation).thenComparing(Setup.ALL::indexOf));
     private final Sum all = new Sum();
 
     void add(Round round) {
@@ -65,7 +65,7 @@ final class Totals {
     }
 
     private static String row(Object name, Object rounds, List<?> cells, String faults) {
-        StringBuilder row = new StringBuilder("%-34s %5s".formatted(name, rounds));
+        StringBuilder row = new StringBuilder("%-39s %5s".formatted(name, rounds));
         for (int column = 0; column < cells.size(); column++) {
             String cell = cells.get(column).toString();
             int width = COLUMNS.get(column).label().length();

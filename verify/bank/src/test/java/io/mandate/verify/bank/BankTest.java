@@ -26,11 +26,11 @@ class BankTest {
 
     /**
      * Java and the SQL functions run side by side on each server at REPEATABLE READ, on PostgreSQL at its default, and
-     * on MySQL at SERIALIZABLE, where reads lock. The last two seeds have a session guard, on MariaDB and PostgreSQL at
-     * their defaults.
+     * on MySQL at SERIALIZABLE, where reads lock. The last three seeds have a session guard: on MariaDB and PostgreSQL
+     * at their defaults, and on a failover URL of MariaDB.
      */
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 12, 54, 56})
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 12, 54, 56, 66})
     void noMoneyIsLostAndTheBystanderIsNotHarmed(long seed) throws Exception {
         Round round = bank.run(seed);
 

@@ -7,9 +7,10 @@ import io.mandate.verify.bank.plan.Entry;
 import io.mandate.verify.bank.plan.Sql;
 import io.mandate.verify.bank.plan.Transfer;
 import io.mandate.verify.bank.plan.Transfer.Stall;
-import io.mandate.verify.bank.plan.Way;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
@@ -17,6 +18,11 @@ import java.util.concurrent.Callable;
  * so only the locks and the guards keep an update from being lost.
  */
 final class Attempt {
+    /** A driver may need one failed statement to notice that its session has ended, and one more to reconnect. */
+    private static final int TRIES_ON_ONE_CONNECTION = 3;
+
+    private record Balances(long ofPayer, long ofPayee) {}
+
     private final Office office;
     private final Transfer transfer;
     private final Locks locks;
@@ -40,6 +46,7 @@ final class Attempt {
             case ENTER, FUNCTIONS -> inOwnTransaction();
             case DRIVER_COMMIT -> inGuardedSession(this::commitByDriver);
             case SQL_COMMIT -> inGuardedSession(this::commitBySql);
+            case DRIVER_RETRY, SQL_RETRY -> inGuardedSession(this::retryOnOneConnection);
         }
     }
 
@@ -142,18 +149,57 @@ final class Attempt {
         return "";
     }
 
+    /**
+     * Reads once, and catches the failures of its writes, so it would go on in a session that the driver has opened.
+     */
+    private String retryOnOneConnection() throws SQLException, InterruptedException {
+        locks.reach(Stall.BEFORE_FENCE);
+        try (Connection connection = office.source().getConnection()) {
+            Balances balances = read(connection);
+            List<SQLException> failures = new ArrayList<>();
+            while (failures.size() < TRIES_ON_ONE_CONNECTION) {
+                try {
+                    writeAndCommit(connection, balances);
+                    return "";
+                } catch (SQLException failure) {
+                    failures.add(failure);
+                }
+            }
+            throw failures.get(0);
+        }
+    }
+
+    private void writeAndCommit(Connection connection, Balances balances) throws SQLException, InterruptedException {
+        try (Transaction transaction = transfer.entry() == Entry.SQL_RETRY
+                ? new SqlTransaction(connection)
+                : new DriverTransaction(connection)) {
+            write(connection, balances);
+            locks.reach(Stall.BEFORE_COMMIT);
+            commitSent = true;
+            transaction.commit();
+        }
+    }
+
     private String move(Connection connection) throws SQLException, InterruptedException {
+        write(connection, read(connection));
+        return "";
+    }
+
+    private Balances read(Connection connection) throws SQLException, InterruptedException {
         // Pgpool-II sends a transaction's reads to the standby until its first write, and a session guard makes none.
-        String select = office.setup.way() == Way.SESSION ? Sessions.SELECT_ON_PRIMARY : "SELECT ";
+        String select = office.setup.way().hasSessionGuard() ? Sessions.SELECT_ON_PRIMARY : "SELECT ";
         String read = select + "balance FROM account WHERE id = ?";
         long ofPayer = Sql.number(connection, read, transfer.payer());
         long ofPayee = Sql.number(connection, read, transfer.payee());
         locks.reach(Stall.BEFORE_WRITE);
+        return new Balances(ofPayer, ofPayee);
+    }
+
+    private void write(Connection connection, Balances balances) throws SQLException {
         String write = "UPDATE account SET balance = ? WHERE id = ?";
-        Sql.run(connection, write, ofPayer - transfer.amount(), transfer.payer());
-        Sql.run(connection, write, ofPayee + transfer.amount(), transfer.payee());
+        Sql.run(connection, write, balances.ofPayer() - transfer.amount(), transfer.payer());
+        Sql.run(connection, write, balances.ofPayee() + transfer.amount(), transfer.payee());
         Sql.run(connection, "INSERT INTO journal VALUES (?)", transfer.id());
-        return "";
     }
 
     private JdbcGuard guard(int account) {

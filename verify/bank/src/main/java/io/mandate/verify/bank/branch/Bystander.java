@@ -51,7 +51,7 @@ final class Bystander {
                     try (Connection connection = office.source().getConnection()) {
                         checkState(connection);
                     }
-                    if (office.setup.way() == Way.SESSION && turn % 2 == 1) {
+                    if (office.setup.way().hasSessionGuard() && turn % 2 == 1) {
                         office.underSessionGuard(held.term(), this::writeInGuardedSession);
                     } else {
                         write(turn, held.term());

@@ -17,6 +17,9 @@ record Failure(Exception thrown) {
     private static final int CONNECTION_KILLED = 1927;
     private static final int QUERY_INTERRUPTED = 1317;
 
+    /** The SQLState with which MariaDB's driver reports that it has replaced a lost session. */
+    private static final String RECONNECTED = "25S03";
+
     /** A serialization failure or a deadlock. */
     boolean isConflict() {
         return !isUnknown() && !isLockTimeout() && hasState("40001", "40P01");
@@ -42,7 +45,7 @@ record Failure(Exception thrown) {
 
     /** A guard that finds its successor after it has lost its session reports the loss as a suppressed exception. */
     boolean isSessionEnded() {
-        return hasState("57P01")
+        return hasState("57P01", RECONNECTED)
                 || any(cause -> String.valueOf(cause.getSQLState()).startsWith("08")
                         || Set.of(CONNECTION_KILLED, QUERY_INTERRUPTED).contains(cause.getErrorCode()))
                 || (isStale()

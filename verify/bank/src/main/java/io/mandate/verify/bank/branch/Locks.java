@@ -6,7 +6,6 @@ import io.mandate.election.Term;
 import io.mandate.election.spi.TermText;
 import io.mandate.verify.bank.plan.Transfer;
 import io.mandate.verify.bank.plan.Transfer.Stall;
-import io.mandate.verify.bank.plan.Way;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,7 +47,7 @@ final class Locks implements AutoCloseable {
 
     /** A session guard also admits a term that knows of its end, so there every second stalled holder knows. */
     private boolean hidesDeadline() {
-        return transfer.stalls() && (office.setup.way() != Way.SESSION || transfer.id() % 2 == 0);
+        return transfer.stalls() && (!office.setup.way().hasSessionGuard() || transfer.id() % 2 == 0);
     }
 
     Term term(int account) {

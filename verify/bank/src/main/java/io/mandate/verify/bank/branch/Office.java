@@ -38,7 +38,7 @@ final class Office {
         this.pool = pool;
         this.store = store;
         this.round = round;
-        this.watched = setup.way() == Way.SESSION ? new WatchedPool(pool) : null;
+        this.watched = setup.way().hasSessionGuard() ? new WatchedPool(pool) : null;
     }
 
     static String resource(int account) {
@@ -64,7 +64,7 @@ final class Office {
         return watched == null ? pool : watched.source();
     }
 
-    /** Runs work under the session guard, which only a round of {@link Way#SESSION} has. */
+    /** Runs work under the session guard, which only {@linkplain Way#hasSessionGuard some ways} have. */
     <T> T underSessionGuard(Term term, Callable<T> work) throws Exception {
         return Objects.requireNonNull(watched).call(term, work);
     }

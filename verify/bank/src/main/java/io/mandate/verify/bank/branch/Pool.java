@@ -39,13 +39,16 @@ final class Pool extends HikariDataSource {
 
     Pool(Setup setup, String url) {
         Server server = setup.server();
-        excusesLateKills = server.isInnoDb() && setup.way() != Way.SESSION;
+        excusesLateKills = server.isInnoDb() && !setup.way().hasSessionGuard();
         endsStandbysTransaction = server == Server.PGPOOL && setup.isolation() == Isolation.SERIALIZABLE;
         setJdbcUrl(url);
         setMaximumPoolSize(SIZE);
         // PgBouncer would give a session's setting to other clients, so there the level is the database's default.
         if (server != Server.PGBOUNCER) {
             setTransactionIsolation("TRANSACTION_" + setup.isolation());
+        }
+        if (setup.way() == Way.FAILOVER) {
+            setExceptionOverride(new KeepAfterLinkFailure());
         }
     }
 

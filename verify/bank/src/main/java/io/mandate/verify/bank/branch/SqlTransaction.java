@@ -5,7 +5,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /** A transaction that SQL begins and ends while auto-commit stays on. Closing it rolls back what is not committed. */
-final class SqlTransaction implements AutoCloseable {
+final class SqlTransaction implements Transaction {
     private final Connection connection;
     private boolean isCommitted;
 
@@ -14,7 +14,8 @@ final class SqlTransaction implements AutoCloseable {
         Sql.run(connection, "BEGIN");
     }
 
-    void commit() throws SQLException {
+    @Override
+    public void commit() throws SQLException {
         Sql.run(connection, "COMMIT");
         isCommitted = true;
     }

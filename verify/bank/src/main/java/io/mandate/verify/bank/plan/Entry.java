@@ -11,5 +11,9 @@ public enum Entry {
     /** A {@code SessionGuard} fences the session, and the driver begins and commits the transaction. */
     DRIVER_COMMIT,
     /** A {@code SessionGuard} fences the session, and SQL begins and commits a transaction that the pool cannot see. */
-    SQL_COMMIT
+    SQL_COMMIT,
+    /** As {@link #DRIVER_COMMIT}, but writes that fail are tried again on the same connection. */
+    DRIVER_RETRY,
+    /** As {@link #SQL_COMMIT}, but writes that fail are tried again on the same connection. */
+    SQL_RETRY
 }

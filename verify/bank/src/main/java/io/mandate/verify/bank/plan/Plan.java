@@ -44,7 +44,7 @@ public record Plan(long seed) {
         Entry entry = oneOf(setup().way().entries(), random);
         Stall stall = random.nextInt(TRANSFERS_PER_STALL) == 0 ? oneOf(STALLS, random) : Stall.NEVER;
         // A session guard has no operations, and covers only the connections that are borrowed within the locks.
-        boolean isPlain = setup().way() == Way.SESSION;
+        boolean isPlain = setup().way().hasSessionGuard();
         boolean readsFirst = !isPlain && entry != Entry.GUARD && random.nextBoolean();
         boolean once = !isPlain && random.nextInt(4) > 0;
         boolean repeats = once && stall == Stall.NEVER && random.nextInt(4) == 0;

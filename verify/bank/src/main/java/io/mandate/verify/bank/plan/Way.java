@@ -9,11 +9,17 @@ public enum Way {
     JAVA,
     SQL,
     /** Plain JDBC under a {@code SessionGuard}. It mixes with no other way, because its fences are not theirs. */
-    SESSION;
+    SESSION,
+    /** As {@link #SESSION}, on a URL whose driver reconnects, and with work that goes on after a failed statement. */
+    FAILOVER;
+
+    public boolean hasSessionGuard() {
+        return this == SESSION || this == FAILOVER;
+    }
 
     /** Whether this way runs on a server. A session guard refuses PgBouncer, which shares sessions among clients. */
     boolean runsOn(Server server) {
-        return this != SESSION || server != Server.PGBOUNCER;
+        return !hasSessionGuard() || server != Server.PGBOUNCER;
     }
 
     /** The entries to choose from. */
@@ -23,6 +29,7 @@ public enum Way {
             case JAVA -> List.of(Entry.GUARD, Entry.ENTER);
             case SQL -> List.of(Entry.FUNCTIONS);
             case SESSION -> List.of(Entry.DRIVER_COMMIT, Entry.SQL_COMMIT);
+            case FAILOVER -> List.of(Entry.DRIVER_RETRY, Entry.SQL_RETRY);
         };
     }
 }
