@@ -180,6 +180,31 @@ class ReconnectingDriversTest {
         assertNoMarkIsLeft(url);
     }
 
+    /** With auto-commit off, even a query begins a transaction, and both drivers allow a switch within it. */
+    @ParameterizedTest
+    @MethodSource("replicationUrlsAndSources")
+    void aHealthyLeaderSwitchesWithinATransaction(FailoverUrl url, Source source) throws Exception {
+        WatchedDataSource own = open(url, source, 2);
+        Rig.Work job = () -> {
+            try (Connection connection = own.getConnection()) {
+                connection.setAutoCommit(false);
+                run(connection, insert(ids.incrementAndGet(), "before"));
+                connection.setReadOnly(true);
+                run(connection, "SELECT count(*) FROM invoice");
+                connection.setReadOnly(false);
+                run(connection, insert(ids.incrementAndGet(), "after"));
+                connection.commit();
+            }
+        };
+        job.run();
+        assertThat(rig(url).authors()).as("without the guard").containsExactly("before", "after");
+
+        as(SessionGuard.on(own), term(1), job);
+
+        assertThat(rig(url).authors()).containsExactly("before", "after", "before", "after");
+        assertNoMarkIsLeft(url);
+    }
+
     private void switchBetweenSessions(DataSource source, boolean... readOnlyInTurn) throws SQLException {
         try (Connection connection = source.getConnection()) {
             for (boolean readOnly : readOnlyInTurn) {
