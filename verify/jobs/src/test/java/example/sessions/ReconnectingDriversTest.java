@@ -291,6 +291,17 @@ class ReconnectingDriversTest {
         assertStartIsRefused(pool(rig(url), withoutAffinity, 2), "serverAffinity");
     }
 
+    @Test
+    void severalSourcesOfAReplicationAreRefusedToo() throws Exception {
+        Rig rig = rig(FailoverUrl.MYSQL_LOADBALANCE_AFFINITY);
+        String source = "(host=%s,port=$1,type=source)";
+        String url = rig.url.replaceFirst(
+                "mysql://[^:]+:(\\d+)",
+                "mysql:replication://" + source.formatted("127.0.0.1") + "," + source.formatted("localhost"));
+
+        assertStartIsRefused(pool(rig, url, 2), "serverAffinity");
+    }
+
     /** A job's loop over one connection. It has read, and has prepared its statements, before its first turn. */
     private final class Loop {
         private final Connection connection;

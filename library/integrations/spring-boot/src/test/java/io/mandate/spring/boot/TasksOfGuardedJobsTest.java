@@ -131,10 +131,12 @@ class TasksOfGuardedJobsTest {
     private static Term inJob(ConfigurableApplicationContext app, Runnable body) {
         CompletableFuture<Term> ofRun = new CompletableFuture<>();
         app.getBean(Job.class).body.complete(term -> {
-            ofRun.completeAsync(() -> {
-                body.run();
-                return term;
-            }, Runnable::run);
+            ofRun.completeAsync(
+                    () -> {
+                        body.run();
+                        return term;
+                    },
+                    Runnable::run);
         });
         return ofRun.join();
     }

@@ -99,8 +99,8 @@ public final class TaskDrain {
     private static void logOutlasting(HeldTerm term) {
         LOG.warn(
                 "tasks-outlast-hand-over election={} token={} tasks={} consequence=\"their writes fail once the next"
-                        + " leader has used the database\" remedy=\"raise the drain timeout, or let the job wait for its"
-                        + " tasks\"",
+                        + " leader has used the database\" remedy=\"raise the drain timeout, or let the job wait for"
+                        + " its tasks\"",
                 LogText.word(term.election()),
                 term.token(),
                 term.tasks.count());

@@ -36,7 +36,9 @@ final class Protection {
     /** The marks that this borrowing has to remove. Those of an enclosing borrowing are not among them. */
     private final Map<TermSessions, MarkedSession> marks = new LinkedHashMap<>();
 
-    /** The replica's session to which {@code setReadOnly} has led the driver within a transaction; null if it has not. */
+    /**
+     * The replica's session to which {@code setReadOnly} has led the driver within a transaction; null if it has not.
+     */
     private @Nullable Object replica;
 
     private @Nullable ReadOnlySession readOnly;

@@ -1,18 +1,17 @@
 package io.mandate.election.internal.jdbc.sql;
 
-import java.util.List;
-import java.lang.reflect.Field;
-import java.lang.reflect.Proxy;
-import java.lang.reflect.InaccessibleObjectException;
 import static io.mandate.election.internal.jdbc.sql.DriverInternals.get;
 import static io.mandate.election.internal.jdbc.sql.DriverInternals.unwrapped;
 import static io.mandate.election.internal.jdbc.sql.DriverInternals.warnOnce;
 
+import java.lang.reflect.Field;
+import java.lang.reflect.InaccessibleObjectException;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Properties;
 
 /**
  * What the drivers of MariaDB and MySQL tell about their reconnection. With a failover URL or {@code autoReconnect},
@@ -141,7 +140,9 @@ public final class Reconnection {
             Object replication = unwrapped(physical, REPLICATION);
             Object writer = replication == null ? physical : get(replication, "getSourceConnection");
             Class<?> balancer = Class.forName(
-                    "com.mysql.cj.jdbc.ha.LoadBalancedConnectionProxy", false, physical.getClass().getClassLoader());
+                    "com.mysql.cj.jdbc.ha.LoadBalancedConnectionProxy",
+                    false,
+                    physical.getClass().getClassLoader());
             Object handler =
                     writer != null && Proxy.isProxyClass(writer.getClass()) ? Proxy.getInvocationHandler(writer) : null;
             if (!balancer.isInstance(handler)) {

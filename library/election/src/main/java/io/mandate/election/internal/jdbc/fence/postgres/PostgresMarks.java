@@ -220,8 +220,8 @@ public final class PostgresMarks implements SessionMarks {
         var unused = terminate(
                 table,
                 locks(table, stamp)
-                        .plus(
-                                " AND pid IN (SELECT pid FROM pg_catalog.pg_stat_activity WHERE usename = session_user)"));
+                        .plus(" AND pid IN (SELECT pid FROM pg_catalog.pg_stat_activity")
+                        .plus(" WHERE usename = session_user)"));
         return Optional.of(refusal + "; GRANT pg_signal_backend to this role, or let all instances log in as one role;"
                 + " only a superuser can end a superuser's session");
     }
