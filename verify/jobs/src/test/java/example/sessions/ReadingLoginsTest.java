@@ -6,10 +6,12 @@ import static example.sessions.Rig.insert;
 import static example.sessions.Rig.run;
 import static example.sessions.Rig.term;
 import static example.sessions.SessionGuardContract.assertEnded;
+import static example.sessions.SessionGuardContract.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import example.jobs.Database;
+import io.mandate.election.Term;
 import io.mandate.election.job.JdbcJob;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
@@ -26,7 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** A login that has no rights on the fence can read under a session guard, and write nothing, even by a function. */
 @Tag("integration")
@@ -189,6 +193,74 @@ class ReadingLoginsTest {
     class OnPostgres extends Contract {
         OnPostgres() throws SQLException {
             super(Database.POSTGRESQL);
+        }
+
+        @ParameterizedTest
+        @ValueSource(booleans = {false, true})
+        void theWriterPassesTheFenceOfTheReadersTenant(boolean isExhausted) throws Exception {
+            rig.admin(
+                    "CREATE SCHEMA ash CREATE TABLE invoice (id INT, author TEXT)",
+                    "GRANT USAGE ON SCHEMA ash TO " + user);
+            Connection frozen = frozenInTransaction(1, rig.pool(pool -> pool.setSchema("ash")), insert(2, "old"));
+            WatchedDataSource writer = rig.pool();
+            WatchedDataSource reader = reader(true, 1);
+            SessionGuard guard = SessionGuard.on(writer, reader);
+
+            try (Connection request = (isExhausted ? writer : rig.pool()).getConnection()) {
+                run(request, "SELECT 1");
+                as(guard, term(2), () -> {
+                    try (Connection connection = reader.getConnection()) {
+                        connection.setSchema("ash");
+                        run(connection, "SELECT 1");
+                    }
+                });
+            }
+
+            assertEnded(frozen);
+        }
+
+        @Test
+        void aRefusalLeavesTheWritersSessionAsItWas() throws Exception {
+            as(2, () -> run(rig.pool(), "SELECT 1"));
+            WatchedDataSource writer = rig.pool(pool -> pool.setTransactionIsolation("TRANSACTION_SERIALIZABLE"));
+            WatchedDataSource reader = reader(true, 1);
+
+            assertRefused(() -> as(SessionGuard.on(writer, reader), term(1), () -> run(reader, "SELECT 1")));
+
+            assertThat(run(writer, "SHOW transaction_isolation")).containsExactly("serializable");
+        }
+
+        @Test
+        void aTaskThatALockLeavesBehindOnItIsNotEnded() throws Exception {
+            rig.admin("GRANT pg_read_all_data TO " + user);
+            WatchedDataSource writer = rig.pool();
+            WatchedDataSource reader = reader(true, 2);
+            SessionGuard guard = SessionGuard.on(writer, reader);
+            Term first = term(1);
+
+            try (Connection ofTask = guard.callWithinLock(first, () -> {
+                run(writer, "SELECT 1");
+                return frozenInTransaction(guard, first, reader, "SELECT 1");
+            })) {
+                as(guard, term(2), () -> run(writer, "SELECT 1"));
+
+                assertThat(run(ofTask, "SELECT author FROM invoice")).containsExactly("theirs");
+            }
+        }
+
+        @Test
+        void theWriterIsFoundAlthoughTheDatabaseWasDownAtTheStart() throws Exception {
+            Connection frozen = frozenInTransaction(1, rig.pool(), insert(2, "old"));
+            DriverManagerDataSource writer = new DriverManagerDataSource("jdbc:none");
+            DriverManagerDataSource reader = new DriverManagerDataSource("jdbc:none");
+            WatchedDataSource reading = JdbcJob.watch(reader);
+            SessionGuard guard = SessionGuard.on(JdbcJob.watch(writer), reading);
+            writer.setUrl(rig.url);
+            reader.setUrl(url);
+
+            as(guard, term(2), () -> run(reading, "SELECT author FROM invoice"));
+
+            assertEnded(frozen);
         }
 
         @Test

@@ -109,14 +109,17 @@ class TasksAtHandOverTest {
         assertThat(leadsAfter(MOMENT)).isEqualTo(kind.equals("due"));
     }
 
-    @Test
-    void aHandOverWaitsAsLongAsTheExecutorWouldAtAShutdown() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10})
+    void aHandOverWaitsAsLongAsTheExecutorWouldAtAShutdown(int delaySeconds) {
         Duration awaited = DRAIN_TIMEOUT.multipliedBy(4);
-        runJob(false, () -> SessionGuard.handOver(() -> "shipped", TaskSubmission.undelayed(awaited)));
+        TaskSubmission submission =
+                new TaskSubmission(getClass(), Duration.ofSeconds(delaySeconds), () -> false, awaited);
+        runJob(false, () -> SessionGuard.handOver(() -> "shipped", submission));
         leader.resign();
 
-        assertThat(leadsAfter(awaited.minus(MOMENT))).isTrue();
-        assertThat(leadsAfter(MOMENT.multipliedBy(2))).isFalse();
+        assertThat(leadsAfter(awaited.minusSeconds(delaySeconds).minus(MOMENT))).isTrue();
+        assertThat(leadsAfter(MOMENT.multipliedBy(2).plusSeconds(delaySeconds))).isFalse();
     }
 
     @ParameterizedTest

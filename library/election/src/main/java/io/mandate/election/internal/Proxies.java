@@ -59,6 +59,8 @@ public final class Proxies {
 
     public static Object forward(Object target, Method method, Object[] arguments) throws Exception {
         try {
+            // This saves a check of the caller at each call, which costs more than reading a column of a result set.
+            method.trySetAccessible();
             return method.invoke(target, arguments);
         } catch (InvocationTargetException thrown) {
             if (thrown.getCause() instanceof Error error) {

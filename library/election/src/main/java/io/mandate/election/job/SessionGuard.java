@@ -60,7 +60,7 @@ public final class SessionGuard {
      * source that does not answer now, or is not named here, is checked when a job first uses it.
      *
      * <p>Name all data sources that have the same URL and different logins, the one that writes first. That one then
-     * creates the guard's tables, and passes the fence before the job reads through a login that cannot.
+     * passes the fence before the job reads through a login that cannot.
      *
      * @throws GuardException with the reason and the remedies, if one of them cannot be guarded. Its cause has the
      *     SQLState {@code 0A000} if the guard's statements fail on a connection that works
@@ -84,14 +84,16 @@ public final class SessionGuard {
      */
     public SessionGuard and(WatchedDataSource dataSource) {
         DataSource target = dataSource.unwatched();
+        boolean isDown = false;
         try {
-            return new SessionGuard(settings, logins.with(target, SessionFence.check(target::getConnection)), observer);
+            SessionFence.check(target::getConnection);
         } catch (SQLFeatureNotSupportedException reason) {
             throw new GuardException(String.valueOf(reason.getMessage()), reason);
         } catch (SQLException | RuntimeException checkedAtFirstUse) {
             // Leave the check to the first use: the database may be down, or a routing source have no tenant yet.
-            return this;
+            isDown = true;
         }
+        return new SessionGuard(settings, logins.with(target, isDown), observer);
     }
 
     /**

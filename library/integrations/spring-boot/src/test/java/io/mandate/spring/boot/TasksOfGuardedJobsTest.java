@@ -246,10 +246,19 @@ class TasksOfGuardedJobsTest {
     @Test
     void aSchedulerKeepsTheFieldsOfItsOwnClass() {
         assertThat(instances
-                        .start("", Database.class, Daily.class, Registry.class)
+                        .start("mandate.jobs.guarded=true", Database.class, Daily.class, Registry.class)
                         .getBean(Registry.class)
                         .reports)
                 .containsExactly("daily");
+    }
+
+    @Test
+    void aSchedulerAnswersItsFinalMethods() {
+        assertThat(instances
+                        .start("mandate.jobs.guarded=true", Database.class, Daily.class, Executors.class)
+                        .getBean(SimpleAsyncTaskScheduler.class)
+                        .getConcurrencyLimit())
+                .isEqualTo(-1);
     }
 
     static class Calls {

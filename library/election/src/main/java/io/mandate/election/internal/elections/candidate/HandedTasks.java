@@ -33,10 +33,13 @@ final class HandedTasks {
         return unfinished(time).findAny().isPresent();
     }
 
-    /** Whether a task is running or due whose executor would wait for it longer than this time. */
-    synchronized boolean anyAwaitedBeyond(Duration time) {
-        return unfinished(Duration.ZERO)
-                .anyMatch(task -> task.submission.awaitedFor().compareTo(time) > 0);
+    /** Whether a task is running or will be due, for which its executor would still wait after so long a wait. */
+    synchronized boolean anyAwaitedAfter(Duration waited) {
+        return running.keySet().stream()
+                        .anyMatch(task -> task.submission.awaitedFor().compareTo(waited) > 0)
+                || queued.stream()
+                        .anyMatch(task -> task.submission.awaitedFor().compareTo(waited) > 0
+                                && task.isDueWithin(task.submission.awaitedFor().minus(waited)));
     }
 
     /** Returns how many tasks are running or due. */

@@ -76,12 +76,13 @@ public final class TaskDrain {
         Duration waited = Duration.ofNanos(loop.now().nanosSince(start()));
         boolean isOverdue = waited.compareTo(timeout) >= 0;
         Prolonged framework = prolonged;
-        boolean hasTasks = term.tasks.anyWithin(isOverdue ? Duration.ZERO : timeout.minus(waited)) && !term.isOver();
-        isWaiting = hasTasks
-                && (!isOverdue
-                        || (framework == null ? term.tasks.anyAwaitedBeyond(waited) : !framework.until.isDone()));
+        boolean hasTasks = term.tasks.anyWithin(isOverdue ? Duration.ZERO : timeout.minus(waited));
+        boolean executorsWait = framework == null
+                ? term.tasks.anyAwaitedAfter(waited)
+                : !framework.until.isDone() && (hasTasks || term.tasks.anyAwaitedAfter(waited));
+        isWaiting = ((hasTasks && !isOverdue) || executorsWait) && !term.isOver();
         if (!isWaiting) {
-            if (hasTasks) {
+            if (hasTasks && !term.isOver()) {
                 logOutlasting(term);
             }
             release.run();

@@ -69,6 +69,11 @@ public interface SessionMarks {
         return Optional.empty();
     }
 
+    /** Returns false if tables are closed to all but their creator by default, and this login may write no table. */
+    default boolean mayOwnTables(Connection connection) throws SQLException {
+        return true;
+    }
+
     /** Returns a text that is the same for two sessions only if they find the same fence with the same rights. */
     String identity(Connection connection) throws SQLException;
 

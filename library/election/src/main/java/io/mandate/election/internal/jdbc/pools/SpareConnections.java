@@ -3,7 +3,9 @@ package io.mandate.election.internal.jdbc.pools;
 import static io.mandate.election.internal.jdbc.sql.DriverInternals.get;
 import static io.mandate.election.internal.jdbc.sql.DriverInternals.unwrapped;
 
+import io.mandate.election.internal.jdbc.sql.Dialect;
 import io.mandate.election.internal.jdbc.sql.GuardLog;
+import io.mandate.election.internal.jdbc.sql.Sql;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.spi.retry.LogText;
 import java.sql.Connection;
@@ -25,19 +27,45 @@ public final class SpareConnections {
 
     private SpareConnections() {}
 
+    /** Gives the role that the pool's sessions have. */
+    @FunctionalInterface
+    public interface Role {
+        String get() throws SQLException;
+    }
+
+    /** Returns a session's role on PostgreSQL, which a pool may set after the login, and otherwise the empty string. */
+    public static String roleOf(Connection connection) throws SQLException {
+        return Dialect.of(connection) == Dialect.POSTGRESQL
+                ? Sql.of("SELECT current_setting('role')")
+                        .rows(connection, Sql.UNTIMED, row -> row.getString(1))
+                        .get(0)
+                : "";
+    }
+
     /** Returns null if the pool has a connection left, if it is unknown, and if the login fails. */
-    public static @Nullable Connection besideExhausted(DataSource source) {
+    public static @Nullable Connection besideExhausted(DataSource source, Role role) {
         try {
             Connection spare = logIn(source);
-            if (spare != null && !spare.isValid(VALID_SECONDS_MAX)) {
-                spare.close();
-                return null;
-            }
-            return spare;
+            return spare == null ? null : prepared(spare, role);
         } catch (ReflectiveOperationException | SQLException | RuntimeException failure) {
             GuardLog.of("SpareConnections")
                     .debug("no-spare-connection cause=\"{}\"", LogText.escaped(SqlFailures.summary(failure)));
             return null;
+        }
+    }
+
+    private static Connection prepared(Connection spare, Role role) throws SQLException {
+        try {
+            if (!spare.isValid(VALID_SECONDS_MAX)) {
+                throw new SQLException("the login beside the pool has got no session");
+            } else if (Dialect.of(spare) == Dialect.POSTGRESQL) {
+                var unused = Sql.of("SELECT set_config('role', ?, false)", role.get())
+                        .rows(spare, Sql.UNTIMED, row -> true);
+            }
+            return spare;
+        } catch (SQLException | RuntimeException failure) {
+            spare.close();
+            throw failure;
         }
     }
 

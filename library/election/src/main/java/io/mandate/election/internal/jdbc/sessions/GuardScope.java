@@ -2,6 +2,7 @@ package io.mandate.election.internal.jdbc.sessions;
 
 import io.mandate.election.Term;
 import io.mandate.election.internal.TermAccess;
+import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.election.spi.jdbc.TaskSubmission;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -11,11 +12,19 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** The session guards under which a thread works. A task that the thread hands over gets the same guards. Immutable. */
 public final class GuardScope {
+    private static final CallerWarning REPEATS = new CallerWarning(
+            GuardScope.class,
+            "repeating-task-not-guarded",
+            "a delayed task has scheduled one of its own class, which outlives the run, so a replaced leader can commit"
+                    + " there",
+            "schedule it in Unguarded.run; if it is another step, schedule that step without a common wrapper");
+
     private static final GuardScope NONE = new GuardScope(List.of(), Set.of());
     private static final ThreadLocal<@Nullable GuardScope> CURRENT = new ThreadLocal<>();
 
@@ -59,7 +68,7 @@ public final class GuardScope {
         } finally {
             endOfOvertime.run();
             if (isWithinLock && !term.remaining().isZero()) {
-                added.lift();
+                outside(Executors.callable(added::lift));
             }
         }
     }
@@ -71,7 +80,10 @@ public final class GuardScope {
      */
     public <T extends @Nullable Object> Callable<T> handOver(Callable<T> task, TaskSubmission submission) {
         boolean isDelayed = submission.delay().compareTo(Duration.ZERO) > 0;
-        if (!isActive() || (isDelayed && delayed.contains(submission.kind()))) {
+        if (!isActive()) {
+            return task;
+        } else if (isDelayed && delayed.contains(submission.kind())) {
+            REPEATS.log("task=" + submission.kind().getName());
             return task;
         }
         GuardScope scope = isDelayed ? after(submission.kind()) : this;

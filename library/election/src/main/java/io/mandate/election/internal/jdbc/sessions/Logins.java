@@ -3,57 +3,94 @@ package io.mandate.election.internal.jdbc.sessions;
 import io.mandate.election.internal.jdbc.fence.marks.OtherLogins;
 import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
 import io.mandate.election.internal.jdbc.pools.SpareConnections;
+import io.mandate.election.internal.jdbc.sql.AutoCommit;
+import io.mandate.election.internal.jdbc.sql.MySqlSession;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The data sources that a guard has checked, in that order, with their databases. Where several lead to one database,
- * one may have the rights that another lacks. Immutable.
+ * The data sources that a guard was given, in that order. Where several lead to one database, one may have the rights
+ * that another lacks. Thread-safe.
  */
 public final class Logins {
     public static final Logins NONE = new Logins(List.of());
 
-    /** @param database the URL without its parameters */
-    private record Login(DataSource source, String database) implements SessionFence.Connections {
-        @Override
-        public Connection open() throws SQLException {
-            Connection spare = SpareConnections.besideExhausted(source);
-            return spare == null ? GuardScope.outside(source::getConnection) : spare;
+    /** Where the sessions of a data source are, and with which role. */
+    private record Site(String database, @Nullable String home, String role) {}
+
+    private static final class Source {
+        private final DataSource dataSource;
+        private final boolean wasDown;
+        private volatile @Nullable Site site;
+
+        Source(DataSource dataSource, boolean wasDown) {
+            this.dataSource = dataSource;
+            this.wasDown = wasDown;
+        }
+
+        void visit() {
+            try (Connection connection = dataSource.getConnection();
+                    AutoCommit idle = AutoCommit.on(connection)) {
+                site = new Site(
+                        databaseOf(connection),
+                        SessionFence.homeOf(idle.connection()),
+                        SpareConnections.roleOf(connection));
+            } catch (SQLException | RuntimeException unknown) {
+                // Such a data source is not used as another login.
+            }
+        }
+
+        Connection open(Site known) throws SQLException {
+            Connection spare = SpareConnections.besideExhausted(dataSource, () -> known.role);
+            return spare == null ? dataSource.getConnection() : spare;
         }
     }
 
-    private final List<Login> all;
+    private final List<Source> all;
 
-    private Logins(List<Login> all) {
+    private Logins(List<Source> all) {
         this.all = List.copyOf(all);
     }
 
-    /** Returns these logins, and a data source that has connected to this URL. */
-    public Logins with(DataSource source, String url) {
-        List<Login> more = new ArrayList<>(all);
-        more.add(new Login(source, url.split("[?;]", 2)[0]));
+    /** Returns these logins and one more, which is asked for its database now unless it is down. */
+    public Logins with(DataSource dataSource, boolean isDown) {
+        Source added = new Source(dataSource, isDown);
+        if (!isDown) {
+            added.visit();
+        }
+        List<Source> more = new ArrayList<>(all);
+        more.add(added);
         return new Logins(more);
     }
 
-    /** Returns the other data sources that lead to the database of this one. */
-    OtherLogins beside(DataSource source) {
-        for (int index = 0; index < all.size(); index++) {
-            Login own = all.get(index);
-            if (own.source == source) {
-                return new OtherLogins(
-                        sharing(own, all.subList(0, index)), sharing(own, all.subList(index + 1, all.size())));
+    /** Returns the data sources other than this one. Call their methods outside any guard. */
+    OtherLogins except(DataSource own) {
+        return connection -> {
+            // A data source that was down at the start may have this database only if this one was down too.
+            boolean wasDown = all.stream().anyMatch(source -> source.dataSource == own && source.wasDown);
+            String database = databaseOf(connection);
+            List<OtherLogins.Login> found = new ArrayList<>();
+            for (Source other : all) {
+                if (other.dataSource != own) {
+                    if (wasDown && other.site == null) {
+                        other.visit();
+                    }
+                    Site site = other.site;
+                    if (site != null && site.database.equals(database)) {
+                        found.add(new OtherLogins.Login(() -> other.open(site), site.home));
+                    }
+                }
             }
-        }
-        return OtherLogins.NONE;
+            return found;
+        };
     }
 
-    private static List<SessionFence.Connections> sharing(Login own, List<Login> others) {
-        return others.stream()
-                .filter(other -> other.source != own.source && other.database.equals(own.database))
-                .map(SessionFence.Connections.class::cast)
-                .toList();
+    /** Returns the URL without its parameters. */
+    private static String databaseOf(Connection connection) throws SQLException {
+        return MySqlSession.url(connection).split("[?;]", 2)[0];
     }
 }

@@ -2,6 +2,8 @@ package io.mandate.election.internal.jdbc.sessions;
 
 import io.mandate.election.Term;
 import io.mandate.election.internal.jdbc.fence.SessionMark;
+import io.mandate.election.internal.jdbc.fence.marks.Connections;
+import io.mandate.election.internal.jdbc.fence.marks.OtherLogins;
 import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
 import io.mandate.election.internal.jdbc.pools.PoolEviction;
 import io.mandate.election.internal.jdbc.sql.DriverInternals;
@@ -47,7 +49,7 @@ final class MarkedSession {
     private final SessionMark mark;
     private final Object login;
     private final DataSource source;
-    private final SessionFence.Connections more;
+    private final Connections more;
     private final AtomicReference<Use> latest;
 
     /** @param login the driver's session that has got the mark */
@@ -163,9 +165,19 @@ final class MarkedSession {
     }
 
     /** Hides the mark from successors. This takes a second connection, because the marked session is in use. */
-    void retire() {
-        try (Connection other = more.open()) {
-            fence.retire(other, mark);
+    void retire(Logins logins) {
+        try (Connection second = more.open()) {
+            try {
+                fence.retire(second, mark);
+            } catch (SQLException denied) {
+                // A login that may only read the fence gets a mark too.
+                OtherLogins.Login writer = logins.except(source).beside(second).stream()
+                        .findFirst()
+                        .orElseThrow(() -> denied);
+                try (Connection other = writer.connections().open()) {
+                    fence.retire(other, mark);
+                }
+            }
         } catch (SQLException | RuntimeException failure) {
             LOG.warn(
                     "task-stays-guarded election={} cause=\"{}\" consequence=\"the lock's next holder may end this"

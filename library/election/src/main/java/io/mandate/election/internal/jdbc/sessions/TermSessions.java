@@ -62,7 +62,7 @@ final class TermSessions {
                     borrowing.connection(),
                     home,
                     borrowing::second,
-                    options.logins().beside(borrowing.source()));
+                    options.logins().except(borrowing.source()));
         } catch (GuardException refused) {
             refusal = refused;
             throw refusedBy(refused);
@@ -101,7 +101,7 @@ final class TermSessions {
 
     void lift() {
         isLifted = true;
-        marked.values().forEach(MarkedSession::retire);
+        marked.values().forEach(session -> session.retire(options.logins()));
     }
 
     void requireNoRefusal() throws SQLException {

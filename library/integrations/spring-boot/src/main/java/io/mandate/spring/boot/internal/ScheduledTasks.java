@@ -23,6 +23,7 @@ import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.Trigger;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * The advice on a scheduler's proxy, which tells the session guard what the scheduler's task decorator cannot see.
@@ -104,7 +105,18 @@ final class ScheduledTasks extends StaticMethodMatcherPointcut {
         ProxyFactory proxy = new ProxyFactory(scheduler);
         proxy.setProxyTargetClass(true);
         proxy.addAdvisor(advisor);
-        return proxy.getProxy();
+        Object advised = proxy.getProxy();
+        // Spring's final methods, such as getConcurrencyLimit, run on the proxy and read its fields.
+        ReflectionUtils.doWithFields(
+                scheduler.getClass(),
+                field -> {
+                    ReflectionUtils.makeAccessible(field);
+                    field.set(advised, field.get(scheduler));
+                },
+                field -> !Modifier.isStatic(field.getModifiers())
+                        && field.getDeclaringClass().getName().startsWith(SPRING)
+                        && field.getDeclaringClass().isInstance(advised));
+        return advised;
     }
 
     /** A final method and the reader of a field would use the proxy's own fields, which are empty. */

@@ -1,18 +1,24 @@
 package io.mandate.election.internal.jdbc.fence.marks;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The application's other data sources for a session's database. They pass the fence for a login that cannot, and end
- * the stale sessions that only their own login may end.
- *
- * @param earlier those that the application has named before the session's own, and that are to own the guard's tables
+ * Finds the application's other data sources for a session's database. They write the fence for a login that cannot,
+ * and end the stale sessions that only their own login may end.
  */
-public record OtherLogins(List<SessionFence.Connections> earlier, List<SessionFence.Connections> later) {
-    public static final OtherLogins NONE = new OtherLogins(List.of(), List.of());
+@FunctionalInterface
+public interface OtherLogins {
+    OtherLogins NONE = own -> List.of();
 
-    List<SessionFence.Connections> all() {
-        return Stream.concat(earlier.stream(), later.stream()).toList();
-    }
+    /**
+     * One of those data sources.
+     *
+     * @param home the schema in which its sessions find the fence by default; null if they have none
+     */
+    record Login(Connections connections, @Nullable String home) {}
+
+    List<Login> beside(Connection own) throws SQLException;
 }

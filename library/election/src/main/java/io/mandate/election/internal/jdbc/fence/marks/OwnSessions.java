@@ -115,7 +115,7 @@ final class OwnSessions {
      * @param more opens a second connection, to test a proxy
      * @throws SQLFeatureNotSupportedException with the reason, if the sessions cannot be fenced
      */
-    static boolean require(Connection connection, SessionFence.Connections more) throws SQLException {
+    static boolean require(Connection connection, Connections more) throws SQLException {
         try {
             return havePassed(connection) || examine(connection, more);
         } catch (SQLException | RuntimeException failure) {
@@ -163,7 +163,7 @@ final class OwnSessions {
         }
     }
 
-    private static boolean examine(Connection connection, SessionFence.Connections more) throws SQLException {
+    private static boolean examine(Connection connection, Connections more) throws SQLException {
         SessionMarks marks = marksOf(connection);
         if (isReplica(connection)) {
             return false;
@@ -190,8 +190,7 @@ final class OwnSessions {
      * session. That shows nothing if several poolers share one address, because the two connections may use different
      * ones. So the first connection must also keep its session while it is idle.
      */
-    private static boolean isShared(SessionMarks marks, Connection first, SessionFence.Connections more)
-            throws SQLException {
+    private static boolean isShared(SessionMarks marks, Connection first, Connections more) throws SQLException {
         try (Connection second = more.open();
                 AutoCommit restored = AutoCommit.on(second)) {
             Optional<Long> own = marks.sessionId(first);

@@ -46,12 +46,6 @@ import org.jspecify.annotations.Nullable;
  * can later end only sessions with the stamp that it saw, which are stale for good. Thread-safe.
  */
 public final class SessionFence {
-    /** Opens further connections to the database of the session in question. */
-    @FunctionalInterface
-    public interface Connections {
-        Connection open() throws SQLException;
-    }
-
     /**
      * The settings that all terms share.
      *
@@ -107,17 +101,16 @@ public final class SessionFence {
     }
 
     /**
-     * Checks that the sessions of a database can be fenced, and writes nothing. Returns the database's URL.
+     * Checks that the sessions of a database can be fenced, and writes nothing.
      *
      * @throws SQLFeatureNotSupportedException with the reason and the remedies, if they cannot
      */
-    public static String check(Connections connections) throws SQLException {
+    public static void check(Connections connections) throws SQLException {
         try (Connection connection = connections.open();
                 AutoCommit idle = AutoCommit.on(connection)) {
             if (OwnSessions.require(idle.connection(), connections)) {
                 OwnSessions.tryMarks(connection);
             }
-            return MySqlSession.url(connection);
         } catch (SQLFeatureNotSupportedException reason) {
             throw unfit(reason);
         }
@@ -198,26 +191,46 @@ public final class SessionFence {
                 throw FenceTables.withRemedy(failure);
             }
             // What this login is about to read must not change by a write of a replaced leader.
-            passWith(others.all());
+            passWith(
+                    others.beside(connection),
+                    home.name() == null ? marks.home(connection) : home.name().text());
             Verdict found = new Verdict.Unprivileged(FenceTables.withRemedy(failure));
             unprivileged.put(marks.identity(connection) + home.name(), found);
             return found;
         }
     }
 
-    /** Takes the fence over with the first of these logins that can. */
-    private void passWith(List<Connections> logins) throws SQLException {
-        for (Connections login : logins) {
-            try (Connection other = login.open();
+    /**
+     * Takes the fence of a schema over with the first of these logins that can, and that login's own fence too, because
+     * a reading login often has another default schema than the one whose tables it reads.
+     */
+    private void passWith(List<OtherLogins.Login> logins, @Nullable String home) throws SQLException {
+        SQLException outage = null;
+        for (OtherLogins.Login login : logins) {
+            try (Connection other = login.connections().open();
                     AutoCommit idle = AutoCommit.on(other)) {
-                SessionMarks marks = OwnSessions.marksOf(other);
-                if (passIdle(marks, idle.connection(), schema, login, OtherLogins.NONE)
-                        instanceof Verdict.Marked passed) {
-                    marks.unmark(other, passed.mark());
+                boolean hasPassedOwn = login.home() != null && passes(idle.connection(), login.home(), login);
+                boolean isOther = home != null && !home.equals(login.home());
+                if (isOther ? passes(other, Objects.requireNonNull(home), login) : hasPassedOwn) {
                     return;
                 }
+            } catch (SQLException failure) {
+                outage = failure;
             }
         }
+        if (outage != null) {
+            throw outage;
+        }
+    }
+
+    private boolean passes(Connection other, String home, OtherLogins.Login login) throws SQLException {
+        SessionMarks marks = OwnSessions.marksOf(other);
+        if (passIdle(marks, other, schemaOr(home), login.connections(), OtherLogins.NONE)
+                instanceof Verdict.Marked passed) {
+            marks.unmark(other, passed.mark());
+            return true;
+        }
+        return false;
     }
 
     private Verdict markOrTakeOver(SessionMarks marks, FenceTable table, GuardSchema home, OtherLogins others)
@@ -241,11 +254,12 @@ public final class SessionFence {
             if (OwnSessions.isReplica(table.connection())) {
                 return new Verdict.Replica();
             }
-            boolean createsTables = lack != null && settings.createsTables();
-            if (createsTables) {
-                // Tables that a reading login has created would be closed to the login that writes.
-                passWith(others.earlier());
-            }
+            // Tables that a reading login has created would be closed to the login that writes, which creates them
+            // instead.
+            boolean createsTables = lack != null
+                    && settings.createsTables()
+                    && (marks.mayOwnTables(table.connection())
+                            || others.beside(table.connection()).isEmpty());
             takeOver(marks, table, home, createsTables, others);
         }
         throw lack == null ? table.changedMeanwhile(null) : lack;
@@ -293,23 +307,21 @@ public final class SessionFence {
         // Switch to READ COMMITTED. At a higher isolation level, concurrent threads would cause serialization failures
         // for each other, and Pgpool-II closes a connection after such a failure.
         String isolation = marks.replaceIsolation(connection, "read committed");
-        SQLException lack = null;
-        try {
+        Restoration settingsBefore = () -> {
+            marks.replaceIsolation(connection, isolation);
+            if (wasReadOnly) {
+                connection.setReadOnly(true);
+            }
+        };
+        try (settingsBefore) {
             FenceTables.prepare(table, home, term, createsTables);
             new SessionTakeOver(marks, term, settings.endsSessions(), others).run(table);
-        } catch (SQLException failure) {
-            if (!FenceTables.areOutOfReach(connection, failure)) {
-                throw failure;
-            }
-            lack = failure;
         }
-        marks.replaceIsolation(connection, isolation);
-        if (wasReadOnly) {
-            connection.setReadOnly(true);
-        }
-        if (lack != null) {
-            throw lack;
-        }
+    }
+
+    private interface Restoration extends AutoCloseable {
+        @Override
+        void close() throws SQLException;
     }
 
     /**

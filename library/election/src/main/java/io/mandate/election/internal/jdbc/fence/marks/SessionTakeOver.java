@@ -10,11 +10,13 @@ import io.mandate.election.internal.jdbc.fence.Eviction;
 import io.mandate.election.internal.jdbc.fence.FenceRow;
 import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.fence.FenceVersion;
+import io.mandate.election.internal.jdbc.fence.GuardSchema;
 import io.mandate.election.internal.jdbc.fence.SessionMarks;
 import io.mandate.election.internal.jdbc.sql.AutoCommit;
 import io.mandate.election.internal.jdbc.sql.GuardLog;
 import io.mandate.election.internal.jdbc.sql.Sql;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import io.mandate.election.internal.jdbc.sql.SqlName;
 import io.mandate.election.spi.retry.LogText;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -218,13 +220,18 @@ final class SessionTakeOver {
     }
 
     /** Lets each other login end the sessions that it may end, which include those of its own user. */
-    private void endWithOtherLogins(FenceTable table, long stamp) {
-        for (SessionFence.Connections login : others.all()) {
-            try (Connection other = login.open();
+    private void endWithOtherLogins(FenceTable table, long stamp) throws SQLException {
+        List<OtherLogins.Login> logins = others.beside(table.connection());
+        String home = logins.isEmpty() || !table.name().equals(FenceTable.NAME) ? null : marks.home(table.connection());
+        // The name needs its schema, because the other login may have another one by default.
+        String name = home == null
+                ? table.name()
+                : new GuardSchema(new SqlName(home, true)).table(table.connection(), FenceTable.NAME);
+        for (OtherLogins.Login login : logins) {
+            try (Connection other = login.connections().open();
                     AutoCommit idle = AutoCommit.on(other)) {
                 var unused = marks.end(
-                        new FenceTable(
-                                idle.connection(), table.dialect(), table.name(), table.resource(), table.timeout()),
+                        new FenceTable(idle.connection(), table.dialect(), name, table.resource(), table.timeout()),
                         stamp);
             } catch (SQLException | RuntimeException failure) {
                 LOG.debug("other-login-failed cause=\"{}\"", LogText.escaped(SqlFailures.summary(failure)));

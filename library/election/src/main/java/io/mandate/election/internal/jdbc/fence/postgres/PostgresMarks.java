@@ -180,6 +180,16 @@ public final class PostgresMarks implements SessionMarks {
     }
 
     @Override
+    public boolean mayOwnTables(Connection connection) throws SQLException {
+        return isTrue(
+                connection,
+                "EXISTS (SELECT FROM pg_catalog.pg_class WHERE relkind IN ('r', 'p', 'v', 'f')"
+                        + " AND relnamespace <> 'pg_catalog'::regnamespace AND relpersistence <> 't'"
+                        + " AND (has_any_column_privilege(oid, 'INSERT, UPDATE')"
+                        + " OR has_table_privilege(oid, 'DELETE')))");
+    }
+
+    @Override
     public String identity(Connection connection) throws SQLException {
         return MySqlSession.url(connection)
                 + text(connection, onPrimary("concat_ws(' ', current_user, current_schemas(false))"));

@@ -40,8 +40,8 @@ public final class Escapes {
             Escapes.class,
             "lock-in-code-not-guarded",
             "mandate.jobs.guarded covers only @SchedulerLock methods, so a replaced holder of this lock can commit",
-            "use that annotation, or run the work in SessionGuard.on().callWithinLock(MandateLockProvider.currentTerm(),"
-                    + " …)");
+            "use that annotation, or run the work in"
+                    + " SessionGuard.on().callWithinLock(MandateLockProvider.currentTerm(), …)");
     private static final CallerWarning LOCK_IN_TRANSACTION = new CallerWarning(
             Escapes.class,
             "lock-in-transaction-not-guarded",
@@ -56,7 +56,7 @@ public final class Escapes {
     private static final CallerWarning OWN_THREADS = new CallerWarning(
             Escapes.class,
             "job-may-use-own-threads",
-            "the session guard does not follow a task to this executor by itself, so a replaced leader could commit there",
+            "the session guard does not follow a task to this executor, so a replaced leader could commit there",
             "if the job writes through it, submit SessionGuard.handOver(task), or use a ThreadPoolTaskExecutor bean");
     private static final CallerWarning REACTIVE = new CallerWarning(
             Escapes.class,

@@ -1,0 +1,10 @@
+package io.mandate.election.internal.jdbc.fence.marks;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/** Opens further connections to the database of the session in question. */
+@FunctionalInterface
+public interface Connections {
+    Connection open() throws SQLException;
+}
