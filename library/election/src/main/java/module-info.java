@@ -1,8 +1,8 @@
 /**
  * Leader election: {@link io.mandate.election.Election} is where to begin.
  *
- * <p>The packages below {@code io.mandate.election.internal} are for the test kit and the JDBC store only, and change
- * without notice. Adapters, guards and integrations use {@code io.mandate.election.spi}.
+ * <p>The packages below {@code io.mandate.election.internal} are for the test kit only, and change without notice.
+ * Adapters, guards and integrations use {@code io.mandate.election.spi}.
  */
 @SuppressWarnings("module") // The modules of the qualified exports are built after this one.
 module io.mandate.election {
@@ -46,8 +46,6 @@ module io.mandate.election {
             io.mandate.testkit;
     exports io.mandate.election.internal.elections.runtime to
             io.mandate.testkit;
-    exports io.mandate.election.internal.jdbc.pools to
-            io.mandate.store.jdbc;
     exports io.mandate.election.internal.jdbc.sql to
             io.mandate.testkit;
     exports io.mandate.election.internal.stores.requests to

@@ -1,10 +1,10 @@
 package io.mandate.store.jdbc;
 
-import static io.mandate.election.internal.jdbc.pools.DriverLogins.DBCP;
-import static io.mandate.election.internal.jdbc.pools.DriverLogins.HIKARI;
-import static io.mandate.election.internal.jdbc.pools.DriverLogins.TOMCAT;
+import static io.mandate.election.spi.jdbc.DriverLogins.DBCP;
+import static io.mandate.election.spi.jdbc.DriverLogins.HIKARI;
+import static io.mandate.election.spi.jdbc.DriverLogins.TOMCAT;
 
-import io.mandate.election.internal.jdbc.pools.DriverLogins;
+import io.mandate.election.spi.jdbc.DriverLogins;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

@@ -6,6 +6,7 @@ import static io.mandate.election.internal.jdbc.sql.DriverInternals.warnOnce;
 
 import io.mandate.election.internal.jdbc.sql.GuardLog;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import io.mandate.election.spi.jdbc.DriverLogins;
 import io.mandate.election.spi.retry.LogText;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -50,7 +51,7 @@ public final class PoolEviction {
                 Object unused = get(get(borrowed, "getHandler"), "setFlushOnly");
             } else if (borrowed instanceof PooledConnection) {
                 Class<?> ofTomcat = Class.forName(
-                        "org.apache.tomcat.jdbc.pool.PooledConnection",
+                        DriverLogins.TOMCAT_CONNECTION,
                         false,
                         borrowed.getClass().getClassLoader());
                 ofTomcat.getMethod("setDiscarded", boolean.class).invoke(borrowed.unwrap(ofTomcat), true);
