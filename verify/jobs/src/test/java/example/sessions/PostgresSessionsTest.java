@@ -99,6 +99,13 @@ class PostgresSessionsTest extends ServerContract {
     }
 
     @Test
+    void aPoolThatMakesItsSessionsReadOnlyCanRead() throws Exception {
+        DataSource reading = rig.pool(pool -> pool.setConnectionInitSql("SET default_transaction_read_only = on"));
+
+        as(1, () -> assertThat(run(reading, "SELECT count(*) FROM invoice")).containsExactly("0"));
+    }
+
+    @Test
     void aLoginThatIsReadOnlyNeedsNoFence() throws Exception {
         String readOnly = rig.url + "&options=-c%20default_transaction_read_only=on";
 

@@ -115,8 +115,9 @@ class ReadingLoginsTest {
             assertEnded(frozen);
         }
 
-        @Test
-        void itsFrozenSessionIsEndedAlthoughTheWriterMayNotEndIt() throws Exception {
+        @ParameterizedTest
+        @ValueSource(booleans = {false, true})
+        void itsFrozenSessionIsEndedAlthoughTheWriterMayNotEndIt(boolean readsFirst) throws Exception {
             as(1, () -> run(rig.pool(), "SELECT 1"));
             String writer = "w" + user;
             rig.admin(
@@ -126,7 +127,8 @@ class ReadingLoginsTest {
             WatchedDataSource writing = rig.pool(pool -> pool.setJdbcUrl(url.replace(user, writer)));
             Connection frozen = frozenInTransaction(1, reader(true, 1), "SELECT author FROM invoice");
 
-            as(SessionGuard.on(writing, reader(true, 1)), term(2), () -> run(writing, "SELECT 1"));
+            WatchedDataSource reading = reader(true, 1);
+            as(SessionGuard.on(writing, reading), term(2), () -> run(readsFirst ? reading : writing, "SELECT 1"));
 
             assertThatThrownBy(() -> run(frozen, "SELECT 1")).isInstanceOf(SQLException.class);
         }
@@ -217,6 +219,17 @@ class ReadingLoginsTest {
             }
 
             assertEnded(frozen);
+        }
+
+        @Test
+        void theWriterCreatesNoTablesInTheReadersSchema() throws Exception {
+            rig.admin("CREATE SCHEMA sales", "GRANT USAGE ON SCHEMA sales TO " + user);
+            WatchedDataSource reader = rig.pool(pool -> pool.setJdbcUrl(url + "&currentSchema=sales"));
+
+            as(SessionGuard.on(rig.pool(), reader), term(1), () -> run(reader, "SELECT 1"));
+
+            assertThat(rig.admin("SELECT schemaname FROM pg_tables WHERE tablename = 'mandate_fence'"))
+                    .containsExactly("public");
         }
 
         @Test

@@ -3,11 +3,18 @@ package io.mandate.spring.boot;
 import io.mandate.election.Election;
 import io.mandate.election.spi.ElectionShutdown;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.BeanNameAware;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -38,6 +45,9 @@ final class TasksAtShutdown
 
     /** The bean whose destruction closes the election runtime, before the store is closed. */
     private static final String RUNTIME_SHUTDOWN = "mandateRuntimeShutdown";
+
+    /** The bean factory's field with the beans that it destroys, in the reverse order. Spring has no getter for it. */
+    private static final String DISPOSABLE = "disposableBeans";
 
     private final ApplicationContext context;
     private final ConfigurableListableBeanFactory beans;
@@ -96,10 +106,41 @@ final class TasksAtShutdown
                 .completeOnTimeout(null, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
                 .join();
         if (shutdowns.stream().anyMatch(shutdown -> !shutdown.closed().isDone())) {
-            // Spring destroys a bean after its dependents. The order is changed only now that it matters.
+            // Spring destroys a bean after its dependents. The elections move back only now that it matters.
             beans.registerDependentBean(RUNTIME_SHUTDOWN, name);
-            for (String executor : beans.getBeanNamesForType(Executor.class, false, false)) {
-                beans.registerDependentBean(name, executor);
+            destroyedUpToLastExecutor().forEach(bean -> beans.registerDependentBean(name, bean));
+        }
+    }
+
+    /**
+     * Returns the beans that Spring destroys up to its last executor, in Spring's own order, which applications rely
+     * on. The beans that the elections need are left out.
+     */
+    private List<String> destroyedUpToLastExecutor() {
+        List<String> executors = List.of(beans.getBeanNamesForType(Executor.class, false, false));
+        DirectFieldAccessor fields = new DirectFieldAccessor(beans);
+        List<String> disposable = new ArrayList<>(executors);
+        if (fields.isReadableProperty(DISPOSABLE)
+                && fields.getPropertyValue(DISPOSABLE) instanceof Map<?, ?> registered) {
+            synchronized (registered) {
+                disposable = new ArrayList<>(registered.keySet().stream()
+                        .map(String::valueOf)
+                        .dropWhile(bean -> !executors.contains(bean))
+                        .toList());
+            }
+        }
+        Set<String> needed = new HashSet<>(List.of(beans.getBeanNamesForType(DataSource.class, false, false)));
+        addWithDependencies(RUNTIME_SHUTDOWN, needed);
+        disposable.removeIf(bean -> needed.contains(bean) || bean.equals(name));
+        Collections.reverse(disposable);
+        return disposable;
+    }
+
+    private void addWithDependencies(String bean, Set<String> all) {
+        all.add(bean);
+        for (String dependency : beans.getDependenciesForBean(bean)) {
+            if (!all.contains(dependency)) {
+                addWithDependencies(dependency, all);
             }
         }
     }

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -259,6 +260,32 @@ class TasksOfGuardedJobsTest {
                         .getBean(SimpleAsyncTaskScheduler.class)
                         .getConcurrencyLimit())
                 .isEqualTo(-1);
+    }
+
+    /** Is created after the executors, so Spring destroys it before them. */
+    static class Flusher {
+        final CompletableFuture<Boolean> flushed = new CompletableFuture<>();
+
+        @Bean
+        DisposableBean flush() {
+            return () -> flushed.complete(true);
+        }
+    }
+
+    @Test
+    void aShutdownThatWaitsForATaskDestroysTheOtherBeansInSpringsOrder() {
+        ConfigurableApplicationContext app = instances.start(
+                "mandate.drain-timeout=100ms", Executors.class, Database.class, Annotated.class, Flusher.class);
+        CompletableFuture<Boolean> flushed = app.getBean(Flusher.class).flushed;
+        CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
+        CompletableFuture<Boolean> wasFlushedFirst = app.getBean(Executors.class)
+                .awaitsTermination
+                .thenApply(begun -> mayEnd.complete(true) && flushed.isDone());
+        inJob(app, () -> app.getBean("awaiting", Executor.class).execute(mayEnd::join));
+
+        app.close();
+
+        assertThat(wasFlushedFirst).isCompletedWithValue(true);
     }
 
     static class Calls {

@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ public final class Logins {
     private static final class Source {
         private final DataSource dataSource;
         private final boolean wasDown;
+        private final AtomicBoolean wasVisitedAgain = new AtomicBoolean();
         private volatile @Nullable Site site;
 
         Source(DataSource dataSource, boolean wasDown) {
@@ -70,13 +72,14 @@ public final class Logins {
     /** Returns the data sources other than this one. Call their methods outside any guard. */
     OtherLogins except(DataSource own) {
         return connection -> {
-            // A data source that was down at the start may have this database only if this one was down too.
+            // A data source that was down at the start is asked once more, since each try may wait for a timeout. It is
+            // asked each time if this one was down too, because it then probably has this database.
             boolean wasDown = all.stream().anyMatch(source -> source.dataSource == own && source.wasDown);
             String database = databaseOf(connection);
             List<OtherLogins.Login> found = new ArrayList<>();
             for (Source other : all) {
                 if (other.dataSource != own) {
-                    if (wasDown && other.site == null) {
+                    if (other.site == null && (wasDown || !other.wasVisitedAgain.getAndSet(true))) {
                         other.visit();
                     }
                     Site site = other.site;

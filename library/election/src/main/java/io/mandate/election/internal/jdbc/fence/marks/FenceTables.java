@@ -44,11 +44,12 @@ final class FenceTables {
     }
 
     /**
-     * Whether a failure shows that the tables are missing or that the user lacks a privilege. The two cases are treated
-     * alike, because MySQL does not tell a user without privileges on a table whether the table exists.
+     * Whether a failure shows that the tables are missing, or that the session may not write them. The two cases are
+     * treated alike, because MySQL does not tell a user without privileges on a table whether the table exists.
      */
     static boolean areOutOfReach(Connection connection, SQLException failure) throws SQLException {
         return SqlFailures.isMissingTable(failure)
+                || SqlFailures.isReadOnly(failure)
                 || STATES.contains(SqlStates.of(failure))
                 || (ERRORS_OF_MYSQL.contains(failure.getErrorCode())
                         && (connection.isClosed() || Dialect.of(connection) == Dialect.MYSQL));
@@ -69,7 +70,7 @@ final class FenceTables {
      * Returns a data source that lends this connection, because a new connection could lead to another tenant's
      * database.
      */
-    private static DataSource lending(Connection connection) {
+    static DataSource lending(Connection connection) {
         Connection lent = Proxies.of(
                 Connection.class,
                 (method, arguments) ->

@@ -181,8 +181,11 @@ public final class SessionFence {
         if (known != null) {
             return known;
         }
+        // Tables that a reading login has created would be closed to the login that writes, which creates them instead.
+        Creation creation = () -> settings.createsTables()
+                && (marks.mayOwnTables(connection) || others.beside(connection).isEmpty());
         try {
-            return markOrTakeOver(marks, table(connection, home), home, others);
+            return markOrTakeOver(marks, table(connection, home), home, others, creation);
         } catch (SQLException failure) {
             if (!FenceTables.areOutOfReach(connection, failure)) {
                 throw failure;
@@ -191,9 +194,13 @@ public final class SessionFence {
                 throw FenceTables.withRemedy(failure);
             }
             // What this login is about to read must not change by a write of a replaced leader.
-            passWith(
-                    others.beside(connection),
-                    home.name() == null ? marks.home(connection) : home.name().text());
+            if (passWith(others, connection, home) && !marks.mayOwnTables(connection)) {
+                // The tables may be new, and open to this login too.
+                Verdict second = tryMark(connection, home, OtherLogins.NONE, false);
+                if (second != null) {
+                    return second;
+                }
+            }
             Verdict found = new Verdict.Unprivileged(FenceTables.withRemedy(failure));
             unprivileged.put(marks.identity(connection) + home.name(), found);
             return found;
@@ -201,39 +208,62 @@ public final class SessionFence {
     }
 
     /**
-     * Takes the fence of a schema over with the first of these logins that can, and that login's own fence too, because
-     * a reading login often has another default schema than the one whose tables it reads.
+     * Takes the fence of a reading session's schema over with the first other login that can. The first that can also
+     * passes its own fence, because a reading login often has another default schema than the one whose tables it
+     * reads. A login creates tables only in its own schema: elsewhere they could hide others, or be closed to their
+     * writer. Returns whether any fence was passed.
      */
-    private void passWith(List<OtherLogins.Login> logins, @Nullable String home) throws SQLException {
+    private boolean passWith(OtherLogins others, Connection reader, GuardSchema ofReader) throws SQLException {
+        SqlName named = ofReader.name();
+        String home = named == null ? homeOf(reader) : named.text();
+        // The reader joins the logins that end stale sessions, because its predecessor's may be among them.
+        OtherLogins ending = own -> List.of(new OtherLogins.Login(FenceTables.lending(reader)::getConnection, home));
+        boolean hasPassed = false;
         SQLException outage = null;
-        for (OtherLogins.Login login : logins) {
+        for (OtherLogins.Login login : others.beside(reader)) {
             try (Connection other = login.connections().open();
                     AutoCommit idle = AutoCommit.on(other)) {
-                boolean hasPassedOwn = login.home() != null && passes(idle.connection(), login.home(), login);
-                boolean isOther = home != null && !home.equals(login.home());
-                if (isOther ? passes(other, Objects.requireNonNull(home), login) : hasPassedOwn) {
-                    return;
+                boolean isOwn = settings.schema() != null || Objects.equals(home, login.home());
+                if (!isOwn && !hasPassed) {
+                    hasPassed = passes(idle.connection(), login.home(), ending, settings.createsTables());
+                }
+                if (passes(other, home, ending, isOwn && settings.createsTables())) {
+                    return true;
                 }
             } catch (SQLException failure) {
                 outage = failure;
             }
         }
-        if (outage != null) {
+        if (outage != null && !hasPassed) {
             throw outage;
         }
+        return hasPassed;
     }
 
-    private boolean passes(Connection other, String home, OtherLogins.Login login) throws SQLException {
-        SessionMarks marks = OwnSessions.marksOf(other);
-        if (passIdle(marks, other, schemaOr(home), login.connections(), OtherLogins.NONE)
-                instanceof Verdict.Marked passed) {
-            marks.unmark(other, passed.mark());
+    private boolean passes(Connection other, @Nullable String home, OtherLogins ending, boolean mayCreate)
+            throws SQLException {
+        if (tryMark(other, schemaOr(home), ending, mayCreate) instanceof Verdict.Marked passed) {
+            OwnSessions.marksOf(other).unmark(other, passed.mark());
             return true;
         }
         return false;
     }
 
-    private Verdict markOrTakeOver(SessionMarks marks, FenceTable table, GuardSchema home, OtherLogins others)
+    /** Returns null if the login cannot use the fence. */
+    private @Nullable Verdict tryMark(Connection idle, GuardSchema home, OtherLogins others, boolean mayCreate)
+            throws SQLException {
+        try {
+            return markOrTakeOver(OwnSessions.marksOf(idle), table(idle, home), home, others, () -> mayCreate);
+        } catch (SQLException failure) {
+            if (FenceTables.areOutOfReach(idle, failure)) {
+                return null;
+            }
+            throw failure;
+        }
+    }
+
+    private Verdict markOrTakeOver(
+            SessionMarks marks, FenceTable table, GuardSchema home, OtherLogins others, Creation creation)
             throws SQLException {
         SQLException lack = null;
         for (int round = 0; round < ROUNDS_MAX; round++) {
@@ -254,12 +284,7 @@ public final class SessionFence {
             if (OwnSessions.isReplica(table.connection())) {
                 return new Verdict.Replica();
             }
-            // Tables that a reading login has created would be closed to the login that writes, which creates them
-            // instead.
-            boolean createsTables = lack != null
-                    && settings.createsTables()
-                    && (marks.mayOwnTables(table.connection())
-                            || others.beside(table.connection()).isEmpty());
+            boolean createsTables = lack != null && creation.isAllowed();
             takeOver(marks, table, home, createsTables, others);
         }
         throw lack == null ? table.changedMeanwhile(null) : lack;
@@ -317,6 +342,11 @@ public final class SessionFence {
             FenceTables.prepare(table, home, term, createsTables);
             new SessionTakeOver(marks, term, settings.endsSessions(), others).run(table);
         }
+    }
+
+    /** Decides whether missing tables are created. It is asked only if they are missing. */
+    private interface Creation {
+        boolean isAllowed() throws SQLException;
     }
 
     private interface Restoration extends AutoCloseable {
