@@ -233,6 +233,16 @@ class ReadingLoginsTest {
         }
 
         @Test
+        void aLoginThatWritesOnlyByFunctionsUsesTheTablesThatItsOtherPoolHasCreated() throws Exception {
+            rig.admin("GRANT CREATE ON SCHEMA public TO " + user);
+            WatchedDataSource first = reader(true, 1);
+
+            as(SessionGuard.on(first, reader(true, 1)), term(1), () -> run(first, "SELECT bill(2)"));
+
+            assertThat(rig.authors()).containsExactly("theirs", "function");
+        }
+
+        @Test
         void aRefusalLeavesTheWritersSessionAsItWas() throws Exception {
             as(2, () -> run(rig.pool(), "SELECT 1"));
             WatchedDataSource writer = rig.pool(pool -> pool.setTransactionIsolation("TRANSACTION_SERIALIZABLE"));

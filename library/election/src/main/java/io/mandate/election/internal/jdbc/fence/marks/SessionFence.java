@@ -194,7 +194,7 @@ public final class SessionFence {
                 throw FenceTables.withRemedy(failure);
             }
             // What this login is about to read must not change by a write of a replaced leader.
-            if (passWith(others, connection, home) && !marks.mayOwnTables(connection)) {
+            if (passWith(others, connection, home)) {
                 // The tables may be new, and open to this login too.
                 Verdict second = tryMark(connection, home, OtherLogins.NONE, false);
                 if (second != null) {
