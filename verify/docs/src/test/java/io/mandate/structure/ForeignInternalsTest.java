@@ -29,7 +29,7 @@ class ForeignInternalsTest {
 
     /** These reflect only on the application's own methods, or on a public API that may be absent. */
     private static final List<String> HARMLESS =
-            List.of("jobs/JobMethod", "job/Pools", "internal/Proxies", "jdbc/PostgresDriver", "kubernetes/Connections");
+            List.of("jobs/JobMethod", "pools/Pools", "internal/Proxies", "jdbc/PostgresDriver", "kubernetes/Connections");
 
     @Test
     void theTableNamesExactlyTheClassesThatUseThem() throws IOException {

@@ -2,27 +2,26 @@ package io.mandate.election.job;
 
 import io.mandate.election.Run;
 import io.mandate.election.RunWork;
-import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.guard.jdbc.JdbcGuardBuilder;
 import io.mandate.election.internal.jdbc.fence.transaction.GuardAccess;
-import io.mandate.election.internal.jdbc.fence.transaction.GuardedTransaction;
 import io.mandate.election.internal.jdbc.fence.transaction.Lanes;
-import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import io.mandate.election.internal.jdbc.runs.JobDatabase;
+import io.mandate.election.internal.jdbc.runs.JobRunner;
+import io.mandate.election.internal.jdbc.runs.RunBorrowing;
+import io.mandate.election.internal.jdbc.runs.RunPieces;
 import io.mandate.election.internal.threads.RunPool;
 import io.mandate.election.spi.jdbc.TaskSubmission;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import java.lang.reflect.Method;
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -75,7 +74,7 @@ public final class GuardedRuns {
 
     private final JdbcGuard guard;
     private final JobDatabase database;
-    private final Transactions transactions;
+    private final JobRunner runner;
     private final Map<String, JobDatabase> partitions = new ConcurrentHashMap<>();
     private volatile boolean owesTables;
 
@@ -91,7 +90,7 @@ public final class GuardedRuns {
         Lanes lanes = new Lanes(GuardAccess.resourceOf(guard), transactions.createsTables());
         this.database = new JobDatabase(dataSource, lanes, transactions::otherTenant, transactions.openMax());
         this.guard = guard;
-        this.transactions = transactions;
+        this.runner = new JobRunner(this::createOwedTables, transactions::inNew, UnguardedWriteException::new);
     }
 
     /** Builds the guard of a job. Its resource is {@code job/NAME}, which stays the same if the election is moved. */
@@ -125,37 +124,7 @@ public final class GuardedRuns {
      * @param open gets the connection from that target
      */
     public static Connection connect(DataSource source, Callable<Connection> open) throws Exception {
-        RunThread thread = RunThread.current();
-        if (thread == null) {
-            return SessionGuard.connect(source, open);
-        }
-        boolean isOwn = thread.role() == RunThread.Role.OWN;
-        RunFence fence = thread.fence();
-        boolean isOfJob = isOwn && fence.database.isOwn(source);
-        Runnable endOfUse = isOfJob ? awaitTurn(fence) : () -> {};
-        try {
-            Connection real = RunThread.unwatched(isOwn ? open : () -> SessionGuard.connect(source, open));
-            RunConnection connection = new RunConnection(thread, source, real);
-            connection.closed = endOfUse;
-            return new ConnectionProxy(connection).proxy;
-        } catch (Exception failure) {
-            endOfUse.run();
-            if (isOfJob && SqlFailures.isOfDatabase(failure)) {
-                fence.failureToBegin = failure;
-            }
-            throw failure;
-        }
-    }
-
-    /** Waits for the run's turn at the pool. An interruption becomes an {@code SQLException}, as it does in a pool. */
-    private static Runnable awaitTurn(RunFence fence) throws SQLException {
-        try {
-            return fence.turn.use(false);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new SQLException(
-                    "job '" + fence.run.job() + "' was interrupted while it waited for a connection", interrupted);
-        }
+        return RunBorrowing.connect(source, open);
     }
 
     /**
@@ -163,7 +132,7 @@ public final class GuardedRuns {
      * run or {@link SessionGuard}. A framework should run the returned task in place of the given one.
      */
     public static <T> Callable<T> handOver(Callable<T> task) {
-        return RunThread.handOver(SessionGuard.handOver(task));
+        return JobRunner.handOver(SessionGuard.handOver(task));
     }
 
     /**
@@ -172,7 +141,7 @@ public final class GuardedRuns {
      * @since 0.1
      */
     public static <T> Callable<T> handOver(Callable<T> task, TaskSubmission submission) {
-        return RunThread.handOver(SessionGuard.handOver(task, submission));
+        return JobRunner.handOver(SessionGuard.handOver(task, submission));
     }
 
     /**
@@ -193,8 +162,7 @@ public final class GuardedRuns {
      * @since 0.1
      */
     public static UnguardedWriteException refuseForTenant(String write, String tenants) {
-        return Objects.requireNonNull(RunThread.ownRun(), "this thread has no run")
-                .refuseForTenant(write, tenants);
+        return (UnguardedWriteException) JobRunner.refuseForTenant(write, tenants);
     }
 
     /** Runs work in one fenced transaction, unless the slot has committed before. */
@@ -203,22 +171,16 @@ public final class GuardedRuns {
     }
 
     void wholeOnConnection(Run run, GuardedAction<Connection> work) throws Exception {
-        watch(
-                new RunFence(run, databaseOf(run), false),
-                fence -> new RunUnits(fence, transactions::inNew).once(run.operationId(), work));
+        runner.whole(run, databaseOf(run), work);
     }
 
     /** Runs work outside any transaction, and fences each transaction that the work begins. */
     public void inPieces(Run run, GuardedAction<Pieces> work) throws Exception {
-        inPiecesOnConnections(run, work::run);
+        inPiecesOnConnections(run, pieces -> work.run(asPieces(pieces)));
     }
 
     void inPiecesOnConnections(Run run, GuardedAction<RunPieces> work) throws Exception {
-        watch(new RunFence(run, databaseOf(run), true), fence -> {
-            RunPieces pieces = new RunPieces(new RunUnits(fence, transactions::inNew));
-            work.run(pieces);
-            pieces.requireComplete();
-        });
+        runner.inPieces(run, databaseOf(run), work);
     }
 
     /**
@@ -231,49 +193,28 @@ public final class GuardedRuns {
                 : partitions.computeIfAbsent(resource, database::withResource);
     }
 
-    private void watch(RunFence fence, GuardedAction<RunFence> work) throws Exception {
-        try {
-            createOwedTables(fence);
-            RunThread.asOwnThread(fence, () -> {
-                work.run(fence);
-                return fence;
-            });
-        } catch (Exception failure) {
-            // Look for the real cause first: frameworks wrap a refusal in their own exceptions, and report a session
-            // that a successor has ended as a failed rollback.
-            fence.requireNoRefusal();
-            requireTerm(fence.run, failure);
-            GuardedTransaction lost = fence.lost;
-            if (lost != null && !(failure instanceof TermEndedException)) {
-                RunThread.unwatched(Executors.callable(() -> lost.sessionLost(failure)));
-            }
-            throw fence.explained(failure);
-        } finally {
-            fence.isOver = true;
-            fence.turn.end();
-        }
-        fence.requireNoRefusal();
-    }
-
-    private void createOwedTables(RunFence fence) {
-        try {
-            if (owesTables) {
-                createTables();
-            }
-        } catch (GuardException failure) {
-            fence.failureToBegin = failure;
-            throw failure;
+    private void createOwedTables() {
+        if (owesTables) {
+            createTables();
         }
     }
 
-    private static void requireTerm(Run run, Exception failure) {
-        try {
-            run.term().requireValid(Duration.ZERO);
-        } catch (TermEndedException over) {
-            if (!(failure instanceof GuardException || failure instanceof TermEndedException)) {
-                over.addSuppressed(failure);
-                throw over;
+    private static Pieces asPieces(RunPieces pieces) {
+        return new Pieces() {
+            @Override
+            public void once(String name, Runnable work) {
+                pieces.within(name, connection -> work.run());
             }
-        }
+
+            @Override
+            public void atLeastOnce(String name, Consumer<String> work) {
+                pieces.beforeRecord(name, work::accept);
+            }
+
+            @Override
+            public void atMostOnce(String name, Runnable work) {
+                pieces.afterRecord(name, key -> work.run());
+            }
+        };
     }
 }

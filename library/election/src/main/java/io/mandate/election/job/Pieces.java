@@ -1,5 +1,6 @@
 package io.mandate.election.job;
 
+import io.mandate.election.internal.jdbc.runs.RunPieces;
 import java.util.function.Consumer;
 
 /**
@@ -9,10 +10,10 @@ import java.util.function.Consumer;
 @FunctionalInterface
 public interface Pieces {
     /** The most pieces of one run. It equals the number of pieces that the guard remembers. */
-    int PIECES_MAX = 100_000;
+    int PIECES_MAX = RunPieces.PIECES_MAX;
 
     /** The longest name of a piece. With the slot, it fits into an operation id. */
-    int NAME_CHARS_MAX = 150;
+    int NAME_CHARS_MAX = RunPieces.NAME_CHARS_MAX;
 
     /**
      * Runs work in a new transaction and commits it, unless a piece with this name has committed in this slot. The

@@ -6,6 +6,7 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.internal.jdbc.fence.JdbcGuardOptions;
 import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
 import io.mandate.election.internal.jdbc.fence.marks.SessionFence.Settings;
+import io.mandate.election.internal.jdbc.runs.JobRunner;
 import io.mandate.election.internal.jdbc.sessions.GuardScope;
 import io.mandate.election.internal.jdbc.sessions.Logins;
 import io.mandate.election.internal.jdbc.sessions.SessionOptions;
@@ -13,7 +14,6 @@ import io.mandate.election.internal.jdbc.sql.SqlName;
 import io.mandate.election.spi.jdbc.SessionUse;
 import io.mandate.election.spi.jdbc.TaskSubmission;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
@@ -182,7 +182,7 @@ public final class SessionGuard {
     }
 
     private <T extends @Nullable Object> T call(Term term, boolean isWithinLock, Callable<T> work) throws Exception {
-        return RunThread.ownRun() != null
+        return JobRunner.isRunning()
                 ? work.call()
                 : GuardScope.current().call(term, new SessionOptions(settings, logins, observer), isWithinLock, work);
     }
@@ -207,14 +207,8 @@ public final class SessionGuard {
         return Unguarded.isDeclared() ? task : GuardScope.current().handOver(task, submission);
     }
 
-    /** Opens a connection, which is guarded if this thread is. */
-    static Connection connect(DataSource source, Callable<Connection> open) throws Exception {
-        GuardScope scope = GuardScope.current();
-        return !scope.isActive() || Unguarded.isDeclared() ? open.call() : scope.connect(source, open);
-    }
-
     /** Returns whether this thread works under a session guard, or in a run of a {@link JdbcJob}. */
     public static boolean isActive() {
-        return GuardScope.current().isActive() || RunThread.ownRun() != null;
+        return GuardScope.current().isActive() || JobRunner.isRunning();
     }
 }

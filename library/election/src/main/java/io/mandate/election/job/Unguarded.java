@@ -1,7 +1,7 @@
 package io.mandate.election.job;
 
+import io.mandate.election.internal.jdbc.runs.Declaration;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Declares that writes leave the guarded transaction on purpose, as those of an audit log do. Such writes can happen
@@ -10,8 +10,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * that it hands over.
  */
 public final class Unguarded {
-    private static final ThreadLocal<AtomicBoolean> DECLARED = ThreadLocal.withInitial(AtomicBoolean::new);
-
     private Unguarded() {}
 
     /**
@@ -20,12 +18,7 @@ public final class Unguarded {
      * commit.
      */
     public static void run(Runnable work) {
-        boolean before = DECLARED.get().getAndSet(true);
-        try {
-            work.run();
-        } finally {
-            DECLARED.get().set(before);
-        }
+        Declaration.run(work);
     }
 
     /**
@@ -34,24 +27,11 @@ public final class Unguarded {
      * @since 0.1
      */
     public static <T> T call(Callable<T> work) throws Exception {
-        boolean before = DECLARED.get().getAndSet(true);
-        try {
-            return work.call();
-        } finally {
-            DECLARED.get().set(before);
-        }
+        return Declaration.call(work);
     }
 
     /** Returns whether this thread is within {@link #run}. */
     public static boolean isDeclared() {
-        return DECLARED.get().get();
-    }
-
-    /**
-     * Returns this thread's flag for {@link #isDeclared}. The threads of a run's parallel streams read the flag of the
-     * run's own thread.
-     */
-    static AtomicBoolean declarationOfThisThread() {
-        return DECLARED.get();
+        return Declaration.ofThisThread().isMade();
     }
 }

@@ -13,7 +13,7 @@ public final class CallerWarning {
     /** The limit of places that are remembered. Further places are not logged. */
     private static final int PLACES_MAX = 1_000;
 
-    private final Class<?> logger;
+    private final String logger;
     private final String event;
     private final String consequence;
     private final String remedy;
@@ -22,6 +22,15 @@ public final class CallerWarning {
 
     /** Creates a warning for the logger of a class. */
     public CallerWarning(Class<?> logger, String event, String consequence, String remedy) {
+        this(logger.getName(), event, consequence, remedy);
+    }
+
+    /**
+     * Creates a warning for the logger with this name.
+     *
+     * @since 0.1
+     */
+    public CallerWarning(String logger, String event, String consequence, String remedy) {
         this.logger = logger;
         this.event = event;
         this.consequence = consequence;

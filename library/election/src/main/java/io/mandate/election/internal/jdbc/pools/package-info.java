@@ -1,5 +1,6 @@
 /**
- * Does by reflection what JDBC cannot ask of a connection pool: to drop a connection, and to log in beside the pool.
+ * Does by reflection what JDBC cannot ask of a connection pool: to tell its size, to drop a connection, and to log in
+ * beside the pool.
  */
 @NullMarked
 package io.mandate.election.internal.jdbc.pools;

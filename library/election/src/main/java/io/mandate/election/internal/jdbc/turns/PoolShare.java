@@ -1,7 +1,8 @@
-package io.mandate.election.job;
+package io.mandate.election.internal.jdbc.turns;
 
 import io.mandate.election.Term;
 import io.mandate.election.internal.RunSignals;
+import io.mandate.election.internal.jdbc.pools.Pools;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.util.ArrayDeque;
@@ -19,7 +20,7 @@ import javax.sql.DataSource;
  * a connection, and turns are granted first come, first served. Further connections of the same run need no further
  * turn, so runs cannot deadlock while each waits for a second turn. Thread-safe.
  */
-final class PoolShare {
+public final class PoolShare {
     /**
      * How often a waiting run checks for a turn. It has to poll, because no event tells it that a holder's term has
      * expired or that the holder is blocked.
@@ -45,7 +46,7 @@ final class PoolShare {
         }
     }
 
-    static void limit(DataSource source, int turns) {
+    public static void limit(DataSource source, int turns) {
         of(source).chosenLimit = turns;
     }
 
@@ -55,7 +56,7 @@ final class PoolShare {
      * @param limit the limit of turns that the job's framework has set; 0 if it has set none
      * @param beforeWork as in {@link RunSignals#waits}
      */
-    static Turn await(DataSource source, int limit, Term term, RunSignals signals, boolean beforeWork)
+    public static Turn await(DataSource source, int limit, Term term, RunSignals signals, boolean beforeWork)
             throws InterruptedException {
         DataSource pool = Pools.behind(source);
         int chosen = IntStream.of(limit, of(source).chosenLimit, of(pool).chosenLimit)
@@ -77,7 +78,7 @@ final class PoolShare {
     }
 
     /** One run's right to have connections. */
-    final class Turn {
+    public final class Turn {
         private final Thread thread = Thread.currentThread();
         private final Term term;
         private final int limit;
@@ -138,7 +139,7 @@ final class PoolShare {
             return info != null && info.getLockOwnerId() == thread.getId();
         }
 
-        void release() {
+        public void release() {
             synchronized (PoolShare.this) {
                 waiting.remove(this);
                 holders.remove(this);

@@ -1,4 +1,4 @@
-package io.mandate.election.job;
+package io.mandate.election.internal.jdbc.runs;
 
 import io.mandate.election.internal.Proxies;
 import io.mandate.election.internal.jdbc.sql.DerivedObjects;
@@ -50,9 +50,9 @@ final class ConnectionProxy {
         } else if (first == SnapshotReads.class) {
             return name.equals("unwrap") ? connection.reads : true;
         } else if (name.equals("setSavepoint") && !real.getAutoCommit()) {
-            return statements.send("SAVEPOINT", null, forward);
+            return statements.send(new SentStatement("SAVEPOINT", null, forward));
         } else if (name.equals("setReadOnly")) {
-            statements.readOnly = Boolean.TRUE.equals(first);
+            statements.setReadOnly(Boolean.TRUE.equals(first));
         } else if (name.equals("setSchema")) {
             connection.beforeSetting();
             statements.noteSetting("", () -> real.setSchema((String) first));
@@ -70,8 +70,8 @@ final class ConnectionProxy {
             Callable<Object> forward = () -> Proxies.forward(target, method, arguments);
             // An updatable result set sends statements of its own.
             return target instanceof ResultSet rows && DerivedObjects.changesRow(method)
-                    ? RunThread.unwatched(
-                            () -> statements.send("ResultSet." + method.getName(), rows.getStatement(), forward))
+                    ? RunThread.unwatched(() -> statements.send(
+                            new SentStatement("ResultSet." + method.getName(), rows.getStatement(), forward)))
                     : forward.call();
         };
     }
@@ -97,7 +97,7 @@ final class ConnectionProxy {
                 if (sql.isEmpty()) {
                     batch.clear();
                 }
-                Object result = RunThread.unwatched(() -> statements.send(text, statement, forward));
+                Object result = RunThread.unwatched(() -> statements.send(new SentStatement(text, statement, forward)));
                 connection.reads.sent(text, real);
                 return result;
             }

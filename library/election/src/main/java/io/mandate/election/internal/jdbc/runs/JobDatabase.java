@@ -1,4 +1,4 @@
-package io.mandate.election.job;
+package io.mandate.election.internal.jdbc.runs;
 
 import io.mandate.election.internal.jdbc.fence.transaction.Lanes;
 import io.mandate.election.internal.jdbc.sql.Recent;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What all runs of a guarded job know about its database, and about the other databases that it writes to. Thread-safe.
  */
-final class JobDatabase {
+public final class JobDatabase {
     private static final int REMEMBERED_MAX = 256;
 
     final WatchedDataSource dataSource;
@@ -22,14 +22,14 @@ final class JobDatabase {
      */
     final Supplier<@Nullable String> otherTenant;
 
-    /** The framework's limit for the {@link PoolShare}; 0 if it has none. */
+    /** The framework's limit of the turns at the pool; 0 if it has none. */
     final int transactionsMax;
 
     private final Lanes lanes;
     private final Recent<DataSource, Lanes> lanesElsewhere = new Recent<>(REMEMBERED_MAX);
     private final Recent<String, Boolean> statementsForIds = new Recent<>(REMEMBERED_MAX);
 
-    JobDatabase(
+    public JobDatabase(
             WatchedDataSource dataSource, Lanes lanes, Supplier<@Nullable String> otherTenant, int transactionsMax) {
         this.transactionsMax = transactionsMax;
         this.dataSource = dataSource;
@@ -37,7 +37,7 @@ final class JobDatabase {
         this.otherTenant = otherTenant;
     }
 
-    JobDatabase withResource(String resource) {
+    public JobDatabase withResource(String resource) {
         return new JobDatabase(dataSource, lanes.of(resource), otherTenant, transactionsMax);
     }
 

@@ -1,7 +1,8 @@
-package io.mandate.election.job;
+package io.mandate.election.internal.jdbc.runs;
 
 import io.mandate.election.Run;
 import io.mandate.election.internal.RunSignals;
+import io.mandate.election.internal.jdbc.turns.PoolShare;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 

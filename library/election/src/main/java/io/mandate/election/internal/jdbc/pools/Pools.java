@@ -1,4 +1,4 @@
-package io.mandate.election.job;
+package io.mandate.election.internal.jdbc.pools;
 
 import java.lang.reflect.Method;
 import java.sql.SQLException;
@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /** Finds a connection pool and its size. It uses reflection, because this module depends on no pool. */
-final class Pools {
+public final class Pools {
     /** The default size of HikariCP, which stands in for a size that is unknown or unlimited. */
     private static final int USUAL_SIZE = 10;
 
@@ -45,7 +45,7 @@ final class Pools {
     }
 
     /** Returns the pool that a data source wraps or routes to now, or else the data source itself. */
-    static DataSource behind(DataSource source) {
+    public static DataSource behind(DataSource source) {
         try {
             for (Class<?> type : SIZE.get(source.getClass()).isEmpty() ? UNWRAPPED : List.<Class<?>>of()) {
                 if (source.isWrapperFor(type) && source.unwrap(type) instanceof DataSource pool) {
@@ -59,7 +59,7 @@ final class Pools {
         }
     }
 
-    static int sizeOf(DataSource pool) {
+    public static int sizeOf(DataSource pool) {
         Method getter = SIZE.get(pool.getClass()).orElse(null);
         try {
             int size = getter != null && getter.trySetAccessible() ? (Integer) getter.invoke(pool) : 0;

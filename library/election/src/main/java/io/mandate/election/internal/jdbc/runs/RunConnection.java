@@ -1,16 +1,18 @@
-package io.mandate.election.job;
+package io.mandate.election.internal.jdbc.runs;
 
 import io.mandate.election.Run;
+import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.jdbc.fence.tables.FenceHome;
 import io.mandate.election.internal.jdbc.fence.transaction.GuardedTransaction;
 import io.mandate.election.internal.jdbc.fence.transaction.Lanes;
 import io.mandate.election.internal.jdbc.loan.HiddenCommits;
+import io.mandate.election.internal.jdbc.runs.StatementRules.Rule;
 import io.mandate.election.internal.jdbc.sql.DriverInternals;
 import io.mandate.election.internal.jdbc.sql.SnapshotReads;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.internal.jdbc.writes.WriteProbe;
-import io.mandate.election.job.RunThread.Rule;
 import io.mandate.election.spi.jdbc.CallerWarning;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -22,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Follows the transactions on one connection of a guarded job's run, and lets none commit a write without the fence.
- * {@link RunStatements} decides at each statement whether the transaction passes the fence ({@link Fenced}), or is only
- * checked for writes ({@link Watched}). A <em>unit</em> is the transaction of the slot or of a piece.
+ * {@link StatementRules} decides at each statement whether the transaction passes the fence ({@link Fenced}), or is
+ * only checked for writes ({@link Watched}). A <em>unit</em> is the transaction of the slot or of a piece.
  */
 final class RunConnection {
     sealed interface State {}
@@ -51,7 +53,7 @@ final class RunConnection {
             implements State {}
 
     private static final CallerWarning COMMITTED = new CallerWarning(
-            RunConnection.class,
+            RunLog.of("RunConnection"),
             "job-has-committed-early",
             "a call within the job's transaction has committed, so writes can be lost or happen twice",
             "remove COMMIT and DDL from its procedures and prepared texts");
@@ -66,23 +68,61 @@ final class RunConnection {
     private final RunFence fence;
     private final DataSource source;
 
-    State state = new Fresh(new ArrayList<>());
+    /** Runs when this connection is closed, and ends the connection's use of the run's {@link RunTurn}. */
+    private final Runnable closed;
+
+    private State state = new Fresh(new ArrayList<>());
 
     /** Whether the slot or a piece has used this connection. */
-    boolean hasHadUnit;
+    private boolean hasHadUnit;
 
     /** Whether the work of the slot or of a piece is running on this connection. */
-    boolean inOperation;
+    private boolean inOperation;
 
-    /** Runs when this connection is closed, and ends the connection's use of the run's {@link RunTurn}. */
-    Runnable closed = () -> {};
-
-    RunConnection(RunThread thread, DataSource source, Connection real) {
+    RunConnection(RunThread thread, DataSource source, Connection real, Runnable closed) {
+        this.closed = closed;
         this.thread = thread;
         this.fence = thread.fence();
         this.source = source;
         this.real = real;
         this.isOfJobsDatabase = fence.database.isOwn(source);
+    }
+
+    State state() {
+        return state;
+    }
+
+    boolean isInOperation() {
+        return inOperation;
+    }
+
+    /** Whether the transaction has done nothing, and is not one that a listener of the slot or of a piece has begun. */
+    boolean isFirst() {
+        return state instanceof Fresh && !hasHadUnit && !fence.isOver();
+    }
+
+    /** Returns the transaction's probe, or a new one for its first statement. */
+    WriteProbe probe() throws SQLException {
+        return state instanceof Watched watched ? watched.probe : WriteProbe.of(real);
+    }
+
+    /** Notes that the transaction sends a statement without the fence. */
+    void watch(WriteProbe probe, Rule rule, String sql) {
+        state = new Watched(probe, rule, sql);
+    }
+
+    /** Notes that the transaction sends a statement that may write without a guard, unless it has the fence. */
+    void release(String sql) {
+        if (!(state instanceof Fenced)) {
+            watch(WriteProbe.NONE, Rule.FREE, sql);
+        }
+    }
+
+    /** Remembers a setting of a transaction that has done nothing else, so that the guard can make it again. */
+    void noteSetting(Lanes.Settings again) {
+        if (state instanceof Fresh fresh) {
+            fresh.settings.add(again);
+        }
     }
 
     /**
@@ -129,12 +169,11 @@ final class RunConnection {
         hasHadUnit = true;
         // A repeated attempt skips committed pieces without the fence. Its first piece passes the fence in any case,
         // because that shows whether the database accepts writes.
-        if (fence.unit != null && fence.run.attempt() > 1 && RunThread.unwatched(() -> isKnownAsDone(operationId))) {
+        if (fence.unit() != null && fence.run.attempt() > 1 && RunThread.unwatched(() -> isKnownAsDone(operationId))) {
             return null;
         }
         Fenced fenced = state instanceof Fenced already ? already : RunThread.unwatched(this::enterFence);
-        fence.unit = new RunFence.Unit();
-        state = new Fenced(fenced.transaction, fenced.lane, fenced.home, fenced.hiddenCommits, fence.unit);
+        state = new Fenced(fenced.transaction, fenced.lane, fenced.home, fenced.hiddenCommits, fence.openUnit());
         return fenced;
     }
 
@@ -147,7 +186,8 @@ final class RunConnection {
         if (RunSignals.of(run).filter(RunSignals::isResumed).isPresent()
                 && transaction.mayHaveForgottenSince(run.slot().minus(CLOCK_ERROR_MAX))) {
             throw new IllegalStateException("job '" + run.job() + "' cannot tell what has committed for " + run.slot()
-                    + ", because it keeps only its last " + Pieces.PIECES_MAX + " commits: complete that slot by hand");
+                    + ", because it keeps only its last " + RunPieces.PIECES_MAX
+                    + " commits: complete that slot by hand");
         }
     }
 
@@ -163,7 +203,7 @@ final class RunConnection {
                             .lanesOf(source)
                             .isKnownAsDone(operationId, fence.run.term(), real, fresh.settings);
         } catch (SQLException failure) {
-            fence.failureToBegin = failure;
+            fence.failures.failedToBegin();
             throw failure;
         }
     }
@@ -184,8 +224,28 @@ final class RunConnection {
             return fenced;
         } catch (SQLException | RuntimeException failure) {
             fence.releaseLane(lane);
-            fence.failureToBegin = failure instanceof SQLException ? failure : null;
+            if (failure instanceof SQLException) {
+                fence.failures.failedToBegin();
+            } else {
+                fence.failures.wasAnswered();
+            }
             throw failure;
+        }
+    }
+
+    /** As {@link #enterFence}, but returns false if the server takes no writes and the transaction has done nothing. */
+    boolean enterFenceIfWritable() throws SQLException {
+        try {
+            enterFence();
+            return true;
+        } catch (SQLException failure) {
+            if (!SqlFailures.isReadOnly(failure) || !(state instanceof Fresh fresh)) {
+                throw failure;
+            }
+            fence.failures.wasAnswered();
+            real.rollback();
+            Lanes.Settings.restoreAll(fresh.settings);
+            return false;
         }
     }
 
@@ -213,7 +273,7 @@ final class RunConnection {
     /** Fences or refuses a watched transaction if the server says that it has written. */
     void settle() throws SQLException {
         if (state instanceof Watched watched && watched.probe.hasWritten()) {
-            if (watched.rule == Rule.FENCED) {
+            if (watched.rule == Rule.FENCE_FIRST) {
                 enterFence();
             } else {
                 refuseUnlessReservingIds(watched.latest, null);
@@ -223,10 +283,10 @@ final class RunConnection {
 
     void refuseUnlessReservingIds(String sql, @Nullable SQLException cause) {
         if (fence.database.noteIfReservingIds(sql)) {
-            state = new Watched(WriteProbe.NONE, Rule.FREE, sql);
+            release(sql);
             return;
         }
-        UnguardedWriteException refused = fence.refuse(sql, thread.whyRefused(isOfJobsDatabase), cause);
+        GuardException refused = fence.failures.refuse(sql, thread.whyRefused(isOfJobsDatabase), cause);
         rollBackAfter(refused);
         throw refused;
     }
@@ -250,7 +310,7 @@ final class RunConnection {
     }
 
     void confirm(Fenced fenced) throws SQLException {
-        fence.requireNoRefusal();
+        fence.failures.requireNoRefusal();
         fenced.home.enter();
         fenced.transaction.beforeCommit(real);
         fenced.home.leave();
@@ -267,7 +327,7 @@ final class RunConnection {
         } catch (SQLException lost) {
             if (state instanceof Fenced fenced) {
                 fenced.transaction.abandon();
-                fence.lost = fenced.transaction;
+                fence.failures.lostSession(fenced.transaction);
             }
             throw lost;
         }
@@ -322,7 +382,7 @@ final class RunConnection {
 
     private void requireOutsideOperation(String call) {
         if (inOperation) {
-            throw fence.refuse(
+            throw fence.failures.refuse(
                     call, "the job ends its transaction itself. Return to commit, and throw to roll back", null);
         }
     }

@@ -1,11 +1,10 @@
-package io.mandate.election.job;
+package io.mandate.election.internal.jdbc.runs;
 
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import java.sql.Connection;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -41,7 +40,7 @@ record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTr
     private void inUnit(UnitWork work) throws Exception {
         Runnable endOfUse = fence.turn.use(!fence.inPieces);
         AtomicBoolean hasConnection = new AtomicBoolean();
-        fence.isBetweenPieces = false;
+        fence.enterUnit();
         try {
             inNewTransaction.run(connection -> {
                 hasConnection.set(true);
@@ -49,14 +48,12 @@ record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTr
             });
         } catch (Exception failure) {
             if (!hasConnection.get() && SqlFailures.isOfDatabase(failure)) {
-                fence.failureToBegin = failure;
+                fence.failures.failedToBegin();
             }
             throw failure;
         } finally {
             endOfUse.run();
-            // End the unit here too, because after a failed rollback a framework may never close the connection.
-            Optional.ofNullable(fence.unit).ifPresent(unit -> unit.end(false));
-            fence.isBetweenPieces = fence.inPieces;
+            fence.leaveUnit();
         }
     }
 
@@ -68,7 +65,10 @@ record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTr
         // Hibernate may have taken the connection from a tenant's pool that has no proxy. The real commit cannot be
         // intercepted then, so the fence is confirmed here, just before the framework commits.
         RunConnection unseen = new RunConnection(
-                Objects.requireNonNull(RunThread.current()), fence.database.dataSource.unwatched(), connection);
+                Objects.requireNonNull(RunThread.current()),
+                fence.database.dataSource.unwatched(),
+                connection,
+                () -> {});
         try {
             work.run(unseen, connection);
             unseen.commit(leftToFramework -> {});

@@ -1,5 +1,6 @@
-package io.mandate.election.job;
+package io.mandate.election.internal.jdbc.runs;
 
+import io.mandate.election.internal.jdbc.runs.StatementRules.Rule;
 import io.mandate.election.internal.threads.RunPool;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -16,16 +17,6 @@ record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn) {
         OWN,
         TASK,
         STREAM
-    }
-
-    /**
-     * What a transaction other than the slot's or piece's own may do: write without a guard, write after it has passed
-     * the fence, or only read.
-     */
-    enum Rule {
-        FREE,
-        FENCED,
-        READS_ONLY
     }
 
     private static final ThreadLocal<@Nullable RunThread> CURRENT = new ThreadLocal<>();
@@ -79,10 +70,10 @@ record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn) {
         if (giver == null) {
             return task;
         } else if (giver.isDeclared()) {
-            return () -> Unguarded.call(task);
+            return () -> Declaration.call(task);
         }
-        RunFence.Unit unit = giver.rule() == Rule.READS_ONLY ? giver.fence.unit : null;
-        if (giver.role != Role.TASK && unit == null && !giver.fence.isBetweenPieces) {
+        RunFence.Unit unit = giver.rule() == Rule.READS_ONLY ? giver.fence.unit() : null;
+        if (giver.role != Role.TASK && unit == null && !giver.fence.isBetweenPieces()) {
             return task;
         }
         RunThread taker = giver.role == Role.TASK ? giver : new RunThread(giver.fence, Role.TASK, unit);
@@ -91,7 +82,7 @@ record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn) {
     }
 
     private boolean isDeclared() {
-        return Unguarded.isDeclared() || (role == Role.STREAM && fence.isDeclared.get());
+        return Declaration.ofThisThread().isMade() || (role == Role.STREAM && fence.declaration.isMade());
     }
 
     /**
@@ -102,11 +93,11 @@ record RunThread(RunFence fence, Role role, RunFence.@Nullable Unit handedIn) {
         if (isDeclared()) {
             return Rule.FREE;
         }
-        RunFence.Unit unit = role == Role.STREAM ? fence.unit : handedIn;
+        RunFence.Unit unit = role == Role.STREAM ? fence.unit() : handedIn;
         if (role == Role.OWN ? fence.hasOpenUnit() : unit != null && unit.mayBeRepeated()) {
             return Rule.READS_ONLY;
         }
-        return handedIn != null || (role == Role.OWN && fence.isOver) ? Rule.FREE : Rule.FENCED;
+        return handedIn != null || (role == Role.OWN && fence.isOver()) ? Rule.FREE : Rule.FENCE_FIRST;
     }
 
     /** Says why a write is refused under {@link Rule#READS_ONLY}, and what works instead. */

@@ -1,4 +1,4 @@
-package io.mandate.election.job;
+package io.mandate.election.internal.jdbc.runs;
 
 import io.mandate.election.Run;
 import io.mandate.election.guard.Guard;
@@ -15,18 +15,20 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The implementation of {@link Pieces} for one run of a guarded job. The guard records each piece once for the slot and
- * the piece's name, so a repeated run skips the pieces that are recorded. The kinds of pieces differ in whether the
- * work comes within, before or after the transaction of that record. Confined to the run's thread.
+ * The {@code Pieces} of one run of a guarded job. The guard records each piece once for the slot and the piece's name,
+ * so a repeated run skips the pieces that are recorded. The kinds of pieces differ in whether the work comes within,
+ * before or after the transaction of that record. Confined to the run's thread.
  */
-final class RunPieces implements Pieces {
-    private static final Logger LOG = LoggerFactory.getLogger(Pieces.class);
+public final class RunPieces {
+    public static final int PIECES_MAX = 100_000;
+    public static final int NAME_CHARS_MAX = 150;
+
+    private static final Logger LOG = LoggerFactory.getLogger(RunLog.of("Pieces"));
 
     private static final GuardedAction<Connection> NOTHING = connection -> {};
 
@@ -44,26 +46,13 @@ final class RunPieces implements Pieces {
         this.run = fence.run;
     }
 
-    @Override
-    public void once(String name, Runnable work) {
-        within(name, connection -> work.run());
-    }
-
-    @Override
-    public void atLeastOnce(String name, Consumer<String> work) {
-        beforeRecord(name, work::accept);
-    }
-
-    @Override
-    public void atMostOnce(String name, Runnable work) {
-        afterRecord(name, key -> work.run());
-    }
-
-    void within(String name, GuardedAction<Connection> work) {
+    /** Runs work within the transaction of the record. */
+    public void within(String name, GuardedAction<Connection> work) {
         piece(name, 1, id -> units.once(id, work));
     }
 
-    void beforeRecord(String name, GuardedAction<String> work) {
+    /** Runs work, and then records the piece. */
+    public void beforeRecord(String name, GuardedAction<String> work) {
         piece(name, 1, id -> {
             if (!units.isDone(id)) {
                 runOutside(name, id, work);
@@ -76,7 +65,7 @@ final class RunPieces implements Pieces {
      * Records the piece and then runs its work. A second record says that the work has ended, so that a later attempt
      * knows which piece is in doubt.
      */
-    void afterRecord(String name, GuardedAction<String> work) {
+    public void afterRecord(String name, GuardedAction<String> work) {
         AtomicReference<@Nullable Exception> thrown = new AtomicReference<>();
         piece(name, 2, id -> {
             boolean isNew = units.once(id, NOTHING);
@@ -132,12 +121,13 @@ final class RunPieces implements Pieces {
      */
     private void piece(String name, int itsRecords, GuardedAction<String> steps) {
         if (RunThread.ownRun() != fence) {
-            throw fence.refuse("piece " + name, "this is not the thread of its run. Run the pieces one by one", null);
+            throw fence.failures.refuse(
+                    "piece " + name, "this is not the thread of its run. Run the pieces one by one", null);
         }
         try {
             unfinished.add(name);
             requireAllowed(name, itsRecords);
-            fence.requireNoRefusal();
+            fence.failures.requireNoRefusal();
             if (Thread.interrupted()) {
                 // Check for an interruption before each piece. JDBC ignores it, so a hand-over would otherwise wait for
                 // all pieces.
@@ -184,7 +174,7 @@ final class RunPieces implements Pieces {
             throw new IllegalStateException(
                     piece + "exceeds the limit of " + PIECES_MAX + " pieces in a run: use fewer, larger pieces");
         }
-        if (!fence.isBetweenPieces) {
+        if (!fence.isBetweenPieces()) {
             throw new IllegalStateException(piece + "begins within another piece: let that one return first");
         }
     }

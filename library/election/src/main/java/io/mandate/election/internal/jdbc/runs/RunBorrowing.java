@@ -1,0 +1,56 @@
+package io.mandate.election.internal.jdbc.runs;
+
+import io.mandate.election.internal.jdbc.sessions.GuardScope;
+import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.Callable;
+import javax.sql.DataSource;
+
+/** Opens the connections of watched data sources, under whichever guard the borrowing thread works. */
+public final class RunBorrowing {
+    private RunBorrowing() {}
+
+    /**
+     * Opens a connection, and watches it if this thread works for a run or under a session guard.
+     *
+     * @param source the target of the watched data source that was asked
+     * @param open gets the connection from that target
+     */
+    public static Connection connect(DataSource source, Callable<Connection> open) throws Exception {
+        RunThread thread = RunThread.current();
+        if (thread == null) {
+            return underSessionGuard(source, open);
+        }
+        boolean isOwn = thread.role() == RunThread.Role.OWN;
+        RunFence fence = thread.fence();
+        boolean isOfJob = isOwn && fence.database.isOwn(source);
+        Runnable endOfUse = isOfJob ? awaitTurn(fence) : () -> {};
+        try {
+            Connection real = RunThread.unwatched(isOwn ? open : () -> underSessionGuard(source, open));
+            return new ConnectionProxy(new RunConnection(thread, source, real, endOfUse)).proxy;
+        } catch (Exception failure) {
+            endOfUse.run();
+            if (isOfJob && SqlFailures.isOfDatabase(failure)) {
+                fence.failures.failedToBegin();
+            }
+            throw failure;
+        }
+    }
+
+    private static Connection underSessionGuard(DataSource source, Callable<Connection> open) throws Exception {
+        GuardScope scope = GuardScope.current();
+        return !scope.isActive() || Declaration.ofThisThread().isMade() ? open.call() : scope.connect(source, open);
+    }
+
+    /** Waits for the run's turn at the pool. An interruption becomes an {@code SQLException}, as it does in a pool. */
+    private static Runnable awaitTurn(RunFence fence) throws SQLException {
+        try {
+            return fence.turn.use(false);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new SQLException(
+                    "job '" + fence.run.job() + "' was interrupted while it waited for a connection", interrupted);
+        }
+    }
+}

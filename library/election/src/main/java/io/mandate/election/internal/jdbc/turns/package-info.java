@@ -1,0 +1,5 @@
+/** Shares a connection pool between the runs of guarded jobs and the rest of the application. */
+@NullMarked
+package io.mandate.election.internal.jdbc.turns;
+
+import org.jspecify.annotations.NullMarked;
