@@ -1,5 +1,6 @@
 package example.sessions;
 
+import io.mandate.election.spi.Frameworks;
 import static example.sessions.Rig.insert;
 import static example.sessions.Rig.run;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -371,6 +372,25 @@ abstract class RunContract {
         }
         return writes;
     }
+
+@Test
+void theSwitchForAnEarlierReleaseLetsOnlyAQuerysFunctionWriteApart() throws Exception {
+assumeTrue(database != Database.H2, "H2 cannot tell that a function has written");
+createWritingFunction();
+Runnable takeBack = Frameworks.behaveLike("0.0.5");
+try {
+inPiece(connection -> {
+run(pool, "SELECT bill(1)");
+inTransaction(pool, apart -> run(apart, "SELECT bill(2)"));
+});
+assertThatThrownBy(() -> inPiece(connection -> inTransaction(pool, apart -> run(apart, "SELECT bill(3)", insert(4, "apart")))))
+.isInstanceOf(UnguardedWriteException.class);
+} finally {
+takeBack.run();
+}
+
+assertThat(rig.authors()).containsExactly("function", "function");
+}
 
     @Test
     void withinAPieceNoWriteCommitsOnAnotherConnection() throws Exception {

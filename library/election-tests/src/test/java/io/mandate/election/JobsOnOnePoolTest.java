@@ -184,4 +184,30 @@ class JobsOnOnePoolTest {
 
         assertThat(List.of(begun.take(), begun.take())).containsExactly("piece", "whole");
     }
+
+    @Test
+    void piecesDoNotWaitForARunThatWaitsForTheirDistributedLock() throws InterruptedException {
+        JdbcJob.limitTransactions(pool, 1);
+        CountDownLatch hasTurn = new CountDownLatch(1);
+        try (DistributedLock lock =
+                Election.on(store).runtime(runtime).name("ledger").lock()) {
+            start(leader, "pieces", job -> job, JdbcJob.guardedInPieces("pieces", pool, (pieces, slot) -> {
+                LockHandle held = lock.acquire();
+                try (held) {
+                    begun.add("lock");
+                    hasTurn.await();
+                    pieces.once("first", connection -> begun.add("first"));
+                    pieces.once("second", connection -> begun.add("second"));
+                }
+            }));
+            begun.take();
+            start(leader, "whole", job -> job, JdbcJob.guarded("whole", pool, (connection, slot) -> {
+                hasTurn.countDown();
+                lock.acquire().close();
+                begun.add("whole");
+            }));
+
+            assertThat(List.of(begun.take(), begun.take(), begun.take())).containsExactly("first", "second", "whole");
+        }
+    }
 }

@@ -16,12 +16,22 @@ public final class Compatibility {
 
     /** Maps each release's number, and also its commit id, to the release's number. */
     private static final Map<String, String> RELEASES = Map.of(
-            "0.0.2", "0.0.2",
-            "1230f2af", "0.0.2",
-            "0.0.3", "0.0.3",
-            "771cf597", "0.0.3",
-            "0.0.4", "0.0.4",
-            "076d16a0", "0.0.4");
+            "0.0.2",
+            "0.0.2",
+            "1230f2af",
+            "0.0.2",
+            "0.0.3",
+            "0.0.3",
+            "771cf597",
+            "0.0.3",
+            "0.0.4",
+            "0.0.4",
+            "076d16a0",
+            "0.0.4",
+            "0.0.5",
+            "0.0.5",
+            "2f435b65",
+            "0.0.5");
 
     /** The releases that frameworks have added. A release is listed as often as it was added. */
     private static final List<String> ADDED = new CopyOnWriteArrayList<>();
@@ -45,7 +55,7 @@ public final class Compatibility {
             String known = RELEASES.get(name.strip());
             if (known == null) {
                 throw new IllegalArgumentException("the system property " + PROPERTY + " is '" + value
-                        + "': set it to 0.0.2, to 0.0.3, to 0.0.4, or to several with commas, or leave it out");
+                        + "': set it to a release from 0.0.2 to 0.0.5, or to several with commas, or leave it out");
             }
             named.add(known);
         }
@@ -56,7 +66,7 @@ public final class Compatibility {
     public static Runnable add(String release) {
         if (!RELEASES.containsValue(release)) {
             throw new IllegalArgumentException(
-                    "there is no behaviour of release '" + release + "': name 0.0.2 to 0.0.4");
+                    "there is no behaviour of release '" + release + "': name 0.0.2 to 0.0.5");
         }
         ADDED.add(release);
         return () -> ADDED.remove(release);

@@ -1,29 +1,43 @@
 package io.mandate.election.internal;
 
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A hook by which the test kit's check of jobs learns which distributed locks a thread requests. */
+/**
+ * A hook by which a guarded job's run, and the test kit's check of jobs, learn which distributed locks a thread
+ * requests.
+ */
 public final class LockRequests {
-    /** Is notified of each request for a lock, on the thread that makes the request. */
-    @FunctionalInterface
-    public interface Watcher {
-        void requested(String lock, BooleanSupplier isHeld);
+    /** One attempt to acquire a lock. Any thread may ask for its state. */
+    public interface Request {
+        String lock();
+
+        boolean isPending();
+
+        boolean isHeld();
+
+        /** Whether the request was given up, or the lock was released. */
+        boolean isOver();
     }
 
-    private static final ThreadLocal<@Nullable Watcher> WATCHER = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Consumer<Request>> WATCHERS = new ThreadLocal<>();
 
     private LockRequests() {}
 
-    /** Registers the watcher for all later requests of the calling thread. */
-    public static void watchThisThread(Watcher watcher) {
-        WATCHER.set(watcher);
+    /**
+     * Tells a watcher of each later request of the calling thread, on that thread. Returns the action by which that
+     * thread ends the watch. Watches may be nested.
+     */
+    public static Runnable follow(Consumer<Request> watcher) {
+        Consumer<Request> before = WATCHERS.get();
+        WATCHERS.set(before == null ? watcher : before.andThen(watcher));
+        return () -> WATCHERS.set(before);
     }
 
-    public static void report(String lock, BooleanSupplier isHeld) {
-        Watcher watcher = WATCHER.get();
-        if (watcher != null) {
-            watcher.requested(lock, isHeld);
+    public static void report(Request request) {
+        Consumer<Request> watchers = WATCHERS.get();
+        if (watchers != null) {
+            watchers.accept(request);
         }
     }
 }

@@ -40,7 +40,7 @@ public final class GuardedRuns {
      */
     private static final Duration RETENTION_AGE = Duration.ofDays(3_650);
 
-    private static final String RESOURCE = "job/";
+    private static final String RESOURCE = Lanes.OF_JOBS;
 
     /** A framework's transactions on the job's data source. */
     @FunctionalInterface
@@ -87,8 +87,12 @@ public final class GuardedRuns {
      */
     public GuardedRuns(
             JdbcGuard guard, WatchedDataSource dataSource, Transactions transactions, @Nullable Method method) {
-        Lanes lanes = new Lanes(GuardAccess.resourceOf(guard), transactions.createsTables());
-        this.database = new JobDatabase(dataSource, lanes, transactions::otherTenant, transactions.openMax());
+        this.database = new JobDatabase(
+                dataSource,
+                GuardAccess.resourceOf(guard),
+                transactions.createsTables(),
+                transactions::otherTenant,
+                transactions.openMax());
         this.guard = guard;
         this.runner = new JobRunner(this::createOwedTables, transactions::inNew, UnguardedWriteException::new);
     }

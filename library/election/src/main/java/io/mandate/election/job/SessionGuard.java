@@ -53,6 +53,9 @@ public final class SessionGuard {
         this.logins = logins;
         this.settings = settings;
         this.observer = observer;
+        if (!settings.endsSessions()) {
+            logins.spareStaleSessions();
+        }
     }
 
     /**
@@ -126,7 +129,8 @@ public final class SessionGuard {
 
     /**
      * Returns a guard whose new leader ends the sessions of its predecessor after 50 ms (true, the default), or only
-     * waits for them (false).
+     * waits for them (false). With false, a {@link JdbcJob} on one of this guard's data sources does not end them
+     * either.
      */
     public SessionGuard endStaleSessions(boolean end) {
         return new SessionGuard(

@@ -7,6 +7,7 @@ import io.mandate.election.Run;
 import io.mandate.election.RunWork;
 import io.mandate.election.guard.FixedTerm;
 import io.mandate.election.internal.DatabaseOutageException;
+import io.mandate.election.internal.HoldUpException;
 import io.mandate.election.internal.Proxies;
 import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.SetbackException;
@@ -24,8 +25,10 @@ import org.h2.jdbc.JdbcConnection;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a guarded job tells its schedule of a failure: an outage, a setback, or its own. */
+/** What a guarded job tells its schedule of a failure: an outage, a hold-up, a setback, or its own. */
 class FailuresOfARunTest {
     private static final Instant SLOT = Instant.parse("2026-03-01T03:00:00Z");
 
@@ -69,15 +72,76 @@ class FailuresOfARunTest {
     }
 
     @Test
-    void aLostConnectionOrConflictIsASetback() {
+    void aLostConnectionIsASetback() {
+        RunWork endsItsSession = JdbcJob.guarded("bill", database, (connection, slot) -> {
+            connection.unwrap(JdbcConnection.class).close();
+            throw new SQLException("idle for too long", "08006");
+        });
+
+        assertThatThrownBy(() -> endsItsSession.run(first)).isInstanceOf(SetbackException.class);
+    }
+
+    @Test
+    void aLostConnectionIsASetbackEvenIfTheWorkHidesIt() {
         RunWork endsItsSession = JdbcJob.guarded("bill", database, (connection, slot) -> {
             connection.unwrap(JdbcConnection.class).close();
             throw new IllegalStateException("hides the cause");
         });
 
         assertThatThrownBy(() -> endsItsSession.run(first)).isInstanceOf(SetbackException.class);
-        assertThatThrownBy(() -> throwing(new SQLException("deadlock", "40P01")).run(first))
-                .isInstanceOf(SetbackException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"40P01", "40001", "55P03", "HYT00"})
+    void anotherTransactionHoldsTheSlotUp(String state) {
+        assertThatThrownBy(() -> throwing(new SQLException("in the way", state)).run(first))
+                .isInstanceOf(HoldUpException.class);
+    }
+
+    private static DataSource refusing(SQLException failure) {
+        return Proxies.of(DataSource.class, (method, arguments) -> {
+            throw failure;
+        });
+    }
+
+    private RunWork reading(DataSource other) {
+        return JdbcJob.guarded(
+                "bill", database, (connection, slot) -> other.getConnection().close());
+    }
+
+    @Test
+    void anotherDatabaseThatGivesNoConnectionHoldsTheSlotUp() {
+        DataSource closed = JdbcJob.watch(refusing(new SQLException("not accepting connections", "55000")));
+        DataSource unwatched = refusing(new SQLException("refused", "08001"));
+        DataSource exhausted = refusing(new SQLTransientConnectionException("request timed out"));
+
+        for (DataSource other : List.of(closed, unwatched, exhausted)) {
+            assertThatThrownBy(() -> reading(other).run(first)).isInstanceOf(HoldUpException.class);
+        }
+    }
+
+    @Test
+    void anotherDatabaseHoldsNothingUpOnceAPieceIsDone() {
+        DataSource closed = JdbcJob.watch(refusing(new SQLException("not accepting connections", "55000")));
+        RunWork job = JdbcJob.guardedInPieces("bill", database, (pieces, slot) -> {
+            pieces.once("local", connection -> {});
+            closed.getConnection().close();
+        });
+
+        assertThatThrownBy(() -> job.run(first)).isInstanceOf(SetbackException.class);
+        assertThatThrownBy(() -> job.run(second)).isInstanceOf(SetbackException.class);
+    }
+
+    @Test
+    void aDatabaseThatTheJobCanDoWithoutDoesNotExcuseItsOwnFailure() {
+        DataSource closed = JdbcJob.watch(refusing(new SQLException("refused", "08001")));
+        IllegalStateException own = new IllegalStateException("no paper");
+        RunWork job = JdbcJob.guarded("bill", database, (connection, slot) -> {
+            assertThatThrownBy(closed::getConnection).isInstanceOf(SQLException.class);
+            throw own;
+        });
+
+        assertThatThrownBy(() -> job.run(first)).isSameAs(own);
     }
 
     private RunWork secondTenantMeets(SQLException failure) {

@@ -84,7 +84,7 @@ final class Instance {
                         // thread-local is not set.
                         GuardedRuns.inOwnPool(same -> {
                                     OF_THREAD.set(this);
-                                    LockRequests.watchThisThread(locks::requested);
+                                    LockRequests.follow(request -> locks.requested(request.lock(), request::isHeld));
                                     OutsideEffects.watchThisThread(piece -> before(
                                             new Step("the work of piece " + piece, "no transaction", true), true));
                                     job.run(run);

@@ -14,6 +14,7 @@ import io.mandate.verify.simulation.schedule.AttemptSimulation;
 import io.mandate.verify.simulation.schedule.RolloutSimulation;
 import io.mandate.verify.simulation.schedule.ScheduleSimulation;
 import io.mandate.verify.simulation.schedule.ShareSimulation;
+import io.mandate.verify.simulation.schedule.TurnSimulation;
 import io.mandate.verify.simulation.shared.Outcome;
 import io.mandate.verify.simulation.shared.Trace;
 import io.mandate.verify.simulation.store.StoreSimulation;
@@ -36,6 +37,7 @@ enum SeededKind {
     SCHEDULES,
     ROLLOUTS,
     ATTEMPTS,
+    TURNS,
     SHARES,
     CHANGES,
     PARTITIONS,
@@ -126,6 +128,7 @@ enum SeededKind {
             case SCHEDULES -> of(new ScheduleSimulation(seed, trace).run().outcome());
             case ROLLOUTS -> of(new RolloutSimulation(seed, trace).run().outcome());
             case ATTEMPTS -> of(new AttemptSimulation(seed, trace).run().outcome());
+            case TURNS -> of(new TurnSimulation(seed, trace).run().outcome());
             case SHARES -> of(new ShareSimulation(seed, trace).run().outcome());
             case CHANGES -> of(new ChangeSimulation(seed, trace).run().outcome());
             case LOAD -> of(new LoadSimulation(seed, trace).run().outcome());

@@ -8,6 +8,7 @@ import io.mandate.verify.simulation.schedule.AttemptSimulation;
 import io.mandate.verify.simulation.schedule.RolloutSimulation;
 import io.mandate.verify.simulation.schedule.ScheduleSimulation;
 import io.mandate.verify.simulation.schedule.ShareSimulation;
+import io.mandate.verify.simulation.schedule.TurnSimulation;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -95,6 +96,15 @@ public enum PlantedLibraryMistake {
     /** A pause reaches some partitions before a slot, and the others within it. */
     PAUSE_SPLITS_A_SLOT(
             ShareSimulation.class, "internal.jobs.rules.PartitionRecords", "lastCommonSlot", Empty.class, "Partial"),
+    /** The share of the pool is a lock. */
+    NO_EXTRA_TURN(TurnSimulation.class, "internal.jdbc.turns.Turns", "hasRoom", Mistakes.AlwaysFalse.class, "For ever"),
+    EXTRA_TURNS_FILL_THE_POOL(
+            TurnSimulation.class, "internal.jdbc.turns.Turns", "hasRoom", Mistakes.AlwaysTrue.class, "J8"),
+    KNOWN_LOCK_WAITS_FOR_A_TURN(
+            TurnSimulation.class, "internal.jdbc.turns.Turns", "isAwaited", Mistakes.AlwaysFalse.class, "For ever"),
+    /** A successor ends its frozen predecessor's session only within a turn. */
+    SUCCESSOR_WAITS_FOR_A_TURN(
+            TurnSimulation.class, "internal.jdbc.turns.Turns", "mayLook", Mistakes.AlwaysFalse.class, "For ever"),
     /** An observer ends a lease as soon as it has seen its connection closed twice. */
     NO_GRACE(
             EarlyTakeOverSimulationTest.Emulated.class,

@@ -68,7 +68,7 @@ public final class LockDriver<H> {
      * One attempt to acquire the lock. It lasts from its candidate's first request until the candidate has left the
      * election.
      */
-    public final class Acquisition {
+    public final class Acquisition implements LockRequests.Request {
         private final HeldCampaign<H> campaign;
         private final CompletableFuture<Void> ended;
 
@@ -98,7 +98,23 @@ public final class LockDriver<H> {
             held().cancel(false);
         }
 
-        boolean isHeld() {
+        @Override
+        public String lock() {
+            return name();
+        }
+
+        @Override
+        public boolean isPending() {
+            return !held().isDone();
+        }
+
+        @Override
+        public boolean isOver() {
+            return campaign.left().isDone();
+        }
+
+        @Override
+        public boolean isHeld() {
             return campaign.isTaken() && !campaign.left().isDone();
         }
     }
@@ -166,7 +182,7 @@ public final class LockDriver<H> {
     public Acquisition begin(boolean waits) {
         requireOpen();
         Acquisition acquisition = new Acquisition(waits);
-        LockRequests.report(name(), acquisition::isHeld);
+        LockRequests.report(acquisition);
         return acquisition;
     }
 

@@ -1,5 +1,6 @@
 package io.mandate.election.internal.jdbc.runs;
 
+import io.mandate.election.internal.jdbc.fence.transaction.GuardedResource;
 import io.mandate.election.internal.jdbc.fence.transaction.Lanes;
 import io.mandate.election.internal.jdbc.sql.Recent;
 import io.mandate.election.spi.jdbc.Callers;
@@ -25,20 +26,33 @@ public final class JobDatabase {
     /** The framework's limit of the turns at the pool; 0 if it has none. */
     final int transactionsMax;
 
+    final Predecessors predecessors;
+
+    private final GuardedResource resource;
+    private final boolean createsTables;
     private final Lanes lanes;
     private final Recent<DataSource, Lanes> lanesElsewhere = new Recent<>(REMEMBERED_MAX);
     private final Recent<String, Boolean> statementsForIds = new Recent<>(REMEMBERED_MAX);
 
     public JobDatabase(
-            WatchedDataSource dataSource, Lanes lanes, Supplier<@Nullable String> otherTenant, int transactionsMax) {
+            WatchedDataSource dataSource,
+            GuardedResource resource,
+            boolean createsTables,
+            Supplier<@Nullable String> otherTenant,
+            int transactionsMax) {
         this.transactionsMax = transactionsMax;
         this.dataSource = dataSource;
-        this.lanes = lanes;
+        this.resource = resource;
+        this.createsTables = createsTables;
+        this.predecessors = new Predecessors(dataSource, resource.options());
+        this.lanes = new Lanes(resource, createsTables, predecessors::end);
         this.otherTenant = otherTenant;
     }
 
-    public JobDatabase withResource(String resource) {
-        return new JobDatabase(dataSource, lanes.of(resource), otherTenant, transactionsMax);
+    public JobDatabase withResource(String name) {
+        GuardedResource other =
+                new GuardedResource(resource.dataSource(), resource.options().withResource(name));
+        return new JobDatabase(dataSource, other, createsTables, otherTenant, transactionsMax);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.mandate.election.internal.jdbc.runs;
 
 import io.mandate.election.internal.jdbc.sessions.GuardScope;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import io.mandate.election.internal.jdbc.turns.RunTurn;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.Callable;
@@ -25,7 +26,7 @@ public final class RunBorrowing {
         boolean isOwn = thread.role() == RunThread.Role.OWN;
         RunFence fence = thread.fence();
         boolean isOfJob = isOwn && fence.database.isOwn(source);
-        Runnable endOfUse = isOfJob ? awaitTurn(fence) : () -> {};
+        Runnable endOfUse = isOfJob ? awaitTurn(fence, open) : () -> {};
         try {
             Connection real = RunThread.unwatched(isOwn ? open : () -> underSessionGuard(source, open));
             return new ConnectionProxy(new RunConnection(thread, source, real, endOfUse)).proxy;
@@ -33,6 +34,8 @@ public final class RunBorrowing {
             endOfUse.run();
             if (isOfJob && SqlFailures.isOfDatabase(failure)) {
                 fence.failures.failedToBegin();
+            } else if (SqlFailures.isOfDatabase(failure)) {
+                fence.failures.failedElsewhere(failure);
             }
             throw failure;
         }
@@ -44,9 +47,15 @@ public final class RunBorrowing {
     }
 
     /** Waits for the run's turn at the pool. An interruption becomes an {@code SQLException}, as it does in a pool. */
-    private static Runnable awaitTurn(RunFence fence) throws SQLException {
+    private static Runnable awaitTurn(RunFence fence, Callable<Connection> open) throws SQLException {
         try {
-            return fence.turn.use(false);
+            return fence.turn.use(
+                    RunTurn.Use.CONNECTION,
+                    () -> fence.database.predecessors.endWithoutTurn(fence.run.term(), work -> {
+                        try (Connection connection = open.call()) {
+                            work.run(connection);
+                        }
+                    }));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new SQLException(

@@ -3,15 +3,18 @@ package io.mandate.election.internal.jdbc.runs;
 import io.mandate.election.Run;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedAction;
+import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.jdbc.fence.tables.FenceHome;
 import io.mandate.election.internal.jdbc.fence.transaction.GuardedTransaction;
 import io.mandate.election.internal.jdbc.fence.transaction.Lanes;
 import io.mandate.election.internal.jdbc.loan.HiddenCommits;
+import io.mandate.election.internal.jdbc.loan.SqlText;
 import io.mandate.election.internal.jdbc.runs.StatementRules.Rule;
 import io.mandate.election.internal.jdbc.sql.DriverInternals;
 import io.mandate.election.internal.jdbc.sql.SnapshotReads;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import io.mandate.election.internal.jdbc.turns.RunTurn;
 import io.mandate.election.internal.jdbc.writes.WriteProbe;
 import io.mandate.election.spi.jdbc.CallerWarning;
 import java.sql.Connection;
@@ -79,6 +82,8 @@ final class RunConnection {
     /** Whether the work of the slot or of a piece is running on this connection. */
     private boolean inOperation;
 
+    private boolean hasQueried;
+
     RunConnection(RunThread thread, DataSource source, Connection real, Runnable closed) {
         this.closed = closed;
         this.thread = thread;
@@ -99,6 +104,17 @@ final class RunConnection {
     /** Whether the transaction has done nothing, and is not one that a listener of the slot or of a piece has begun. */
     boolean isFirst() {
         return state instanceof Fresh && !hasHadUnit && !fence.isOver();
+    }
+
+    /**
+     * Ends the sessions of former leaders before this connection's first query without the fence, because their locks
+     * can block a query too. A transaction that passes the fence does the same when it takes a lane over.
+     */
+    void beforeUnfencedQuery() throws SQLException {
+        if (!hasQueried && isOfJobsDatabase && isFirst() && state instanceof Fresh fresh && canBeginAgain(fresh)) {
+            fence.database.predecessors.endAtFirstUse(fence.run.term(), real, fresh.settings);
+        }
+        hasQueried = true;
     }
 
     /** Returns the transaction's probe, or a new one for its first statement. */
@@ -203,7 +219,7 @@ final class RunConnection {
                             .lanesOf(source)
                             .isKnownAsDone(operationId, fence.run.term(), real, fresh.settings);
         } catch (SQLException failure) {
-            fence.failures.failedToBegin();
+            failedToBegin(failure);
             throw failure;
         }
     }
@@ -225,7 +241,7 @@ final class RunConnection {
         } catch (SQLException | RuntimeException failure) {
             fence.releaseLane(lane);
             if (failure instanceof SQLException) {
-                fence.failures.failedToBegin();
+                failedToBegin(failure);
             } else {
                 fence.failures.wasAnswered();
             }
@@ -246,6 +262,14 @@ final class RunConnection {
             real.rollback();
             Lanes.Settings.restoreAll(fresh.settings);
             return false;
+        }
+    }
+
+    private void failedToBegin(Exception failure) {
+        if (isOfJobsDatabase) {
+            fence.failures.failedToBegin();
+        } else {
+            fence.failures.failedElsewhere(failure);
         }
     }
 
@@ -275,6 +299,9 @@ final class RunConnection {
         if (state instanceof Watched watched && watched.probe.hasWritten()) {
             if (watched.rule == Rule.FENCE_FIRST) {
                 enterFence();
+            } else if (Compatibility.names("0.0.5") && SqlText.onlyReads(watched.latest, real)) {
+                // That release lets a query's function write, which is harmless for numbers that may have gaps.
+                release(watched.latest);
             } else {
                 refuseUnlessReservingIds(watched.latest, null);
             }
@@ -328,6 +355,9 @@ final class RunConnection {
             if (state instanceof Fenced fenced) {
                 fenced.transaction.abandon();
                 fence.failures.lostSession(fenced.transaction);
+            }
+            if (isOfJobsDatabase) {
+                fence.failures.lostOwnSession();
             }
             throw lost;
         }

@@ -2,11 +2,15 @@ package io.mandate.election.internal.jdbc.runs;
 
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.internal.DatabaseOutageException;
+import io.mandate.election.internal.HoldUpException;
 import io.mandate.election.internal.SetbackException;
 import io.mandate.election.internal.jdbc.fence.transaction.GuardedTransaction;
 import io.mandate.election.internal.jdbc.loan.SqlText;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import java.sql.SQLException;
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** What has gone wrong in one run of a guarded job, and what that means for its next attempt. Thread-safe. */
@@ -26,6 +30,13 @@ public final class RunFailures {
 
     /** Whether a transaction could not get a connection or pass the fence. The job's work cannot have caused that. */
     private volatile boolean hasFailedToBegin;
+
+    private volatile boolean hasLostOwnSession;
+    private volatile boolean hasDonePiece;
+
+    /** The exceptions with which other databases have refused a connection or the fence. */
+    private final Set<Throwable> elsewhere =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     RunFailures(String job, Refusals refusals) {
         this.job = job;
@@ -62,6 +73,21 @@ public final class RunFailures {
         hasFailedToBegin = false;
     }
 
+    /** As {@link #failedToBegin}, for another data source than the job's own, or for another thread. */
+    void failedElsewhere(Exception failure) {
+        elsewhere.add(failure);
+    }
+
+    /** Notes that a piece of the slot has committed, in this attempt or in an earlier one. */
+    void pieceIsDone() {
+        hasDonePiece = true;
+    }
+
+    /** Notes that a rollback has failed in the job's own database. */
+    void lostOwnSession() {
+        hasLostOwnSession = true;
+    }
+
     void lostSession(GuardedTransaction transaction) {
         lost = transaction;
     }
@@ -75,16 +101,31 @@ public final class RunFailures {
     }
 
     /**
-     * Wraps a failure so that the schedule can tell how to retry: as a {@link DatabaseOutageException}, as a
-     * {@link SetbackException}, or not at all. It is an outage only if the run could not begin a transaction and has
-     * begun no unit before, because one tenant's database that is down must not stop the other tenants. An outage that
-     * begins within a transaction counts as a setback, and the next attempt detects the outage.
+     * Wraps a failure so that the schedule can tell how to retry. The first of these applies:
+     *
+     * <ol>
+     *   <li>It is an outage if the run could not begin a transaction in its own database, and has begun no unit before.
+     *   <li>The run was held up if another transaction was in its way. It was also held up if it could not use another
+     *       database, unless a piece is done, because one tenant's database that is down must not stop the other
+     *       tenants.
+     *   <li>Any other failure of a database that may pass is a setback. That includes the loss of the job's own
+     *       session, which the job itself may cause every time. If an outage has caused it, the next attempt detects
+     *       that.
+     * </ol>
      */
     Exception explained(Exception failure, boolean hasBegunUnit) {
         if (hasFailedToBegin && !hasBegunUnit) {
             return new DatabaseOutageException(job, failure);
+        } else if (SqlFailures.isContention(failure)) {
+            return new HoldUpException(job, "was held up by another transaction", failure);
         }
-        return hasFailedToBegin || lost != null || SqlFailures.mayPass(failure)
+        boolean lacksDatabase = hasFailedToBegin
+                || SqlFailures.causes(failure).anyMatch(elsewhere::contains)
+                || (!hasLostOwnSession && SqlFailures.isWithoutConnection(failure));
+        if (lacksDatabase && !hasDonePiece) {
+            return new HoldUpException(job, "could not use a database", failure);
+        }
+        return lacksDatabase || lost != null || SqlFailures.mayPass(failure)
                 ? new SetbackException(job, failure)
                 : failure;
     }

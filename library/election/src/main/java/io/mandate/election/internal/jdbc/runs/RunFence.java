@@ -3,6 +3,7 @@ package io.mandate.election.internal.jdbc.runs;
 import io.mandate.election.Run;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.internal.jdbc.fence.transaction.Lanes;
+import io.mandate.election.internal.jdbc.turns.RunTurn;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,7 @@ final class RunFence {
         this.run = run;
         this.database = database;
         this.inPieces = inPieces;
-        this.turn = new RunTurn(run, database);
+        this.turn = new RunTurn(run, database.dataSource, database.transactionsMax);
         this.failures = new RunFailures(run.job(), refusals);
     }
 

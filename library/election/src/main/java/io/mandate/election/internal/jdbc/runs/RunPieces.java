@@ -139,6 +139,7 @@ public final class RunPieces {
             steps.run(idOf("piece", name));
             unfinished.remove(name);
             done.add(name);
+            fence.failures.pieceIsDone();
             records += itsRecords;
         } catch (Exception failure) {
             lastFailure = failure;

@@ -74,7 +74,11 @@ final class RunStatements {
         }
         Phase phase = phaseOf(sent);
         Rule rule = !phase.hasFence() && fence.database.reservesIds(sent.sql()) ? Rule.FREE : rule();
-        return act(phase, rule, sent.kind(phase, real, readOnly), sent);
+        Kind kind = sent.kind(phase, real, readOnly);
+        if (rule == Rule.FENCE_FIRST && phase != Phase.FIRST && (kind == Kind.QUERY || kind == Kind.TRUSTED)) {
+            connection.beforeUnfencedQuery();
+        }
+        return act(phase, rule, kind, sent);
     }
 
     private Phase phaseOf(SentStatement sent) throws SQLException {

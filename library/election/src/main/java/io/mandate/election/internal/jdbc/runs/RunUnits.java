@@ -3,6 +3,7 @@ package io.mandate.election.internal.jdbc.runs;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
+import io.mandate.election.internal.jdbc.turns.RunTurn;
 import java.sql.Connection;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,7 +39,9 @@ record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTr
     }
 
     private void inUnit(UnitWork work) throws Exception {
-        Runnable endOfUse = fence.turn.use(!fence.inPieces);
+        Runnable endOfUse = fence.turn.use(
+                fence.inPieces ? RunTurn.Use.PIECE : RunTurn.Use.SLOT,
+                () -> fence.database.predecessors.endWithoutTurn(fence.run.term(), inNewTransaction));
         AtomicBoolean hasConnection = new AtomicBoolean();
         fence.enterUnit();
         try {

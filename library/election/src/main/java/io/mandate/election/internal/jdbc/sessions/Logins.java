@@ -1,5 +1,6 @@
 package io.mandate.election.internal.jdbc.sessions;
 
+import io.mandate.election.internal.jdbc.fence.marks.FormerLeaders;
 import io.mandate.election.internal.jdbc.fence.marks.OtherLogins;
 import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
 import io.mandate.election.internal.jdbc.pools.SpareConnections;
@@ -67,6 +68,11 @@ public final class Logins {
         List<Source> more = new ArrayList<>(all);
         more.add(added);
         return new Logins(more);
+    }
+
+    /** Keeps jobs of the other form from ending stale sessions of these data sources. */
+    public void spareStaleSessions() {
+        all.forEach(source -> FormerLeaders.spare(source.dataSource));
     }
 
     /** Returns the data sources other than this one. Call their methods outside any guard. */

@@ -4,6 +4,7 @@ import io.mandate.election.spi.jdbc.SqlStates;
 import java.sql.SQLException;
 import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTimeoutException;
+import java.sql.SQLTransientConnectionException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -88,10 +89,20 @@ public final class SqlFailures {
 
     /** True if the same work can succeed when the database is back, or other transactions have ended. */
     public static boolean mayPass(Throwable failure) {
+        return SqlStates.isOutage(failure) || isContention(failure) || takesNoWrites(failure);
+    }
+
+    /** True if another transaction has won a conflict, or has kept a lock for too long. */
+    public static boolean isContention(Throwable failure) {
+        return isConflict(failure) || hasCause(failure, Set.of("55P03", "HYT00")::contains);
+    }
+
+    /** True if a database is unavailable, or a pool has had no connection in time, which it reports without a state. */
+    public static boolean isWithoutConnection(Throwable failure) {
         return SqlStates.isOutage(failure)
-                || isConflict(failure)
-                || hasCause(failure, Set.of("55P03", "HYT00")::contains)
-                || takesNoWrites(failure);
+                || causes(failure)
+                        .anyMatch(cause -> cause instanceof SQLTransientConnectionException timeout
+                                && timeout.getSQLState() == null);
     }
 
     /** True if the server is read-only, as a former primary is, also if a framework has wrapped the failure. */
@@ -110,7 +121,8 @@ public final class SqlFailures {
                 .anyMatch(cause -> cause instanceof SQLException sql && withState.test(SqlStates.of(sql)));
     }
 
-    private static Stream<Throwable> causes(Throwable failure) {
+    /** Returns the failure and its causes. */
+    public static Stream<Throwable> causes(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(CAUSES_MAX);
     }
 

@@ -1,46 +1,45 @@
 package io.mandate.election.internal.jdbc.turns;
 
-import io.mandate.election.Term;
-import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.jdbc.pools.Pools;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadInfo;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
+import io.mandate.election.internal.jdbc.turns.Turns.Advice;
+import io.mandate.election.internal.jdbc.turns.Turns.Bounds;
+import io.mandate.election.internal.jdbc.turns.Turns.Progress;
+import io.mandate.election.spi.retry.LogText;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The part of one connection pool that guarded jobs may use. A run needs a permit, called a <em>turn</em>, while it has
- * a connection, and turns are granted first come, first served. Further connections of the same run need no further
- * turn, so runs cannot deadlock while each waits for a second turn. Thread-safe.
+ * The part of one connection pool that guarded jobs may use. It makes their threads follow the {@link Turns}.
+ * Thread-safe.
  */
 public final class PoolShare {
+    private static final Logger LOG = LoggerFactory.getLogger("io.mandate.election.job.PoolShare");
+
     /**
      * How often a waiting run checks for a turn. It has to poll, because no event tells it that a holder's term has
      * expired or that the holder is blocked.
      */
     private static final long POLL_NANOS = 250_000_000;
 
-    private static final boolean KNOWS_LOCK_OWNERS =
-            ModuleLayer.boot().findModule("java.management").isPresent();
+    private static final int NAMES_MAX = 20;
 
     private static final Map<DataSource, PoolShare> OF_POOLS = new WeakHashMap<>();
 
-    private final List<Turn> holders = new ArrayList<>();
-    private final Deque<Turn> waiting = new ArrayDeque<>();
+    private final Turns<RunTurn> turns = new Turns<>();
 
     /** The limit that the application has set; 0 if it has set none. */
     private volatile int chosenLimit;
 
     private PoolShare() {}
 
-    private static PoolShare of(DataSource pool) {
+    static PoolShare of(DataSource pool) {
         synchronized (OF_POOLS) {
             return OF_POOLS.computeIfAbsent(pool, first -> new PoolShare());
         }
@@ -50,107 +49,79 @@ public final class PoolShare {
         of(source).chosenLimit = turns;
     }
 
-    /**
-     * Waits for a turn at the pool that is currently behind a data source.
-     *
-     * @param limit the limit of turns that the job's framework has set; 0 if it has set none
-     * @param beforeWork as in {@link RunSignals#waits}
-     */
-    public static Turn await(DataSource source, int limit, Term term, RunSignals signals, boolean beforeWork)
-            throws InterruptedException {
-        DataSource pool = Pools.behind(source);
-        int chosen = IntStream.of(limit, of(source).chosenLimit, of(pool).chosenLimit)
+    /** @param limit the limit of turns that the job's framework has set; 0 if it has set none */
+    static Bounds boundsOf(DataSource source, DataSource pool, int limit) {
+        return IntStream.of(limit, of(source).chosenLimit, of(pool).chosenLimit)
                 .filter(set -> set > 0)
+                .mapToObj(Bounds::chosen)
                 .findFirst()
-                .orElseGet(() -> Math.max(1, (Pools.sizeOf(pool) - 1) / 2));
-        Turn turn = of(pool).new Turn(term, chosen);
-        try {
-            if (!turn.ask()) {
-                signals.waits(beforeWork);
-                turn.await(beforeWork);
-                signals.goesOn();
+                .orElseGet(() -> Bounds.ofPool(Pools.sizeOf(pool)));
+    }
+
+    /** Queues a run, and returns its first advice. */
+    synchronized Advice ask(RunTurn run, Bounds bounds, Progress progress) {
+        turns.ask(run, bounds, progress, System.nanoTime());
+        return poll(run);
+    }
+
+    /**
+     * Follows the advice for a queued run until the run has a turn.
+     *
+     * @param look ends the sessions of former leaders, on a connection for which it takes no turn
+     */
+    void await(RunTurn run, Advice first, Runnable look) throws InterruptedException {
+        for (Advice advice = first; !advice.hasTurn(); advice = poll(run)) {
+            if (advice == Advice.LOOK) {
+                look.run();
+                hasLooked(run);
+            } else {
+                LockSupport.parkNanos(this, POLL_NANOS);
             }
-            return turn;
-        } catch (InterruptedException | RuntimeException ended) {
-            turn.release();
-            throw ended;
+            if (Thread.interrupted()) {
+                throw new InterruptedException("interrupted while it waited for its turn at the connection pool");
+            }
         }
     }
 
-    /** One run's right to have connections. */
-    public final class Turn {
-        private final Thread thread = Thread.currentThread();
-        private final Term term;
-        private final int limit;
-
-        private Turn(Term term, int limit) {
-            this.term = term;
-            this.limit = limit;
+    private synchronized Advice poll(RunTurn run) {
+        Advice advice = turns.poll(run, System.nanoTime());
+        if (advice == Advice.GO_BESIDE) {
+            LOG.info("job-begins-beyond-share job={} running=\"{}\"", LogText.word(run.job()), names(turns.holders()));
+        } else if (advice == Advice.WARN) {
+            LOG.warn(
+                    "jobs-wait-for-pool running=\"{}\" waiting=\"{}\" cause=\"{}\" remedy=\"{}\"",
+                    names(turns.holders()),
+                    names(turns.queued()),
+                    "no running job has returned its connection for 30 s, and no further job may begin",
+                    "if a running job waits for a waiting one, or the wait is too long, enlarge the pool or raise"
+                            + " mandate.jobs.transactions-max (JdbcJob.limitTransactions)");
         }
-
-        private boolean ask() {
-            synchronized (PoolShare.this) {
-                waiting.add(this);
-                return take(false);
-            }
+        if (advice.hasTurn()) {
+            wake();
         }
+        return advice;
+    }
 
-        private void await(boolean holdsNoLock) throws InterruptedException {
-            while (!take(!holdsNoLock)) {
-                LockSupport.parkNanos(PoolShare.this, POLL_NANOS);
-                if (Thread.interrupted()) {
-                    throw new InterruptedException("interrupted while it waited for its turn at the connection pool");
-                }
-            }
-        }
+    private static String names(List<RunTurn> runs) {
+        String first = runs.stream().limit(NAMES_MAX).map(RunTurn::job).collect(Collectors.joining(", "));
+        return LogText.escaped(first) + (runs.size() > NAMES_MAX ? " and " + (runs.size() - NAMES_MAX) + " more" : "");
+    }
 
-        /**
-         * Takes a turn if possible. A holder whose term is over does not count towards the limit: it cannot commit, and
-         * may never return.
-         */
-        private boolean take(boolean mayBlockHolder) {
-            synchronized (PoolShare.this) {
-                boolean isNext = waiting.peek() == this
-                        && holders.stream().filter(Turn::hasTerm).count() < limit;
-                if (!isNext && !(mayBlockHolder && holders.stream().anyMatch(this::blocks))) {
-                    return false;
-                }
-                waiting.remove(this);
-                holders.add(this);
-                wakeNext();
-                return true;
-            }
-        }
+    private synchronized void hasLooked(RunTurn run) {
+        turns.hasLooked(run);
+    }
 
-        private boolean hasTerm() {
-            return !term.remaining().isZero();
-        }
+    synchronized void giveBack(RunTurn run) {
+        turns.giveBack(run, System.nanoTime());
+        wake();
+    }
 
-        /**
-         * Whether a holder of a turn waits for a Java lock that this run holds. This run then gets a turn in spite of
-         * the limit, because both would otherwise wait for ever.
-         */
-        @SuppressWarnings("deprecation") // Thread.threadId needs Java 19.
-        private boolean blocks(Turn holder) {
-            if (!KNOWS_LOCK_OWNERS || holder.thread.getState() == Thread.State.RUNNABLE) {
-                return false;
-            }
-            ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(holder.thread.getId());
-            return info != null && info.getLockOwnerId() == thread.getId();
-        }
+    synchronized void leave(RunTurn run) {
+        turns.leave(run, System.nanoTime());
+        wake();
+    }
 
-        public void release() {
-            synchronized (PoolShare.this) {
-                waiting.remove(this);
-                holders.remove(this);
-                wakeNext();
-            }
-        }
-
-        private void wakeNext() {
-            if (!waiting.isEmpty()) {
-                LockSupport.unpark(waiting.element().thread);
-            }
-        }
+    private void wake() {
+        turns.toWake().forEach(run -> LockSupport.unpark(run.thread()));
     }
 }

@@ -341,6 +341,9 @@ public final class SessionFence {
         try (settingsBefore) {
             FenceTables.prepare(table, home, term, createsTables);
             new SessionTakeOver(marks, term, settings.endsSessions(), others).run(table);
+            if (settings.endsSessions()) {
+                FormerLeaders.endTransactions(table, term);
+            }
         }
     }
 

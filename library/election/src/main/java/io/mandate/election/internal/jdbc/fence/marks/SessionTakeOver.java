@@ -94,6 +94,44 @@ final class SessionTakeOver {
         take(table, Fence.of(term));
     }
 
+    /**
+     * Raises the fence of the term's election if a former leader has it, and ends that leader's sessions. The fence
+     * stays raised until {@link #run} drains it, so this connection need not be one on which sessions can be fenced.
+     *
+     * @param table the term's fence, on a connection with auto-commit
+     */
+    void shutOut(FenceTable table) throws SQLException {
+        Fence wanted = Fence.of(term);
+        FenceRow row = table.read("");
+        if (row != null && row.election().equals(term.election()) && Eviction.precedes(row.fence(), term)) {
+            replace(
+                    table,
+                    row,
+                    wanted,
+                    new FenceVersion(
+                            wanted.writer(),
+                            true,
+                            FenceVersion.of(row.version()).stamp(),
+                            0));
+            row = table.read(LATEST);
+        }
+        if (row == null || !row.isOf(term) || !FenceVersion.of(row.version()).isMarked()) {
+            return;
+        }
+        long stamp = FenceVersion.of(row.version()).stamp();
+        if (!marks.holders(table, stamp).isEmpty()) {
+            LockSupport.parkNanos(Eviction.GRACE.toNanos());
+            List<Long> stale = marks.holders(table, stamp);
+            Optional<String> obstacle = marks.end(table, stamp);
+            if (obstacle.isPresent()) {
+                Eviction.warnOnce(
+                        table, "a former leader's session is open, and its locks can block jobs", obstacle.get());
+            } else if (!stale.isEmpty()) {
+                logEnded(table, stale);
+            }
+        }
+    }
+
     /** Returns the names that the election had before moves. An election below a moved name has moved with it. */
     private List<String> formerNames(TermOrigin origin) {
         String election = term.election();

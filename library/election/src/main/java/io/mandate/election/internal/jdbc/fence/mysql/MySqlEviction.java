@@ -13,6 +13,7 @@ import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
@@ -78,15 +79,46 @@ public final class MySqlEviction {
      * while a statement sees only the ids of a tablet.
      */
     public static @Nullable MySqlEviction ifSafe(FenceTable table, DataSource dataSource) throws SQLException {
+        return isSafe(table) ? new MySqlEviction(dataSource) : null;
+    }
+
+    private static boolean isSafe(FenceTable table) throws SQLException {
         String version = String.valueOf(table.connection().getMetaData().getDatabaseProductVersion());
         if (version.toLowerCase(Locale.ROOT).contains("vitess")) {
             Eviction.warnOnce(
                     table,
                     "Vitess does not tell which session holds a row",
                     Eviction.WAITING_REMEDY + "the timeout of transactions in Vitess");
-            return null;
+            return false;
         }
-        return new MySqlEviction(dataSource);
+        return true;
+    }
+
+    /**
+     * Ends the transactions of earlier terms on these resources, and locks no row.
+     *
+     * @param table any row of the fence table, on a connection with auto-commit
+     */
+    public static void endPredecessors(FenceTable table, List<String> resources, Term term) throws SQLException {
+        if (!isSafe(table)) {
+            return;
+        }
+        List<String> suspects;
+        try (MySqlHolderCheck check = new MySqlHolderCheck(table, term)) {
+            suspects = check.heldByPredecessors(resources);
+        }
+        long graceEndNanos = System.nanoTime() + Eviction.GRACE.toNanos();
+        for (String resource : suspects) {
+            LockSupport.parkNanos(graceEndNanos - System.nanoTime());
+            try (MySqlHolderCheck check = new MySqlHolderCheck(table.of(resource), term)) {
+                HolderRow stale = check.predecessor();
+                if (stale != null) {
+                    var unused = check.end(stale);
+                }
+            } catch (SQLException failure) {
+                report(table.of(resource), url(table.connection()), failure);
+            }
+        }
     }
 
     void beforeTransaction(FenceTable table, Term term) throws SQLException {

@@ -7,9 +7,14 @@ import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.fence.HolderRow;
 import io.mandate.election.internal.jdbc.sql.Sql;
 import java.math.BigDecimal;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class MySqlHolderCheck implements AutoCloseable {
     private record Sighting(HolderRow holder, long server, BigDecimal seconds) {}
+
+    /** The limit of names in one query. */
+    private static final int NAMES_MAX = 500;
 
     private final FenceTable holders;
     private final FenceTable fences;
@@ -71,6 +79,46 @@ final class MySqlHolderCheck implements AutoCloseable {
             }
         }
         return seen.holder();
+    }
+
+    /**
+     * Returns those of the resources that a former leader seems to hold. It takes two queries for many resources, and
+     * {@link #predecessor} has to confirm each result.
+     */
+    List<String> heldByPredecessors(List<String> resources) throws SQLException {
+        List<String> held = new ArrayList<>();
+        for (int from = 0; from < resources.size(); from += NAMES_MAX) {
+            List<String> some = resources.subList(from, Math.min(from + NAMES_MAX, resources.size()));
+            Map<String, HolderRow> seen = readHolders(some, "UNCOMMITTED");
+            Map<String, HolderRow> committed = readHolders(some, "COMMITTED");
+            for (String resource : some) {
+                HolderRow holder = seen.get(HolderRow.name(resource));
+                if (holder != null
+                        && Eviction.precedes(holder.fence(), term)
+                        && !holder.equals(committed.get(HolderRow.name(resource)))) {
+                    held.add(resource);
+                }
+            }
+        }
+        return held;
+    }
+
+    private Map<String, HolderRow> readHolders(List<String> resources, String level) throws SQLException {
+        use("READ " + level);
+        try {
+            return Sql.of("SELECT " + FenceRow.COLUMNS + ", resource FROM " + fences.name())
+                    .plus(" WHERE resource IN (" + String.join(", ", Collections.nCopies(resources.size(), "?")) + ")")
+                    .plus("", resources.stream().map(HolderRow::name).toArray())
+                    .rows(fences.connection(), fences.timeout(), row -> Map.entry(row.getString(4), holderOf(row)))
+                    .stream()
+                    .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+        } finally {
+            endTransaction();
+        }
+    }
+
+    private static HolderRow holderOf(ResultSet row) throws SQLException {
+        return new HolderRow(row.getString(1), row.getLong(2), row.getLong(3));
     }
 
     /** Ends a predecessor's session, and returns whether it did. */
@@ -131,10 +179,7 @@ final class MySqlHolderCheck implements AutoCloseable {
                 .rows(
                         table.connection(),
                         table.timeout(),
-                        row -> new Sighting(
-                                new HolderRow(row.getString(1), row.getLong(2), row.getLong(3)),
-                                row.getLong(4),
-                                row.getBigDecimal(5)));
+                        row -> new Sighting(holderOf(row), row.getLong(4), row.getBigDecimal(5)));
         return rows.isEmpty() ? null : rows.get(0);
     }
 

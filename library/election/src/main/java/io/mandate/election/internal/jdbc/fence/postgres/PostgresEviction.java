@@ -15,6 +15,7 @@ import java.sql.Savepoint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 
@@ -66,6 +67,38 @@ public final class PostgresEviction {
             Eviction.warnOnce(table, cause, Eviction.WAITING_REMEDY + "the guard's idleTransactionTimeout");
         }
         return new PostgresEviction(table.resource(), server.budget(), isWanted && isOffered);
+    }
+
+    /**
+     * Ends the transactions of earlier terms on these resources, and locks no row.
+     *
+     * @param table any row of the fence table, on a connection with auto-commit
+     */
+    public static void endPredecessors(FenceTable table, List<String> resources, Term term) throws SQLException {
+        Connection connection = table.connection();
+        // Detecting Pgpool-II and ending a session need savepoints, and therefore a transaction.
+        connection.setAutoCommit(false);
+        try {
+            PostgresServer server = PostgresServer.of(connection, table.timeout());
+            if (!server.isPostgres() || !of(table, server, true).isOn) {
+                return;
+            }
+            Set<Long> keysInUse = Set.copyOf(Sql.of(
+                            "/*NO LOAD BALANCE*/ SELECT classid::bigint FROM pg_catalog.pg_locks")
+                    .plus(" WHERE locktype = 'advisory' AND objid::bigint <> ?", term.token() & PostgresTag.HALF)
+                    .rows(connection, table.timeout(), row -> row.getLong(1)));
+            long graceEndNanos = System.nanoTime() + Eviction.GRACE.toNanos();
+            for (String resource : resources) {
+                PostgresEviction eviction = new PostgresEviction(resource, server.budget(), true);
+                if (keysInUse.contains(eviction.tag.lowKey())) {
+                    FenceTable row = table.of(resource);
+                    eviction.end(row, term, eviction.predecessorsAt(graceEndNanos, row, term));
+                }
+            }
+        } finally {
+            connection.rollback();
+            connection.setAutoCommit(true);
+        }
     }
 
     boolean isOn() {
@@ -129,8 +162,14 @@ public final class PostgresEviction {
         if (!claim.takes() && !isCheckDue()) {
             return List.of();
         }
+        return predecessorsAt(System.nanoTime() + Eviction.GRACE.toNanos(), table, term);
+    }
+
+    /**
+     * Waits until the given time for the transactions of earlier terms to end, and returns those that are still open.
+     */
+    private List<Tagged> predecessorsAt(long endNanos, FenceTable table, Term term) throws SQLException {
         List<Tagged> stale = predecessors(table, term);
-        long endNanos = System.nanoTime() + Eviction.GRACE.toNanos();
         while (!stale.isEmpty() && System.nanoTime() - endNanos < 0) {
             LockSupport.parkNanos(Eviction.POLL.toNanos());
             stale = predecessors(table, term);
@@ -175,7 +214,8 @@ public final class PostgresEviction {
     }
 
     private List<Tagged> predecessors(FenceTable table, Term term) throws SQLException {
-        Sql query = Sql.of("WITH held AS (SELECT * FROM pg_catalog.pg_locks WHERE pid <> pg_backend_pid() AND database"
+        Sql query = Sql.of("/*NO LOAD BALANCE*/ WITH held AS (SELECT * FROM pg_catalog.pg_locks"
+                        + " WHERE pid <> pg_backend_pid() AND database"
                         + " = (SELECT oid FROM pg_catalog.pg_database WHERE datname = current_database())) ")
                 .plus(holders(table, tag))
                 .plus(" UNION ALL ")

@@ -40,6 +40,11 @@ public final class Lanes {
     /** The number of lanes. Further concurrent transactions take turns in the last lane. */
     public static final int COUNT = 16;
 
+    /** The beginning of a guarded job's resource. */
+    public static final String OF_JOBS = "job/";
+
+    static final String PREFIX = "lane-";
+
     private static final long NO_TOKEN = -1;
 
     /** Restores the settings that the application has made at the beginning of a transaction. */
@@ -53,7 +58,15 @@ public final class Lanes {
         }
     }
 
+    /** What follows the take-over of a lane. */
+    @FunctionalInterface
+    public interface TakeOver {
+        /** Gets a transaction that has done nothing but apply the settings, and leaves such a transaction. */
+        void follow(Term term, Connection connection, List<Settings> settings) throws SQLException;
+    }
+
     private final GuardedResource resource;
+    private final TakeOver takeOver;
     private final boolean createsTables;
     private final List<String> names;
     private final List<Fencing> fences;
@@ -64,7 +77,8 @@ public final class Lanes {
      */
     private volatile long unfinishedToken = NO_TOKEN;
 
-    public Lanes(GuardedResource resource, boolean createsTables) {
+    public Lanes(GuardedResource resource, boolean createsTables, TakeOver takeOver) {
+        this.takeOver = takeOver;
         this.resource = resource;
         this.createsTables = createsTables;
         this.names = IntStream.range(0, COUNT).mapToObj(this::nameOf).toList();
@@ -76,20 +90,15 @@ public final class Lanes {
     }
 
     private String nameOf(int lane) {
-        String prefix = lane == 0 ? "" : "lane-" + lane + "/";
+        String prefix = lane == 0 ? "" : PREFIX + lane + "/";
         return (prefix + resource.name()).length() <= Guard.NAME_CHARS_MAX
                 ? prefix + resource.name()
                 : prefix + HexFormat.of().formatHex(Eviction.hash(resource.name()));
     }
 
-    /** Returns the lanes of another resource in the same tables. */
-    public Lanes of(String other) {
-        return new Lanes(new GuardedResource(resource.dataSource, resource.options.withResource(other)), createsTables);
-    }
-
     /** Returns the lanes of the same resource in another data source. */
     public Lanes on(DataSource other) {
-        return new Lanes(new GuardedResource(other, resource.options), createsTables);
+        return new Lanes(new GuardedResource(other, resource.options), createsTables, takeOver);
     }
 
     /**
@@ -135,6 +144,7 @@ public final class Lanes {
             passForeignLanes(term, connection, rowsBeforeTransaction(connection));
             connection.commit();
             Settings.restoreAll(settings);
+            takeOver.follow(term, connection, settings);
         } catch (SQLException | RuntimeException failure) {
             unfinishedToken = term.token();
             throw failure;

@@ -11,22 +11,24 @@ import org.springframework.core.env.Environment;
 
 /**
  * Reads the compatibility switch {@value #PROPERTY}, which restores the behaviour of earlier releases. It is normally a
- * system property, but 0.0.3 and 0.0.4 are also accepted in the application's Spring properties. The value 0.0.3
- * affects only this context. The value 0.0.4 also affects the library, so it holds for the process while the context is
- * open.
+ * system property, but 0.0.3 to 0.0.5 are also accepted in the application's Spring properties. The value 0.0.3 affects
+ * only this context. The others also affect the library, so they hold for the process while the context is open.
  */
 public final class BehaveLike implements BeanFactoryPostProcessor, DisposableBean {
     private static final String PROPERTY = "mandate.behave-like";
-    private static final List<String> RELEASES = List.of("0.0.3", "0.0.4");
+    private static final List<String> RELEASES = List.of("0.0.3", "0.0.4", "0.0.5");
 
-    private final Runnable takeBack;
+    private final List<Runnable> takeBack;
 
     /**
      * Applies the switch. This bean is a post-processor so that Spring creates it before the beans that depend on the
      * switch.
      */
     public BehaveLike(Environment environment) {
-        takeBack = ofApplication(environment).contains("0.0.4") ? Frameworks.behaveLike("0.0.4") : () -> {};
+        takeBack = ofApplication(environment).stream()
+                .filter(release -> !release.equals("0.0.3"))
+                .map(Frameworks::behaveLike)
+                .toList();
     }
 
     /**
@@ -49,9 +51,9 @@ public final class BehaveLike implements BeanFactoryPostProcessor, DisposableBea
                 : Stream.of(value.split(",", -1)).map(String::strip).toList();
         if (!RELEASES.containsAll(named)) {
             throw new MandateConfigurationException(
-                    "The property " + PROPERTY + " is '" + value + "', but only " + String.join(" and ", RELEASES)
+                    "The property " + PROPERTY + " is '" + value + "', but only " + String.join(", ", RELEASES)
                             + " have an effect outside the system properties.",
-                    "Name one of them, or both with a comma, or pass the property to the JVM with -D.");
+                    "Name one of them, or several with commas, or pass the property to the JVM with -D.");
         }
         return named;
     }
@@ -61,6 +63,6 @@ public final class BehaveLike implements BeanFactoryPostProcessor, DisposableBea
 
     @Override
     public void destroy() {
-        takeBack.run();
+        takeBack.forEach(Runnable::run);
     }
 }
