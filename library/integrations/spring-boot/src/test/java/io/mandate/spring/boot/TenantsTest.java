@@ -19,8 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
+import org.hibernate.annotations.TenantId;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
 import org.hibernate.engine.jdbc.connections.spi.MultiTenantConnectionProvider;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -52,7 +56,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Tag("integration")
 @ExtendWith(OutputCaptureExtension.class)
 class TenantsTest {
-    private static final ThreadLocal<@Nullable String> TENANT = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable String> TENANT = new InheritableThreadLocal<>();
+    private static final AtomicReference<@Nullable String> OF_ALL_THREADS = new AtomicReference<>();
     private static final List<String> TENANTS = List.of("ASH", "BIRCH");
 
     private final Instances instances = new Instances();
@@ -65,6 +70,16 @@ class TenantsTest {
         int id;
 
         int paid;
+    }
+
+    @Entity(name = "Note")
+    static class Note {
+        @Id
+        int id;
+
+        @TenantId
+        @Nullable
+        String tenant;
     }
 
     static class Billing {
@@ -81,8 +96,20 @@ class TenantsTest {
         }
     }
 
-    /** The property {@code by} says how a tenant gets its schema. */
+    /**
+     * The property {@code by} says how a tenant gets its schema, and {@code unset} what the router and the resolver
+     * answer without a tenant.
+     */
     static class Application {
+        private static @Nullable String key(Environment properties, String usual) {
+            String chosen = properties.containsProperty("shared") ? OF_ALL_THREADS.get() : TENANT.get();
+            String unset = properties.getProperty("unset", usual);
+            if (chosen == null && unset.equals("throws")) {
+                throw new IllegalStateException("no tenant");
+            }
+            return chosen != null || unset.equals("null") ? chosen : unset;
+        }
+
         private static DataSource of(Environment properties, String schema) {
             return new DriverManagerDataSource(properties.getRequiredProperty("url") + ";SCHEMA=" + schema);
         }
@@ -97,7 +124,7 @@ class TenantsTest {
                         throw new UnsupportedOperationException();
                     }
                 };
-            } else if (by.startsWith("resolver")) {
+            } else if (by.startsWith("resolver") || by.equals("column")) {
                 HikariDataSource pool = new HikariDataSource();
                 pool.setJdbcUrl(properties.getRequiredProperty("url"));
                 return pool;
@@ -105,17 +132,53 @@ class TenantsTest {
             AbstractRoutingDataSource routing = new AbstractRoutingDataSource() {
                 @Override
                 protected @Nullable Object determineCurrentLookupKey() {
-                    return TENANT.get();
+                    return key(properties, "null");
                 }
             };
+            if (by.equals("own-targets")) {
+                return withOwnTargets(properties);
+            }
             Map<Object, Object> targets = new HashMap<>(Map.of("replica", of(properties, "PUBLIC")));
             TENANTS.forEach(tenant -> targets.put(tenant, of(properties, tenant)));
-            routing.setTargetDataSources(targets);
+            routing.setTargetDataSources(
+                    by.equals("nested")
+                            ? Map.of("ASH", primaryOf(targets, "ASH"), "BIRCH", primaryOf(targets, "BIRCH"))
+                            : targets);
             if (!by.equals("no-default")) {
                 routing.setDefaultTargetDataSource(of(properties, "PUBLIC"));
             }
             routing.afterPropertiesSet();
             return by.equals("lazy") ? new LazyConnectionDataSourceProxy(routing) : routing;
+        }
+
+        private static DataSource withOwnTargets(Environment properties) {
+            Map<String, DataSource> targets = new ConcurrentHashMap<>();
+            AbstractRoutingDataSource routing = new AbstractRoutingDataSource() {
+                @Override
+                protected @Nullable Object determineCurrentLookupKey() {
+                    return null;
+                }
+
+                @Override
+                protected DataSource determineTargetDataSource() {
+                    return targets.computeIfAbsent(
+                            Objects.requireNonNullElse(TENANT.get(), "PUBLIC"), schema -> of(properties, schema));
+                }
+            };
+            routing.setTargetDataSources(Map.of());
+            return routing;
+        }
+
+        private static DataSource primaryOf(Map<Object, Object> targets, String tenant) {
+            AbstractRoutingDataSource routing = new AbstractRoutingDataSource() {
+                @Override
+                protected Object determineCurrentLookupKey() {
+                    return "primary";
+                }
+            };
+            routing.setTargetDataSources(Map.of("primary", Objects.requireNonNull(targets.get(tenant))));
+            routing.afterPropertiesSet();
+            return routing;
         }
 
         @Bean
@@ -129,8 +192,11 @@ class TenantsTest {
             String by = properties.getRequiredProperty("by");
             if (by.startsWith("resolver")) {
                 DataSource pool = by.equals("resolver") ? dataSource : of(properties, "PUBLIC");
-                settings.put("hibernate.tenant_identifier_resolver", resolver());
+                settings.put("hibernate.tenant_identifier_resolver", resolver(properties));
                 settings.put("hibernate.multi_tenant_connection_provider", provider(pool));
+            } else if (by.equals("column")) {
+                factory.setManagedTypes(PersistenceManagedTypes.of(Note.class.getName()));
+                settings.put("hibernate.tenant_identifier_resolver", resolver(properties));
             }
             return factory;
         }
@@ -149,10 +215,9 @@ class TenantsTest {
                                             : handler.invoke(proxy, method, arguments));
         }
 
-        private static Object resolver() {
+        private static Object resolver(Environment properties) {
             return proxy(
-                    CurrentTenantIdentifierResolver.class,
-                    (proxy, method, arguments) -> Objects.requireNonNullElse(TENANT.get(), "PUBLIC"));
+                    CurrentTenantIdentifierResolver.class, (proxy, method, arguments) -> key(properties, "PUBLIC"));
         }
 
         private static Object provider(DataSource pool) {
@@ -212,6 +277,7 @@ class TenantsTest {
     @AfterEach
     void stop() {
         instances.close();
+        OF_ALL_THREADS.set(null);
     }
 
     private static void as(String tenant, Runnable work) {
@@ -267,6 +333,88 @@ class TenantsTest {
         }
 
         assertThat(paid()).containsExactly(0, 0, 0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "routing, null",
+        "routing, PUBLIC",
+        "routing, throws",
+        "lazy, PUBLIC",
+        "no-default, null",
+        "nested, PUBLIC",
+        "own-targets, null",
+        "resolver, null",
+        "resolver, PUBLIC",
+        "resolver, throws"
+    })
+    void aPieceGoesOnWithItsTenantAfterAServiceHasClearedItButNotWithAnother(String by, String unset) throws Exception {
+        Shop shop = start(by + " unset=" + unset);
+        Runnable update = () -> shop.jdbc.update("UPDATE account SET paid = paid + 1");
+        Consumer<String> work = tenant -> {
+            as(tenant, update);
+            update.run();
+            shop.jdbc.batchUpdate("UPDATE account SET paid = paid + ?", List.of(new Object[] {4}, new Object[] {4}));
+            shop.pay();
+            shop.open();
+        };
+
+        shop.run(
+                "pieces",
+                1,
+                pieces -> TENANTS.forEach(each -> as(each, () -> pieces.once(each, () -> work.accept(each)))));
+
+        for (Runnable write : List.of(update, shop::pay)) {
+            Runnable forOther = () -> {
+                TENANT.remove();
+                update.run();
+                as("BIRCH", write);
+            };
+            assertThatThrownBy(() -> shop.run("pieces", 1, pieces -> as("ASH", () -> pieces.once("other", forOther))))
+                    .hasMessageContaining(
+                            by.equals("own-targets")
+                                    ? "meant for tenant"
+                                    : "meant for tenant 'BIRCH', but the transaction belongs to tenant 'ASH'");
+        }
+        assertThat(paid()).containsExactly(0, 210, 210);
+    }
+
+    @Test
+    void anEntityGetsTheTenantOfItsPieceAfterAServiceHasClearedItWithOneWarning(CapturedOutput log) throws Exception {
+        Shop shop = start("column");
+        admin.execute("CREATE TABLE note (id INT PRIMARY KEY, tenant VARCHAR(9))");
+        Consumer<String> work = tenant -> {
+            TENANT.set("");
+            Note note = new Note();
+            note.id = TENANTS.indexOf(tenant);
+            shop.entities.persist(note);
+            TENANT.remove();
+            shop.entities.flush();
+        };
+
+        shop.run(
+                "pieces",
+                1,
+                pieces -> TENANTS.forEach(each -> as(each, () -> pieces.once(each, () -> work.accept(each)))));
+
+        assertThat(admin.queryForList("SELECT tenant FROM note ORDER BY id", String.class))
+                .isEqualTo(TENANTS);
+        assertThat(log.getAll()).containsOnlyOnce("job-has-cleared-its-tenant method=" + Billing.class.getName());
+    }
+
+    @Test
+    void aTenantThatAllThreadsShareIsNotTakenForTheDefault() throws Exception {
+        Shop shop = start("routing shared=true");
+
+        for (String first : TENANTS) {
+            OF_ALL_THREADS.set(first);
+            Runnable forOther = () -> {
+                OF_ALL_THREADS.set(first.equals("ASH") ? "BIRCH" : "ASH");
+                shop.open();
+            };
+            assertThatThrownBy(() -> shop.run("pieces", 1, pieces -> pieces.once(first, forOther)))
+                    .isInstanceOf(UnguardedWriteException.class);
+        }
     }
 
     @Test

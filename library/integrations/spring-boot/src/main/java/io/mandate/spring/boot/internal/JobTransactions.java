@@ -3,6 +3,7 @@ package io.mandate.spring.boot.internal;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.Pieces;
+import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.spring.boot.internal.jpa.EarlierEntities;
 import io.mandate.spring.boot.internal.jpa.HibernateTenants;
 import java.lang.reflect.Method;
@@ -39,7 +40,8 @@ record JobTransactions(
         TransactionDefinition definition,
         @Nullable HibernateTenants hibernate,
         boolean createsTables,
-        int openMax)
+        int openMax,
+        CallerWarning tenantCleared)
         implements GuardedRuns.Transactions {
     private static final boolean HAS_HIBERNATE =
             ClassUtils.isPresent("org.hibernate.Session", JobTransactions.class.getClassLoader());
@@ -75,8 +77,20 @@ record JobTransactions(
                     ? HibernateTenants.of(
                             properties.getPropertyValue("entityManagerFactory"), Tenants.routingIn(dataSource) != null)
                     : null;
+            CallerWarning tenantCleared = new CallerWarning(
+                    JobTransactions.class,
+                    "job-has-cleared-its-tenant",
+                    "the statements still go to the tenant with which the transaction has begun",
+                    "if they are meant for the default tenant, make them a piece of their own; otherwise restore the"
+                            + " earlier tenant instead of clearing it");
             return new JobTransactions(
-                    platform, dataSource, definition(method, declared), hibernate, createsTables, openMax);
+                    platform,
+                    dataSource,
+                    definition(method, declared),
+                    hibernate,
+                    createsTables,
+                    openMax,
+                    tenantCleared);
         }
         throw new IllegalArgumentException(manager.getClass().getName() + " has no data source that a guard could"
                 + " fence: set transactionManager to a manager of JDBC or JPA, or use @LeaderScheduled");
@@ -158,7 +172,11 @@ record JobTransactions(
                 throw new IllegalStateException("the transaction of " + definition.getName() + " does not share its"
                         + " connection: give its JpaTransactionManager the JpaDialect of your JPA provider");
             }
-            TENANTS.set(new Tenants(dataSource, hibernate, holder.getConnection()));
+            TENANTS.set(new Tenants(
+                    dataSource,
+                    hibernate,
+                    holder.getConnection(),
+                    () -> tenantCleared.log("method=" + definition.getName())));
             work.run(holder.getConnection());
         } catch (Throwable failure) {
             TENANTS.remove();

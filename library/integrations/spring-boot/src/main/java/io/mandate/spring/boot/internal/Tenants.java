@@ -6,10 +6,12 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanWrapper;
@@ -20,33 +22,35 @@ import org.springframework.util.ReflectionUtils;
 /**
  * Notices that a guarded job chooses another tenant within one transaction, whose connection stays with the first
  * tenant. It asks Spring's routing data source and Hibernate's tenant resolver. Confined to the transaction's thread.
+ *
+ * <p>A cleared tenant is not another tenant, because a service that sets the tenant usually clears it when it returns.
+ * A job that clears it to reach the default database looks the same, so the caller is told, and can warn.
  */
 final class Tenants {
     private static final Method KEY = ofRouting("determineCurrentLookupKey");
     private static final Method TARGET = ofRouting("determineTargetDataSource");
 
-    /**
-     * The tenant that is selected at one moment, by the routing data source and by Hibernate's resolver.
-     *
-     * @param target the data source to which the routing leads, or null if there is none for the current lookup key
-     */
-    private record Tenant(
-            @Nullable DataSource target,
-            @Nullable Object key,
-            @Nullable Object ofHibernate) {}
-
     private final DataSource dataSource;
-    private final @Nullable HibernateTenants hibernate;
     private final Connection connection;
-    private final Tenant first;
+    private final Runnable onCleared;
+    private final @Nullable TenantSelector resolver;
+
+    /** The routing data sources through which the transaction has got its connection, the outermost first. */
+    private final List<TenantSelector> routers = new ArrayList<>();
+
+    private final @Nullable DataSource firstTarget;
     private final IdentityHashMap<DataSource, Boolean> hasSameData = new IdentityHashMap<>();
 
-    /** @param connection the connection of the transaction that has just begun */
-    Tenants(DataSource dataSource, @Nullable HibernateTenants hibernate, Connection connection) {
+    /**
+     * @param connection the connection of the transaction that has just begun
+     * @param onCleared runs whenever {@link #other} finds that the transaction's tenant has been cleared
+     */
+    Tenants(DataSource dataSource, @Nullable HibernateTenants hibernate, Connection connection, Runnable onCleared) {
         this.dataSource = dataSource;
-        this.hibernate = hibernate;
         this.connection = connection;
-        this.first = current();
+        this.onCleared = onCleared;
+        this.resolver = hibernate == null ? null : TenantSelector.of(hibernate, hibernate::current);
+        this.firstTarget = target(dataSource, routing -> routers.add(TenantSelector.of(routing, () -> keyOf(routing))));
     }
 
     private static Method ofRouting(String name) {
@@ -65,35 +69,69 @@ final class Tenants {
         }
     }
 
-    private Tenant current() {
-        Object ofHibernate = hibernate == null ? null : hibernate.current();
+    /**
+     * Returns the router's current key. A router that finds its targets by itself may have none, and gives its target.
+     */
+    private static @Nullable Object keyOf(AbstractRoutingDataSource routing) {
+        try {
+            Object key = ReflectionUtils.invokeMethod(KEY, routing);
+            return key != null || TARGET.equals(ReflectionUtils.findMethod(routing.getClass(), TARGET.getName()))
+                    ? key
+                    : ReflectionUtils.invokeMethod(TARGET, routing);
+        } catch (RuntimeException noTenant) {
+            return null;
+        }
+    }
+
+    /** Returns the data source to which the routing leads now, or null if there is none for the current keys. */
+    private static @Nullable DataSource target(DataSource dataSource, Consumer<AbstractRoutingDataSource> onTheWay) {
         DataSource target = dataSource;
-        Object key = null;
         try {
             for (var routing = routingIn(target); routing != null; routing = routingIn(target)) {
-                key = ReflectionUtils.invokeMethod(KEY, routing);
+                onTheWay.accept(routing);
                 target = (DataSource) Objects.requireNonNull(ReflectionUtils.invokeMethod(TARGET, routing));
             }
-            return new Tenant(target, key, ofHibernate);
+            return target;
         } catch (RuntimeException noTenant) {
-            return new Tenant(null, key, ofHibernate);
+            return null;
         }
     }
 
-    /** Returns null if the current tenant is the transaction's tenant, and otherwise a text that names both. */
+    /**
+     * Returns null unless the job has chosen another tenant than the transaction's, and then a text that names both.
+     */
     @Nullable
     String other() {
-        Tenant now = current();
-        if (!Objects.equals(now.ofHibernate, first.ofHibernate)) {
-            return both(now.ofHibernate, first.ofHibernate);
+        String ofResolver = resolver == null ? null : both(resolver);
+        if (ofResolver != null) {
+            return ofResolver;
         }
-        boolean isSame = now.target == first.target
-                || (now.target != null && hasSameData.computeIfAbsent(now.target, this::hasSameData));
-        return isSame ? null : both(now.key, first.key);
+        DataSource target = target(dataSource, routing -> {});
+        String ofRouters = target == firstTarget ? null : otherRoute();
+        if (ofRouters != null) {
+            return target != null && hasSameData.computeIfAbsent(target, this::hasSameData) ? null : ofRouters;
+        }
+        if (target != firstTarget || (resolver != null && resolver.hasChanged())) {
+            onCleared.run();
+        }
+        return null;
     }
 
-    private static String both(@Nullable Object now, @Nullable Object first) {
-        return name(now) + ", but the transaction belongs to " + name(first);
+    /** Says why the routing leads to another target; null if the only reason is a cleared key. */
+    private @Nullable String otherRoute() {
+        if (routers.stream().noneMatch(TenantSelector::hasChanged)) {
+            return "another target of the routing data source than the transaction's";
+        }
+        return routers.stream()
+                .map(Tenants::both)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static @Nullable String both(TenantSelector selector) {
+        Object other = selector.other();
+        return other == null ? null : name(other) + ", but the transaction belongs to " + name(selector.first());
     }
 
     private static String name(@Nullable Object tenant) {
@@ -108,7 +146,7 @@ final class Tenants {
         try (Connection other = target.getConnection()) {
             return other.isReadOnly()
                     || isReplica(other)
-                    || placeOf(other, target).equals(placeOf(connection, first.target));
+                    || placeOf(other, target).equals(placeOf(connection, firstTarget));
         } catch (SQLException unknown) {
             return false;
         }
