@@ -4,11 +4,15 @@ import io.mandate.election.RunWork;
 import io.mandate.election.Term;
 import io.mandate.election.internal.Proxies;
 import java.sql.Connection;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /**
  * Checks that a job has its effect once, wherever its leader stops.
@@ -152,15 +156,41 @@ public final class JobCheck {
         return run(job.name, new Trials(job, setUp, assertion, active::set, Trials.Promise.FENCE));
     }
 
+    /**
+     * Runs four slots in a row, as a leader does after an outage, and then your assertion. That finds a job that takes
+     * its day from the clock instead of the slot, and so books one day four times. No run is paused or crashed.
+     *
+     * @param period the time between two slots, at least 1 ms. The last slot is near the present time
+     * @param setUp runs once, before the first slot
+     * @param assertion receives the slots, oldest first, and throws unless each has had its effect
+     * @throws AssertionError if a run or the assertion fails
+     * @throws IllegalArgumentException if the period is too short, or the job does not catch up on its missed slots
+     * @since 0.1
+     */
+    public synchronized void verifyCatchUp(
+            CheckedJob job, Duration period, Executable setUp, ThrowingConsumer<List<Instant>> assertion) {
+        try {
+            new MissedSlots(job, period, active::set).run(setUp, assertion);
+        } catch (InterruptedException interrupted) {
+            throw interruption(job.name, interrupted);
+        } finally {
+            active.set(null);
+        }
+    }
+
     private synchronized Report run(String name, Trials trials) {
         try {
             int steps = trials.runAll();
             return new Report(steps, trials.count(), trials.waits());
         } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError("the check of job '" + name + "' was interrupted", interrupted);
+            throw interruption(name, interrupted);
         } finally {
             active.set(null);
         }
+    }
+
+    private static AssertionError interruption(String name, InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new AssertionError("the check of job '" + name + "' was interrupted", cause);
     }
 }

@@ -331,19 +331,19 @@ final class Trials {
         } catch (Exception onHalfDoneWork) {
             // Ignore the failure, because the second run shows whether the job can complete.
         }
-        runSetUp();
+        runSetUp(job, setUp);
         Objects.requireNonNull(Instance.ofThread()).trace.clear();
         work.run(run);
     }
 
     private Instance begin(Instance leader) {
         RunWork work = job.newWork();
-        runSetUp();
+        runSetUp(job, setUp);
         slot = Instant.ofEpochMilli(CheckedJob.nextMillis());
         return start(leader, work, 1);
     }
 
-    private void runSetUp() {
+    static void runSetUp(CheckedJob job, Executable setUp) {
         try {
             setUp.execute();
         } catch (Throwable failure) {

@@ -22,12 +22,14 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,6 +80,47 @@ class JobCheckTest {
                 verify(JdbcJob.guarded("bill", database, (connection, slot) -> update(connection, BILL)));
 
         assertThat(report.trials()).isEqualTo(2 * report.steps() + 1);
+    }
+
+    private void verifyDays(UnaryOperator<Instant> timeOfSlot) {
+        RunWork job = JdbcJob.guarded(
+                "book",
+                database,
+                (connection, slot) ->
+                        update(connection, "INSERT INTO invoice VALUES (" + day(timeOfSlot.apply(slot)) + ")"));
+        check.verifyCatchUp(CheckedJob.of(job), Duration.ofDays(1), () -> update("DELETE FROM invoice"), slots -> {
+            assertThat(slots).hasSize(4).isSorted();
+            for (Instant slot : slots) {
+                assertThat(update("DELETE FROM invoice WHERE customer = " + day(slot)))
+                        .isOne();
+            }
+        });
+    }
+
+    private static long day(Instant time) {
+        return ChronoUnit.DAYS.between(Instant.EPOCH, time);
+    }
+
+    @Test
+    void missedSlotsFindAJobThatReadsTheClockAndPassOneThatReadsItsSlot() {
+        assertThatThrownBy(() -> verifyDays(slot -> Instant.now()))
+                .hasMessageContainingAll("wrong effect", "use the slot");
+
+        verifyDays(slot -> slot);
+    }
+
+    @Test
+    void missedSlotsNeedAPeriodAndAJobThatRunsAndCompletesThem() {
+        Duration day = Duration.ofDays(1);
+        CheckedJob failing = CheckedJob.of(run -> update("no statement"));
+
+        assertThatThrownBy(() -> check.verifyCatchUp(idempotent(), Duration.ZERO, () -> {}, slots -> {}))
+                .hasMessageContaining("below 1 ms");
+        assertThatThrownBy(() ->
+                        check.verifyCatchUp(idempotent().missedRuns(MissedRuns.LATEST), day, () -> {}, slots -> {}))
+                .hasMessageContaining("does not run each missed slot");
+        assertThatThrownBy(() -> check.verifyCatchUp(failing, day, () -> {}, slots -> {}))
+                .hasMessageContaining("does not complete the missed slot");
     }
 
     private CheckedJob idempotent() {

@@ -6,8 +6,12 @@ import io.mandate.election.RunWork;
 import io.mandate.election.Term;
 import io.mandate.testkit.job.CheckedJob;
 import io.mandate.testkit.job.JobCheck;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /**
  * A bean that runs a {@link JobCheck} on a {@code @GuardedJob} or {@code @LeaderScheduled} method, and observes all
@@ -55,9 +59,41 @@ public final class JobChecks {
         return verify(job, work -> CheckedJob.perInstance(() -> work), setUp, assertion);
     }
 
+    /**
+     * Runs four slots in a row, as a leader does after an outage, and then the assertion. That finds a job that takes
+     * its day from the clock instead of the slot, and so books one day four times.
+     *
+     * @param job the job's name, as for {@link #verify}
+     * @param period the time between two slots, at least 1 ms. The last slot is near the present time, whatever the
+     *     job's schedule says
+     * @param setUp runs once, before the first slot
+     * @param assertion receives the slots, oldest first, and throws unless each has had its effect
+     * @throws AssertionError if a run or the assertion fails
+     * @throws IllegalArgumentException if the period is too short, or the job does not catch up on its missed slots
+     * @since 0.1
+     */
+    public void verifyCatchUp(
+            String job, Duration period, Executable setUp, ThrowingConsumer<List<Instant>> assertion) {
+        withTerms(jobs.named(job), CheckedJob::of, checked -> {
+            jobs.check.verifyCatchUp(checked, period, setUp, assertion);
+            return checked;
+        });
+    }
+
     private JobCheck.Report verify(
             String job, Function<RunWork, CheckedJob> instances, Executable setUp, Executable assertion) {
         ObservedJobs.Job found = jobs.named(job);
+        return withTerms(
+                found,
+                instances,
+                checked -> found.isGuardedAsItIs()
+                        ? jobs.check.verifyFence(checked, setUp, assertion)
+                        : jobs.check.verify(checked, setUp, assertion));
+    }
+
+    /** Runs a check with the job's settings, and with terms of the job's election. */
+    private <T> T withTerms(
+            ObservedJobs.Job found, Function<RunWork, CheckedJob> instances, Function<CheckedJob, T> check) {
         try (ContextStore store = new ContextStore();
                 Election election = Election.on(store)
                         .name(found.election())
@@ -71,9 +107,7 @@ public final class JobChecks {
                     .failedRuns(found.policies().failedRuns())
                     .partitions(found.policies().partitions())
                     .attemptsMax(found.policies().attemptsMax());
-            return found.isGuardedAsItIs()
-                    ? jobs.check.verifyFence(checked, setUp, assertion)
-                    : jobs.check.verify(checked, setUp, assertion);
+            return check.apply(checked);
         } finally {
             // Give the application a later term than those of the check, or guards would refuse it in the next test.
             leadership.handOver(found.election());
