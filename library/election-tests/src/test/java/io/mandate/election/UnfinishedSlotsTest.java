@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.internal.DatabaseOutageException;
+import io.mandate.election.internal.HoldUpException;
 import io.mandate.election.internal.SetbackException;
 import java.io.IOException;
 import java.time.Duration;
@@ -67,17 +68,34 @@ class UnfinishedSlotsTest {
     }
 
     @Test
-    void aDailySlotHasAboutTwentyAttemptsAndIsThenGivenUp() {
+    void aDailySlotIsTriedAboutHourlyAndIsThenGivenUp() {
         settings = job -> job.initialDelay(Duration.ZERO);
         start("one", Schedule.fixedDelay(Duration.ofDays(1)));
         fleet.runUntil(DAY + 1);
 
-        assertThat(attemptsOf(0)).isBetween(16L, 20L);
+        assertThat(attemptsOf(0)).isBetween(36L, 60L);
         assertThat(unfinished().givenUp()).isOne();
         assertThat(unfinished().slots())
                 .singleElement()
                 .matches(slot -> slot.nextAttempt().isEmpty());
         assertThat(fleet.log.of("schedule-slot-given-up")).hasSize(1);
+    }
+
+    @Test
+    void aSlotThatIsHeldUpStaysDueAndItsHistoryHasTheCause() {
+        work = run -> {
+            if (fleet.time.nanos() < Duration.ofMinutes(30).toNanos()) {
+                throw new HoldUpException("bill", "could not use another database", new IOException("refused"));
+            }
+        };
+        start("one", MINUTELY);
+        fleet.runUntil(1_799);
+        assertThat(attemptsOf(60)).isEqualTo(attempts.size());
+        assertThat(failures()).isNotEmpty().containsOnly("java.io.IOException: refused");
+        fleet.runUntil(1_900);
+
+        assertThat(attemptsOf(120)).isOne();
+        assertThat(unfinished().givenUp()).isZero();
     }
 
     @Test

@@ -83,9 +83,9 @@ public @interface GuardedJob {
     MissedRuns missedRuns() default MissedRuns.CATCH_UP;
 
     /**
-     * The policy for a run that has failed. By default the run is retried until the next slot is due. After that, it is
-     * still retried for as long as it cannot begin a transaction, and up to 3 times if it has lost its connection or a
-     * conflict with another transaction.
+     * The policy for a run that has failed. By default the run is retried until the next slot is due, and a last time
+     * then. After that, it is still retried for as long as it cannot begin a transaction, until the slot is a day old
+     * if another database or transaction holds it up, and up to 3 times if it has lost its connection.
      */
     @AliasFor(annotation = LeaderScheduled.class)
     FailedRuns failedRuns() default FailedRuns.RETRY;

@@ -27,7 +27,7 @@ record Extras(Attempts attempts) {
             return Optional.of(requested(job, control.requested().get(), now));
         }
         return unpaused(job)
-                .min(Comparator.comparing(extra -> Attempts.dueAt(extra.repeat(), now)))
+                .min(Comparator.comparing(extra -> attempts.dueAt(extra.repeat(), now)))
                 .map(extra -> attempts.step(job, extra.repeat(), extra.requested(), now));
     }
 
@@ -67,11 +67,11 @@ record Extras(Attempts attempts) {
     }
 
     /** Returns the times at which the job's extra slots are due. */
-    static Stream<Instant> dueTimes(JobRecord job, Instant now) {
+    Stream<Instant> dueTimes(JobRecord job, Instant now) {
         return Stream.of(
                         job.control().requested().stream(),
                         job.control().retries().stream().map(Retry::asked),
-                        unpaused(job).map(extra -> Attempts.dueAt(extra.repeat(), now)))
+                        unpaused(job).map(extra -> attempts.dueAt(extra.repeat(), now)))
                 .flatMap(times -> times);
     }
 

@@ -98,7 +98,7 @@ public final class JobRules {
     /** Returns the job as owned by this term, with this candidate's schedule in force from now on. */
     public JobRecord taken(JobRecord job, String election, long token, Instant now) {
         Optional<Repeat> repeat =
-                job.progress().repeat().map(it -> changesSchedule(job) ? it.lapsingBy(following(now)) : it);
+                job.progress().repeat().map(it -> changesSchedule(job) ? it.dueBy(following(now)) : it);
         return own.adopted(job.with(job.progress().withRepeat(repeat)), now).heldBy(election, token);
     }
 
@@ -128,7 +128,7 @@ public final class JobRules {
                 : Optional.of(progress.repeat().map(Repeat::at).orElseGet(() -> next(progress)));
         return progress.running()
                 .map(JobRun::began)
-                .or(() -> Stream.concat(scheduled.stream(), Extras.dueTimes(job, now))
+                .or(() -> Stream.concat(scheduled.stream(), new Extras(attempts).dueTimes(job, now))
                         .min(Instant::compareTo))
                 .map(due -> isBelieved(progress.through(), now) ? due : Instant.EPOCH);
     }

@@ -14,9 +14,9 @@ public record Repeat(Instant slot, int attempt, Instant at, Optional<Instant> un
      * The counts of a slot's earlier attempts, which decide the next pause and when the slot is given up.
      *
      * @param failures the attempts that have failed by their own work, each of which doubles the pause
-     * @param setbacks the attempts that were cut off, or lost their connection or a conflict
-     * @param deadline the first due time of the schedule after the first of these attempts ended; empty if none is
-     *     counted
+     * @param setbacks the attempts that were cut off, lost their connection, or were held up for too long
+     * @param deadline the first due time of the schedule after the first attempt that failed or was held up; empty if
+     *     none is counted
      */
     public record Tally(int failures, int setbacks, Optional<Instant> deadline) {
         public static final Tally NONE = new Tally(0, 0, Optional.empty());
@@ -33,6 +33,13 @@ public record Repeat(Instant slot, int attempt, Instant at, Optional<Instant> un
             return new Tally(failures, 0, deadline.filter(fixed -> failures > 0));
         }
 
+        /** Whether the deadline has passed without a counted attempt, as it does while a slot is held up. */
+        public boolean hasOnlyWaitedPast(Instant now) {
+            return failures == 0
+                    && setbacks == 0
+                    && deadline.filter(end -> !end.isAfter(now)).isPresent();
+        }
+
         /** Sets the deadline, unless an earlier attempt has set an earlier one. */
         public Tally dueBy(Instant nextSlot) {
             return new Tally(failures, setbacks, Optional.of(Times.earlier(deadline.orElse(nextSlot), nextSlot)));
@@ -44,11 +51,20 @@ public record Repeat(Instant slot, int attempt, Instant at, Optional<Instant> un
     }
 
     /**
-     * Returns this attempt, to be given up at {@code nextSlot} at the latest. Used after a change of the schedule,
-     * whose next slot may come sooner. An attempt that is never given up stays unchanged.
+     * Returns this attempt with its due time, its limit and its deadline at {@code nextSlot} at the latest. Used after
+     * a change of the schedule, whose next slot may come sooner. It adds no limit and no deadline.
      */
-    public Repeat lapsingBy(Instant nextSlot) {
-        return new Repeat(slot, attempt, at, until.map(end -> Times.earlier(end, nextSlot)), tally);
+    public Repeat dueBy(Instant nextSlot) {
+        return new Repeat(
+                slot,
+                attempt,
+                Times.earlier(at, nextSlot),
+                until.map(end -> Times.earlier(end, nextSlot)),
+                tally.deadline().isPresent() ? tally.dueBy(nextSlot) : tally);
+    }
+
+    public boolean isAtDeadline() {
+        return tally.deadline().equals(Optional.of(at));
     }
 
     public Repeat with(Tally changed) {

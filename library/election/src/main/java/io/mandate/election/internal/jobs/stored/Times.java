@@ -1,8 +1,9 @@
 package io.mandate.election.internal.jobs.stored;
 
+import java.time.Duration;
 import java.time.Instant;
 
-/** Helpers for instants: the earlier or later of two, and a range check for times that were read from the store. */
+/** Compares two instants or durations, and checks the range of times that were read from the store. */
 public final class Times {
     /** The bound of plausible times. It is far beyond any real clock, and keeps arithmetic from overflowing. */
     private static final long SECONDS_MAX = 100_000_000_000L;
@@ -15,6 +16,14 @@ public final class Times {
 
     public static Instant later(Instant one, Instant other) {
         return one.isAfter(other) ? one : other;
+    }
+
+    public static Duration shorter(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
+    }
+
+    public static Duration longer(Duration one, Duration other) {
+        return one.compareTo(other) > 0 ? one : other;
     }
 
     /** Returns a time that was read, or throws an {@link IllegalArgumentException} if no clock can have shown it. */
