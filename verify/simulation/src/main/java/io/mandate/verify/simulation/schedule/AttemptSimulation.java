@@ -7,6 +7,7 @@ import io.mandate.election.MissedRuns;
 import io.mandate.election.Run;
 import io.mandate.election.Schedule;
 import io.mandate.election.internal.DatabaseOutageException;
+import io.mandate.election.internal.HoldUpException;
 import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.SetbackException;
 import io.mandate.testkit.SimulatedStore;
@@ -34,17 +35,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates a job with the defaults of a guarded one, whose slots fail in each {@link Fate}. Its database has outages,
- * instances are deployed, and an operator requests runs and retries slots that were given up. {@link SlotFates} judges.
+ * Simulates a job with the defaults of a guarded one, whose slots fail in each {@link Fate}. Its two databases have
+ * outages, instances are deployed, and an operator requests runs and retries slots that were given up.
+ * {@link SlotFates} judges.
  */
 public final class AttemptSimulation {
     private static final Pattern GIVEN_UP = Pattern.compile(" slot=(\\S+)");
     private static final long SECOND = 1_000 * World.MILLI;
-    private static final Duration TTL = Duration.ofSeconds(15);
-    private static final long TROUBLE_SECONDS = 900;
-
-    /** For the last deadline, and for the slots that have waited. */
-    private static final long CALM_SECONDS = 900;
 
     private record Instance(VirtualScheduler process, Election election) {}
 
@@ -53,12 +50,15 @@ public final class AttemptSimulation {
     private final Trace trace;
     private final Violations violations;
     private final SimulatedStore store;
+    private final Pace pace;
     private final Schedule schedule;
+    private final VirtualScheduler clock = new VirtualScheduler(time, "clock");
     private final SlotFates slots;
     private final List<Instance> instances = new ArrayList<>();
     private final Map<String, Long> counts = new TreeMap<>();
     private final Jobs operator;
     private long outageEnds;
+    private long secondOutageEnds;
 
     /** @param seed determines all events */
     public AttemptSimulation(long seed) {
@@ -71,9 +71,11 @@ public final class AttemptSimulation {
         this.trace = new Trace(time, trace);
         this.violations = new Violations(this.trace, this::logged);
         this.store = new SimulatedStore(time, random.nextLong());
-        Duration period = Duration.ofSeconds(List.of(10, 90, 300).get(random.nextInt(3)));
-        this.schedule = random.nextBoolean() ? Schedule.fixedRate(period) : Schedule.fixedDelay(period);
-        this.slots = new SlotFates(period, violations, this::seconds);
+        this.pace = Pace.random(random);
+        Duration period = Duration.ofSeconds(pace.period());
+        boolean isDelay = random.nextBoolean();
+        this.schedule = isDelay ? Schedule.fixedDelay(period) : Schedule.fixedRate(period);
+        this.slots = new SlotFates(pace, isDelay, violations, () -> now().getEpochSecond());
         this.operator = join().election.jobs();
     }
 
@@ -97,7 +99,7 @@ public final class AttemptSimulation {
             instances.add(start());
         }
         time.after(30 * SECOND + random.nextLong(SECOND), this::disturb);
-        time.runUntil((TROUBLE_SECONDS + CALM_SECONDS) * SECOND);
+        time.runUntil((pace.trouble() + pace.calm()) * SECOND);
         slots.checkAtEnd();
     }
 
@@ -106,7 +108,7 @@ public final class AttemptSimulation {
         Election election = process.election(store.client(process), random.nextLong())
                 .name("shop")
                 .candidate(process.toString())
-                .ttl(TTL)
+                .ttl(Duration.ofSeconds(pace.ttl()))
                 .historyLength(0)
                 .drainTimeout(Duration.ofSeconds(1))
                 .executor(new VirtualExecutor(process, World.MILLI, random.split()))
@@ -126,7 +128,7 @@ public final class AttemptSimulation {
     }
 
     private void work(Instance instance, Run run) throws Exception {
-        Slot slot = slots.of(run, this::nextFate);
+        Slot slot = slots.of(run, () -> nextFate(run));
         trace.event(instance.process, "RUNS %s, attempt %d", slot, run.attempt());
         if (seconds() < outageEnds) {
             count("attempts in an outage");
@@ -160,15 +162,65 @@ public final class AttemptSimulation {
                     awaitInterruption(instance);
                 }
             }
+            case AWAITS_INPUT -> readInput(instance, slot);
+            case READS_SECOND_DATABASE -> {
+                if (attempt == 1 && random.nextBoolean()) {
+                    stopSecondDatabase();
+                }
+                holdUpIf(seconds() < secondOutageEnds, slot, "could not use another database");
+            }
+            case WAITS_FOR_LOCK -> takeLock(instance, slot);
+            case READS_RETIRED_DATABASE -> holdUpIf(true, slot, "could not use another database");
+            case ALWAYS_CONFLICTS -> {
+                instance.process.stallHere(SECOND);
+                holdUpIf(true, slot, "lost a conflict");
+            }
         }
         count(run.requested() ? "requested slots committed" : "slots committed");
         slot.hasCommitted = true;
     }
 
-    private Fate nextFate() {
-        Fate[] fates = Fate.values();
-        return seconds() < TROUBLE_SECONDS && random.nextBoolean()
-                ? fates[random.nextInt(fates.length)]
+    /** Looks for the input at the start, and fails some time later. The input comes by the slot's deadline. */
+    private void readInput(Instance instance, Slot slot) throws IOException {
+        if (slot.readyAt != null && !slot.readyAt.isAfter(now())) {
+            count("late inputs read");
+            return;
+        }
+        instance.process.stallHere(random.nextLong(Math.min(pace.period() / 4, pace.ttl() / 5) * SECOND));
+        if (slot.readyAt == null) {
+            Instant deadline = schedule.next(now(), now());
+            long left = Duration.between(now(), deadline).toNanos();
+            slot.readyAt = deadline.minusNanos(random.nextLong(random.nextBoolean() ? left : Math.min(left, SECOND)));
+        }
+        throw new IOException("the input has not come");
+    }
+
+    private void takeLock(Instance instance, Slot slot) {
+        if (slot.readyAt == null) {
+            slot.readyAt = now().plusSeconds(random.nextLong(pace.holdUpMax()));
+        }
+        boolean isLocked = slot.readyAt.isAfter(now());
+        instance.process.stallHere(isLocked ? SECOND : 0);
+        holdUpIf(isLocked, slot, "timed out on a lock");
+    }
+
+    private void stopSecondDatabase() {
+        secondOutageEnds = Math.max(secondOutageEnds, seconds() + random.nextLong(pace.holdUpMax()));
+        trace.event("database 2", "FAULT: down until %d s", secondOutageEnds);
+    }
+
+    private void holdUpIf(boolean isHeldUp, Slot slot, String what) {
+        if (isHeldUp) {
+            count("attempts held up");
+            slots.heldUp(slot);
+            throw new HoldUpException("bill", what, new IOException(slot.fate.name()));
+        }
+    }
+
+    private Fate nextFate(Run run) {
+        List<Fate> fates = slots.possible(run);
+        return seconds() < pace.trouble() && random.nextBoolean()
+                ? fates.get(random.nextInt(fates.size()))
                 : Fate.SUCCEEDS;
     }
 
@@ -204,7 +256,7 @@ public final class AttemptSimulation {
     }
 
     private void disturb() {
-        if (seconds() >= TROUBLE_SECONDS) {
+        if (seconds() >= pace.trouble()) {
             return;
         }
         switch (random.nextInt(4)) {
@@ -220,7 +272,7 @@ public final class AttemptSimulation {
             }
             default -> slots.anyGivenUp().ifPresent(this::mendAndRetry);
         }
-        time.after(random.nextLong(120 * SECOND), this::disturb);
+        time.after(random.nextLong(Math.max(120, pace.trouble() / 8) * SECOND), this::disturb);
     }
 
     private void mendAndRetry(Slot slot) {
@@ -236,7 +288,13 @@ public final class AttemptSimulation {
             Matcher fields = GIVEN_UP.matcher(line.get());
             slots.givenUp(
                     Instant.parse(fields.results().findFirst().orElseThrow().group(1)));
+        } else if (format.startsWith("schedule-skipped") && line.get().contains("reason=MISSED")) {
+            violations.add("Skipped: " + line.get());
         }
+    }
+
+    private Instant now() {
+        return clock.now().wallTime();
     }
 
     private long seconds() {

@@ -17,7 +17,7 @@ class AttemptSimulationTest {
 
     @Test
     void anOperatorWhoKeepsRequestingACrashingRunMayDelayTheSchedule() {
-        assertThat(new AttemptSimulation(3209).run().outcome().violation()).isNull();
+        assertThat(new AttemptSimulation(3765).run().outcome().violation()).isNull();
     }
 
     @Test
@@ -32,8 +32,10 @@ class AttemptSimulationTest {
         // Too few events would test too little.
         assertThat(List.of(
                         "attempts in an outage",
+                        "attempts held up",
                         "crashes",
                         "deployments",
+                        "late inputs read",
                         "requested slots committed",
                         "retries by the operator",
                         "slots given up"))
