@@ -1,14 +1,14 @@
 package io.mandate.election.internal;
 
 /**
- * Signals that a run of a guarded job has lost its connection, or has lost a conflict with another transaction. The
- * failure may be transient, or the job itself may cause it every time. So a job that catches up on missed runs retries
- * the slot, even after the next slot is due, but only a few times.
+ * Signals that a run of a guarded job has lost its connection, or cannot reach one of several databases. The failure
+ * may be transient, or the job itself may cause it every time. So a job that catches up on missed runs retries the
+ * slot, even after the next slot is due, but only a few times.
  */
 public final class SetbackException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     public SetbackException(String job, Exception failure) {
-        super("job '" + job + "' lost its connection or a transaction conflict: " + failure, failure);
+        super("job '" + job + "' has lost a connection to a database: " + failure, failure);
     }
 }

@@ -118,7 +118,9 @@ public final class JdbcJob {
     /**
      * Sets how many runs of guarded jobs may have connections of this data source at once. Further runs wait in order,
      * and the wait does not count towards their time limit; a job in pieces queues again for each piece. The default is
-     * the largest number below half of the pool, but at least 1. A pool that does not report its size is assumed to have 10 connections. The default gives way if no run makes progress for 30 s, as long as two connections stay free. A number that is set here does not.
+     * the largest number below half of the pool, but at least 1. A pool that does not report its size is assumed to
+     * have 10 connections. The default gives way if no run makes progress for 30 s, as long as two connections stay
+     * free. A number that is set here does not.
      *
      * @throws IllegalArgumentException if the number is below 1
      * @since 0.1

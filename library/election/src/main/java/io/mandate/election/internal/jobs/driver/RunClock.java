@@ -136,8 +136,8 @@ final class RunClock extends RunSignals {
 
     /**
      * Notes that the run has committed a new piece, which resets the slot's count of setbacks (attempts that were cut
-     * off, or lost their connection or a conflict). Only a repeated attempt has such a count. The change is stored at
-     * once, so that a successor sees it after a crash.
+     * off, or lost their connection). Only a repeated attempt has such a count. The change is stored at once, so that a
+     * successor sees it after a crash.
      */
     @Override
     public void advanced() {
