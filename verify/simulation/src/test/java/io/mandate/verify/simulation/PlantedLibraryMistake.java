@@ -82,20 +82,20 @@ public enum PlantedLibraryMistake {
             "Twice"),
     /** A failing slot keeps its attempts long after the next slot was due. */
     SLOT_IS_NEVER_GIVEN_UP(
-            AttemptSimulation.class, "internal.jobs.rules.Attempts", "following", Mistakes.DayLater.class, "J8"),
+            AttemptSimulation.class, "internal.jobs.rules.Retries", "following", Mistakes.DayLater.class, "J8"),
     /** An input that comes in the last second before the deadline is never read. */
     NO_ATTEMPT_AT_THE_DEADLINE(
             AttemptSimulation.class,
-            "internal.jobs.rules.Attempts",
+            "internal.jobs.rules.Retries",
             "triesAtDeadline",
             Mistakes.AlwaysFalse.class,
             "Early"),
     /** An outage of a second database gives up one slot after the other. */
     NO_SLOT_IS_HELD(
-            AttemptSimulation.class, "internal.jobs.rules.Attempts", "mayHold", Mistakes.AlwaysFalse.class, "Early"),
+            AttemptSimulation.class, "internal.jobs.rules.Retries", "mayHold", Mistakes.AlwaysFalse.class, "Early"),
     /** A retired database holds all later slots. */
     SLOT_IS_HELD_FOR_EVER(
-            AttemptSimulation.class, "internal.jobs.rules.Attempts", "mayHold", Mistakes.AlwaysTrue.class, "J8"),
+            AttemptSimulation.class, "internal.jobs.rules.Retries", "mayHold", Mistakes.AlwaysTrue.class, "J8"),
     SLOT_IS_GIVEN_UP_IN_SILENCE(
             AttemptSimulation.class, "internal.jobs.driver.JobReports", "givenUp", Mistakes.Nothing.class, "Silent"),
     /** A long job is given up after some crashes, though each attempt commits a piece. */

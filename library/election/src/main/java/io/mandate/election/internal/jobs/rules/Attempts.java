@@ -2,13 +2,10 @@ package io.mandate.election.internal.jobs.rules;
 
 import static io.mandate.election.internal.jobs.stored.Times.earlier;
 import static io.mandate.election.internal.jobs.stored.Times.later;
-import static io.mandate.election.internal.jobs.stored.Times.longer;
-import static io.mandate.election.internal.jobs.stored.Times.shorter;
 
 import io.mandate.election.FailedRuns;
 import io.mandate.election.JobRun;
 import io.mandate.election.MissedRuns;
-import io.mandate.election.Schedule;
 import io.mandate.election.SkippedSlots;
 import io.mandate.election.internal.DatabaseOutageException;
 import io.mandate.election.internal.HoldUpException;
@@ -16,36 +13,17 @@ import io.mandate.election.internal.SetbackException;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.JobRecord.Progress;
 import io.mandate.election.internal.jobs.stored.Repeat;
-import io.mandate.election.internal.jobs.stored.Repeat.Tally;
 import io.mandate.election.internal.jobs.stored.Unfinished.Extra;
 import io.mandate.election.internal.jobs.stored.Unfinished.GivenUp;
 import io.mandate.election.internal.jobs.stored.Unfinished.Wait;
-import io.mandate.election.spi.retry.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides, when an attempt has ended without success, whether and when its slot runs again. Pure and immutable.
- *
- * <p>A slot's <em>deadline</em> is the first due time of the schedule after the slot's first failure. A job with
- * {@code MissedRuns.CATCH_UP} has its last attempt at the deadline, so it finds whatever has come before. It retries
- * without a limit only while it cannot use its database, because no later slot could commit then either. Any other job
- * must not delay its next slot, so its pauses shrink towards the deadline, and its attempts begin before it.
- *
- * <table>
- *   <caption>The next attempt of a job that retries and catches up</caption>
- *   <tr><th>the attempt</th><th>pause</th><th>retried until</th></tr>
- *   <tr><td>has failed in its own work</td><td>doubles from 1 s, up to 1 min or a 24th of the slot's time</td>
- *   <td>the deadline</td></tr>
- *   <tr><td>has lost its connection</td><td>the same</td><td>the deadline, but at least 3 times</td></tr>
- *   <tr><td>was held up by another database or transaction</td><td>up to 1 min</td>
- *   <td>the slot is a day old, or later slots would be skipped; then as for a lost connection</td></tr>
- *   <tr><td>was cut off</td><td>none for 5 attempts, then doubles from 1 min</td>
- *   <td>the deadline, but at least 5 times, and at most 9 times</td></tr>
- *   <tr><td>could not use its database, or was refused</td><td>up to 1 min</td><td>no limit</td></tr>
- * </table>
+ * Records in a job's record how an attempt has ended, and plans the next one or gives the slot up. {@link Retries} has
+ * the pauses and the limits. Pure and immutable.
  */
 public final class Attempts {
     /** What has made a run fail, other than its own work. */
@@ -71,40 +49,15 @@ public final class Attempts {
         }
     }
 
-    private static final Duration SECOND = Duration.ofSeconds(1);
-    private static final Duration MINUTE = Duration.ofMinutes(1);
-    private static final Backoff AFTER_FAILURES = Backoff.between(SECOND, Duration.ofDays(1));
-    private static final Backoff IN_OUTAGE = Backoff.between(SECOND, MINUTE);
-    private static final Backoff AFTER_CRASHES = Backoff.between(MINUTE, Duration.ofHours(1));
-
-    /** The longest pause is this part of the time from a slot to its deadline, so a daily slot is tried hourly. */
-    private static final int PAUSES_PER_SLOT = 24;
-
-    private static final int SETBACKS_PAST_DEADLINE = 3;
-
-    /** Limits the wait for another database or transaction, because later slots may not need what this one lacks. */
-    private static final Duration HOLD_MAX = Duration.ofDays(1);
-
-    /**
-     * How many cut-off attempts of a slot are repeated at once, even past the deadline. It is more than for other
-     * setbacks, because one rolling deployment can kill several leaders in turn.
-     */
-    private static final int CUT_OFFS_PAST_DEADLINE = 5;
-
-    /** Limits the attempts after cut-offs, because the run itself may be what crashes the process. */
-    private static final int CUT_OFFS_MAX = 9;
-
-    /**
-     * The last attempt for which setbacks are excused. Up to this attempt, a cut-off for a hand-over does not count as
-     * a setback, and a newly committed piece or an outage resets the count of setbacks.
-     */
-    private static final int EXCUSED_ATTEMPTS_MAX = 100;
+    private static final Duration PAUSE_AFTER_START = Duration.ofMinutes(1);
 
     private final JobPolicy policy;
+    private final Retries retries;
     private final boolean catchesUp;
 
     public Attempts(JobPolicy policy) {
         this.policy = policy;
+        this.retries = new Retries(policy);
         this.catchesUp = policy.missedRuns() == MissedRuns.CATCH_UP;
     }
 
@@ -127,104 +80,10 @@ public final class Attempts {
         } else if (run.result() == JobRun.Result.SUCCEEDED) {
             return JobStep.Note.of(over(job, run, end));
         } else if (obstacle == Obstacle.REFUSAL && catchesUp) {
-            return then(job, run, end, Optional.of(afterRefusal(job, run, end)));
+            return then(job, run, end, Optional.of(Retries.afterRefusal(job, run, end)));
         }
-        return then(job, run, end, afterFailure(job, run, obstacle, jitter).filter(next -> mayRetry(run)));
-    }
-
-    /** Returns the attempt after a failed one, by the table of this class; empty if the slot is given up. */
-    private Optional<Repeat> afterFailure(JobRecord job, JobRun run, Obstacle obstacle, double jitter) {
-        Instant end = run.ended().orElseThrow();
-        Tally before = tallyOf(job, run);
-        Duration brief = jittered(IN_OUTAGE.bound(run.attempt() - 1), jitter);
-        if (!catchesUp && (obstacle == Obstacle.OUTAGE || obstacle == Obstacle.HOLD_UP)) {
-            return byDeadline(run, end, brief, before.dueBy(following(end)));
-        } else if (obstacle == Obstacle.OUTAGE) {
-            return unlimited(run, end.plus(brief), excused(before, run));
-        } else if (obstacle == Obstacle.HOLD_UP && mayHold(job, run, end.plus(brief))) {
-            return unlimited(run, end.plus(brief), before.dueBy(following(end)));
-        }
-        // A slot that was only held up past its deadline gets a new one for a failure of another kind.
-        boolean startsAnew = catchesUp && obstacle != Obstacle.HOLD_UP && before.hasOnlyWaitedPast(end);
-        Tally due = (startsAnew ? Tally.NONE : before).dueBy(following(end));
-        if ((obstacle == Obstacle.SETBACK || obstacle == Obstacle.HOLD_UP) && due.setbacks() < SETBACKS_PAST_DEADLINE) {
-            Duration pause = jittered(AFTER_FAILURES.bound(due.setbacks()), jitter);
-            return catchesUp
-                    ? unlimited(run, end.plus(pause), due.plusSetback())
-                    : byDeadline(run, end, pause, due.plusSetback());
-        }
-        Duration part =
-                Duration.between(run.slot(), due.deadline().orElseThrow()).dividedBy(PAUSES_PER_SLOT);
-        Duration bound = shorter(AFTER_FAILURES.bound(due.failures()), longer(MINUTE, part));
-        return byDeadline(run, end, jittered(bound, jitter), due.plusFailure());
-    }
-
-    /**
-     * Whether a slot that was held up may wait for an attempt at {@code next}. Catching up must still keep all later
-     * slots when that attempt, and the further attempts of a setback, have failed too. No slot waits for an extra.
-     */
-    private boolean mayHold(JobRecord job, JobRun run, Instant next) {
-        Instant end = run.ended().orElseThrow();
-        Instant since = job.unfinished().extraOf(run).map(Extra::asked).orElse(run.slot());
-        Instant released = next.plus(AFTER_FAILURES.bound(SETBACKS_PAST_DEADLINE + 1))
-                .plus(Duration.between(run.began(), end).multipliedBy(SETBACKS_PAST_DEADLINE + 1));
-        Slots slots = new Slots(new Timetable(policy.schedule(), job.progress()));
-        return end.isBefore(since.plus(HOLD_MAX))
-                && (job.isExtra(run)
-                        || slots.between(run.slot(), released, Slots.CATCH_UP_MAX, SkippedSlots.Reason.MISSED)
-                                .isEmpty());
-    }
-
-    /** Returns the next attempt, which is not given up however late it begins. */
-    private static Optional<Repeat> unlimited(JobRun run, Instant at, Tally tally) {
-        return Optional.of(new Repeat(run.slot(), run.attempt() + 1, at, Optional.empty(), tally));
-    }
-
-    /** Returns the next attempt, with its pause fitted to the tally's deadline; empty if the slot's time is over. */
-    private Optional<Repeat> byDeadline(JobRun run, Instant end, Duration pause, Tally tally) {
-        Instant deadline = tally.deadline().orElseThrow();
-        Duration took = Duration.between(run.began(), end);
-        Duration period = Duration.between(deadline, following(deadline));
-        if (!triesAtDeadline(took, period)) {
-            return before(deadline, run, end, pause, tally);
-        } else if (!run.began().isBefore(deadline)) {
-            return Optional.empty();
-        }
-        // An attempt across the deadline needs another one after it, and the two would delay the next slot. Waiting
-        // for the deadline avoids that, but gains nothing if two attempts do not fit into a period anyway.
-        Instant at = end.plus(pause);
-        Instant over = took.multipliedBy(2).compareTo(period) < 0 ? at.plus(took) : at;
-        return unlimited(run, over.isAfter(deadline) ? later(end, deadline) : at, tally);
-    }
-
-    /**
-     * Whether a slot has an attempt at its deadline. It has none if one attempt leaves less than a second of the
-     * period, because a job that always fails would fall further behind with each slot.
-     */
-    private boolean triesAtDeadline(Duration took, Duration period) {
-        return catchesUp
-                && (policy.schedule() instanceof Schedule.FixedDelay
-                        || took.plus(SECOND).compareTo(period) < 0);
-    }
-
-    /**
-     * Returns the next attempt if it can begin before {@code limit}. The pause is cut to half of the time that is left,
-     * but not below a second.
-     */
-    private static Optional<Repeat> before(Instant limit, JobRun run, Instant end, Duration pause, Tally tally) {
-        Instant at = end.plus(
-                shorter(pause, longer(SECOND, Duration.between(end, limit).dividedBy(2))));
-        return Optional.of(new Repeat(run.slot(), run.attempt() + 1, at, Optional.of(limit), tally))
-                .filter(next -> !next.hasLapsed(at));
-    }
-
-    /**
-     * Plans the repetition of a refused run, which uses up no attempt. The pause grows with the slot's age, up to a
-     * minute, because each refusal may end the term, and so cut off the other jobs' runs.
-     */
-    private static Repeat afterRefusal(JobRecord job, JobRun run, Instant now) {
-        Instant at = earlier(later(now, now.plus(Duration.between(run.slot(), now))), now.plus(MINUTE));
-        return new Repeat(run.slot(), run.attempt(), at, Optional.empty(), tallyOf(job, run));
+        return then(
+                job, run, end, retries.afterFailure(job, run, obstacle, jitter).filter(next -> mayRetry(run)));
     }
 
     /**
@@ -234,7 +93,9 @@ public final class Attempts {
      */
     public JobStep.Note refused(JobRecord job, JobRun run, String why, Instant now) {
         JobRun cut = JobRuns.ended(run, Optional.empty(), JobRun.Result.CUT_OFF, why);
-        return catchesUp ? then(job, cut, now, Optional.of(afterRefusal(job, run, now))) : cutOff(job, cut, now, false);
+        return catchesUp
+                ? then(job, cut, now, Optional.of(Retries.afterRefusal(job, run, now)))
+                : cutOff(job, cut, now, false);
     }
 
     /** Records the run that an earlier term has left without an end. */
@@ -251,40 +112,13 @@ public final class Attempts {
 
     /** Keeps a slot due if its work has not begun. The slot is charged neither a run nor an attempt. */
     public JobStep.Note withdrawn(JobRecord job, JobRun run, Instant now) {
-        Instant late = later(following(now), now.plus(policy.lateTolerance()));
-        Repeat same = new Repeat(
-                run.slot(), run.attempt(), now, catchesUp ? Optional.empty() : Optional.of(late), tallyOf(job, run));
-        return JobStep.Note.of(planned(job, over(job, run, now).with(job.totals()), run, same));
+        return JobStep.Note.of(
+                planned(job, over(job, run, now).with(job.totals()), run, retries.afterWithdrawal(job, run, now)));
     }
 
     private JobStep.Note cutOff(JobRecord job, JobRun cut, Instant now, boolean drained) {
-        boolean retried = drained && policy.failedRuns() == FailedRuns.RETRY;
-        Optional<Instant> until = switch (policy.missedRuns()) {
-            case CATCH_UP -> Optional.empty();
-            case LATEST ->
-                Optional.of(
-                        retried || job.isExtra(cut)
-                                ? following(now)
-                                : new Timetable(
-                                                policy.schedule(),
-                                                over(job, cut, now).progress())
-                                        .next());
-            case SKIP -> Optional.of(retried ? following(now) : now);
-        };
-        boolean counts = !drained || cut.attempt() > EXCUSED_ATTEMPTS_MAX;
-        Tally tally = counts ? tallyOf(job, cut).plusSetback().dueBy(following(now)) : tallyOf(job, cut);
-        Optional<Repeat> next;
-        if (counts && tally.setbacks() > CUT_OFFS_PAST_DEADLINE) {
-            Duration pause = AFTER_CRASHES.bound(tally.setbacks() - CUT_OFFS_PAST_DEADLINE - 1);
-            next = until.isPresent()
-                    ? before(earlier(until.get(), tally.deadline().orElseThrow()), cut, now, pause, tally)
-                    : byDeadline(cut, now, pause, tally);
-        } else {
-            next = Optional.of(new Repeat(cut.slot(), cut.attempt() + 1, now, until, tally))
-                    .filter(repeat -> !repeat.hasLapsed(now));
-        }
-        boolean repeats = cut.attempt() < policy.attemptsMax() && tally.setbacks() <= CUT_OFFS_MAX;
-        return then(job, cut, now, next.filter(repeat -> repeats));
+        return then(
+                job, cut, now, retries.afterCutOff(job, cut, over(job, cut, now).progress(), now, drained));
     }
 
     /**
@@ -294,12 +128,8 @@ public final class Attempts {
     public static JobRecord advanced(JobRecord job, JobRun run) {
         return job.repeatOf(run)
                 .filter(repeat -> repeat.tally().setbacks() > 0)
-                .map(repeat -> planned(job, job, run, repeat.with(excused(repeat.tally(), run))))
+                .map(repeat -> planned(job, job, run, repeat.with(Retries.excused(repeat.tally(), run))))
                 .orElse(job);
-    }
-
-    private static Tally excused(Tally tally, JobRun run) {
-        return run.attempt() > EXCUSED_ATTEMPTS_MAX ? tally : tally.withoutSetbacks();
     }
 
     /** Begins a planned attempt, waits for it, or gives its slot up. */
@@ -321,18 +151,9 @@ public final class Attempts {
                 : new JobStep.Begin(repeat.slot(), repeat.attempt(), requested);
     }
 
-    /**
-     * Returns when the attempt is due. If the wait is longer than any pause that this slot can have, the clock was set
-     * back, and the attempt is due now. The attempt at the deadline may wait until the next slot.
-     */
+    /** Returns when a planned attempt is due. */
     Instant dueAt(Repeat repeat, Instant now) {
-        if (repeat.isAtDeadline() && !repeat.at().isAfter(following(now))) {
-            return repeat.at();
-        }
-        Instant latest = later(
-                now.plus(AFTER_FAILURES.bound(repeat.tally().failures())),
-                now.plus(AFTER_CRASHES.bound(Math.max(0, repeat.tally().setbacks() - CUT_OFFS_PAST_DEADLINE - 1))));
-        return repeat.at().isAfter(latest) ? now : repeat.at();
+        return retries.dueAt(repeat, now);
     }
 
     /**
@@ -344,8 +165,8 @@ public final class Attempts {
                 .last()
                 .filter(run -> run.ended().filter(started::isAfter).isPresent())
                 .flatMap(run -> job.repeatOf(run)
-                        .filter(repeat -> repeat.at().isAfter(now.plus(MINUTE)))
-                        .map(repeat -> planned(job, job, run, repeat.dueAt(now.plus(MINUTE)))))
+                        .filter(repeat -> repeat.at().isAfter(now.plus(PAUSE_AFTER_START)))
+                        .map(repeat -> planned(job, job, run, repeat.dueAt(now.plus(PAUSE_AFTER_START)))))
                 .orElse(job);
     }
 
@@ -393,17 +214,5 @@ public final class Attempts {
         return job.with(progress)
                 .with(job.totals().plus(run))
                 .with(job.unfinished().without(run.slot(), run.requested()).with(Wait.NONE));
-    }
-
-    private static Tally tallyOf(JobRecord job, JobRun run) {
-        return job.repeatOf(run).map(Repeat::tally).orElse(Tally.NONE);
-    }
-
-    private static Duration jittered(Duration bound, double jitter) {
-        return Duration.ofNanos((long) (bound.toNanos() * jitter));
-    }
-
-    private Instant following(Instant now) {
-        return policy.schedule().next(now, now);
     }
 }
