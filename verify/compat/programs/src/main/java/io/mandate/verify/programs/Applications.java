@@ -4,10 +4,10 @@ import java.util.Map;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 
 /** The properties that the Spring Boot applications share. */
-final class Applications {
+public final class Applications {
     private Applications() {}
 
-    static SpringApplicationBuilder shop(String url, Class<?>... sources) {
+    public static SpringApplicationBuilder shop(String url, Class<?>... sources) {
         return new SpringApplicationBuilder(sources)
                 .properties(
                         url.startsWith("jdbc:mysql:")

@@ -17,9 +17,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -54,6 +56,12 @@ class EntitiesBeforeLock {
         void count() {
             LOADS.incrementAndGet();
         }
+    }
+
+    /** A scan would also find the entities of other programs. */
+    @Bean
+    static PersistenceManagedTypes entities() {
+        return PersistenceManagedTypes.of(Basket.class.getName(), Item.class.getName());
     }
 
     public static void main(String[] args) {

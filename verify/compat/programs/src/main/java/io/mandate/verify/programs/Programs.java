@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /** What the programs share. It uses only the API of the oldest release. */
-final class Programs {
+public final class Programs {
     /** After this line the test stops the process by SIGTERM. */
     static final String STAYS_ALIVE = "the JVM stays alive";
 
@@ -31,16 +31,16 @@ final class Programs {
 
     private Programs() {}
 
-    static LeaseStore open(String url) {
+    public static LeaseStore open(String url) {
         return Stores.open(url, TIMEOUT, Programs.class.getClassLoader());
     }
 
-    static ElectionBuilder shop(LeaseStore store) {
+    public static ElectionBuilder shop(LeaseStore store) {
         return Election.on(store).name("shop").ttl(TTL);
     }
 
     /** Polls until the condition holds. It has no limit, because the test kills a program that takes too long. */
-    static void await(Callable<Boolean> condition) throws Exception {
+    public static void await(Callable<Boolean> condition) throws Exception {
         while (!condition.call()) {
             LockSupport.parkNanos(POLL_NANOS);
         }

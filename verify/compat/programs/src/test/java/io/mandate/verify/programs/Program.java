@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /**
  * A program with its argument, and what each build must print. README.md has the format of the file.
  *
- * @param name that of the file in "expected": the class, and after a dash the argument if there is one
+ * @param name the path of the file in "expected": the class, and after a dash the argument if there is one
  * @param lines those of the file, without comments
  */
 record Program(String name, List<String> lines) {
@@ -41,20 +41,37 @@ record Program(String name, List<String> lines) {
     /** A program takes seconds. This limit only ends one that hangs. */
     private static final long MINUTES_MAX = 3;
 
+    /** After so long, a program about jobs reports that they hang. Only a broken build of today waits for its limit. */
+    private static final int PATIENCE_SECONDS_OF_RELEASES = 40;
+
+    private static final int PATIENCE_SECONDS_OF_TODAY = 100;
+
+    private static final Path EXPECTED = Path.of("expected");
+
+    /** Returns all programs, or those whose names contain a match of the system property "programs". */
     static List<Program> all() throws IOException {
+        Pattern chosen = Pattern.compile(System.getProperty("programs", ""));
         List<Program> programs = new ArrayList<>();
-        try (Stream<Path> files = Files.list(Path.of("expected"))) {
-            for (Path file : files.sorted().toList()) {
+        try (Stream<Path> files = Files.walk(EXPECTED)) {
+            for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
                 List<String> lines = new ArrayList<>(Files.readAllLines(file));
                 lines.removeIf(line -> line.isBlank() || line.startsWith("#"));
-                programs.add(new Program(file.getFileName().toString().replace(".txt", ""), lines));
+                String path = EXPECTED.relativize(file).toString();
+                programs.add(new Program(path.replace(".txt", "").replace(File.separatorChar, '.'), lines));
             }
         }
+        programs.removeIf(program -> !chosen.matcher(program.name).find());
         return programs;
     }
 
     static List<Program> onPostgres() throws IOException {
-        return all().stream().filter(program -> !program.needsMySql()).toList();
+        return all().stream()
+                .filter(program -> !program.needsMySql() && !program.waitsLong())
+                .toList();
+    }
+
+    static List<Program> withLongWaits() throws IOException {
+        return all().stream().filter(Program::waitsLong).toList();
     }
 
     static List<Program> onMySql() throws IOException {
@@ -79,6 +96,10 @@ record Program(String name, List<String> lines) {
     /** Whether the program runs on MySQL instead of PostgreSQL. */
     boolean needsMySql() {
         return setting("MySQL").isPresent();
+    }
+
+    private boolean waitsLong() {
+        return setting("a long wait").isPresent();
     }
 
     String className() {
@@ -111,7 +132,7 @@ record Program(String name, List<String> lines) {
             Matcher difference = DIFFERENCE.matcher(line);
             Matcher ofRelease = OF_RELEASE.matcher(line);
             if (difference.matches()) {
-                assertThat(difference.group(1)).as(line).isIn(RELEASES);
+                assertThat(difference.group(1)).as(line).matches(it -> it.equals(TODAY) || RELEASES.contains(it));
                 boolean bySetting = build.equals(TODAY_AS_EARLIER) && difference.group(2) != null;
                 followed = RELEASES.contains(build) ? build : difference.group(bySetting ? 2 : 1);
             } else if (ofRelease.matches()) {
@@ -137,11 +158,13 @@ record Program(String name, List<String> lines) {
     List<String> run(String build, List<String> classPath, String url, Path log)
             throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        int patienceSeconds = RELEASES.contains(build) ? PATIENCE_SECONDS_OF_RELEASES : PATIENCE_SECONDS_OF_TODAY;
         Process process = new ProcessBuilder(
                         java,
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",
                         "-Dmandate.behave-like=" + (build.equals(TODAY_AS_EARLIER) ? earlierReleases() : ""),
+                        "-Dpatience-seconds=" + patienceSeconds,
                         "-cp",
                         String.join(File.pathSeparator, classPath),
                         className(),
@@ -151,7 +174,7 @@ record Program(String name, List<String> lines) {
                 .start();
         // Signals go through the handle, because Process.destroy() also closes the output.
         ProcessHandle handle = process.toHandle();
-        CompletableFuture.delayedExecutor(MINUTES_MAX, TimeUnit.MINUTES).execute(handle::destroyForcibly);
+        CompletableFuture.delayedExecutor(MINUTES_MAX, TimeUnit.MINUTES).execute(() -> kill(handle));
         List<String> printed = new ArrayList<>();
         try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
             for (String line = output.readLine(); line != null; line = output.readLine()) {
@@ -162,9 +185,17 @@ record Program(String name, List<String> lines) {
             }
             printed.add("exit status " + process.waitFor());
         } finally {
-            handle.destroyForcibly();
+            kill(handle);
         }
         return printed;
+    }
+
+    /** Kills the program's children too, because a frozen one would stay for ever. */
+    private static void kill(ProcessHandle program) {
+        if (program.isAlive()) {
+            program.descendants().forEach(ProcessHandle::destroyForcibly);
+            program.destroyForcibly();
+        }
     }
 
     @Override

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -44,24 +46,34 @@ class ProgramsTest {
         postgres.close();
     }
 
-    @ParameterizedTest(name = "{0}")
+    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
     @MethodSource("io.mandate.verify.programs.Program#onPostgres")
+    @Execution(ExecutionMode.CONCURRENT)
     void behavesAsOnTheReleases(Program program) throws Exception {
         for (String build : program.buildsOfToday()) {
             check(program, build, Path.of("target/classes"), program.jars());
         }
     }
 
-    @ParameterizedTest(name = "{0}")
+    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
     @MethodSource("io.mandate.verify.programs.Program#onMySql")
     @Tag("servers")
     void behavesAsOnTheReleasesOnMySql(Program program) throws Exception {
         behavesAsOnTheReleases(program);
     }
 
-    @ParameterizedTest(name = "{0}")
+    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
+    @MethodSource("io.mandate.verify.programs.Program#withLongWaits")
+    @Tag("long")
+    @Execution(ExecutionMode.CONCURRENT)
+    void behavesAsOnTheReleasesAfterLongWaits(Program program) throws Exception {
+        behavesAsOnTheReleases(program);
+    }
+
+    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
     @MethodSource("io.mandate.verify.programs.Program#all")
     @Tag("long")
+    @Execution(ExecutionMode.CONCURRENT)
     void theReleasesPrintWhatIsExpected(Program program, @TempDir Path classes) throws Exception {
         compile(program, classes);
         List<String> releases = Program.RELEASES;
@@ -71,7 +83,7 @@ class ProgramsTest {
     }
 
     private static void check(Program program, String build, Path classes, List<String> jars) throws Exception {
-        String user = (program + "_" + build).replace('-', '_').toLowerCase(Locale.ROOT);
+        String user = (program + "_" + build).replaceAll("[-.]", "_").toLowerCase(Locale.ROOT);
         String url = program.needsMySql() ? newMySqlDatabase(user) : newPostgresUser(user, program.connectionLimit());
         List<String> classPath = new ArrayList<>(List.of(classes.toString()));
         classPath.addAll(jars);
@@ -86,16 +98,17 @@ class ProgramsTest {
     }
 
     /** PostgreSQL puts a user's tables into the schema of the same name, so each run has a store of its own. */
-    private static String newPostgresUser(String user, int connectionLimit) throws SQLException {
+    private static synchronized String newPostgresUser(String user, int connectionLimit) throws SQLException {
         try (Connection admin = postgres.getPostgresDatabase().getConnection();
                 Statement statement = admin.createStatement()) {
             statement.execute("CREATE USER " + user + " CONNECTION LIMIT " + connectionLimit);
             statement.execute("CREATE SCHEMA AUTHORIZATION " + user);
+            statement.execute("GRANT CREATE ON DATABASE postgres TO " + user);
         }
         return postgres.getJdbcUrl(user, "postgres");
     }
 
-    private static String newMySqlDatabase(String name) throws Exception {
+    private static synchronized String newMySqlDatabase(String name) throws Exception {
         if (mySql == null) {
             mySql = MySqlProcess.startMySql();
         }
