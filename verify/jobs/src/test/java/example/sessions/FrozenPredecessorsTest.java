@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /** A leader that is frozen in one job keeps no other job of its successor waiting (invariant E13). */
 @Tag("servers")
@@ -107,6 +108,25 @@ class FrozenPredecessorsTest {
             assertThat(rig.authors()).containsExactly("next");
             assertThat(rig.admin("SELECT token FROM mandate_fence WHERE resource = 'job/settle'"))
                     .containsExactly("1");
+        }
+
+        @Test
+        void aJobWhoseTransactionAWrapperHasBegunEndsItToo() throws Exception {
+            FutureTask<Object> frozen = freeze(Rig.term(1), sign("old"));
+            DataSource labelling = new DelegatingDataSource(next.unwatched()) {
+                @Override
+                public Connection getConnection() throws SQLException {
+                    Connection connection = super.getConnection();
+                    connection.setAutoCommit(false);
+                    run(connection, "SELECT count(*) FROM invoice");
+                    return connection;
+                }
+            };
+
+            whole(Rig.term(2), "bill", labelling, connection -> run(connection, sign("next")));
+
+            assertIsEnded(frozen);
+            assertThat(rig.authors()).containsExactly("next");
         }
 
         @Test

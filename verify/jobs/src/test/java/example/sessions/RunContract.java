@@ -1,6 +1,5 @@
 package example.sessions;
 
-import io.mandate.election.spi.Frameworks;
 import static example.sessions.Rig.insert;
 import static example.sessions.Rig.run;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,9 +11,11 @@ import example.jobs.Database;
 import io.mandate.election.Run;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.guard.StaleTokenException;
+import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.JdbcJob;
 import io.mandate.election.job.Unguarded;
 import io.mandate.election.job.UnguardedWriteException;
+import io.mandate.election.spi.Frameworks;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -22,6 +23,7 @@ import java.sql.Statement;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -171,6 +173,39 @@ abstract class RunContract {
         });
 
         assertThat(ids).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void aTaskThatHasReadKeepsNoPieceWaitingAndIsFencedAtItsWrite() throws Exception {
+        List<Connection> ofTasks = new ArrayList<>();
+        Callable<Object> reads = () -> {
+            Connection connection = pool.getConnection();
+            ofTasks.add(connection);
+            connection.setAutoCommit(false);
+            if (database == Database.POSTGRESQL) {
+                connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+            }
+            return run(connection, "SELECT id FROM invoice");
+        };
+        inPieces(1, pieces -> {
+            for (int i = 0; i < 3; i++) {
+                FutureTask<Object> task = new FutureTask<>(GuardedRuns.handOver(reads));
+                new Thread(task).start();
+                task.get();
+            }
+        });
+
+        inPiece(connection -> run(connection, insert(1, "next slot")));
+        run(ofTasks.get(0), insert(2, "task"));
+        ofTasks.get(0).commit();
+        succeed(insert(3, "successor"));
+
+        ofTasks.get(1).commit();
+        assertThatThrownBy(() -> run(ofTasks.get(2), insert(4, "stale"))).isInstanceOf(Exception.class);
+        for (Connection connection : ofTasks) {
+            connection.close();
+        }
+        assertThat(rig.authors()).containsExactly("next slot", "task", "successor");
     }
 
     @Test
@@ -373,24 +408,25 @@ abstract class RunContract {
         return writes;
     }
 
-@Test
-void theSwitchForAnEarlierReleaseLetsOnlyAQuerysFunctionWriteApart() throws Exception {
-assumeTrue(database != Database.H2, "H2 cannot tell that a function has written");
-createWritingFunction();
-Runnable takeBack = Frameworks.behaveLike("0.0.5");
-try {
-inPiece(connection -> {
-run(pool, "SELECT bill(1)");
-inTransaction(pool, apart -> run(apart, "SELECT bill(2)"));
-});
-assertThatThrownBy(() -> inPiece(connection -> inTransaction(pool, apart -> run(apart, "SELECT bill(3)", insert(4, "apart")))))
-.isInstanceOf(UnguardedWriteException.class);
-} finally {
-takeBack.run();
-}
+    @Test
+    void theSwitchForAnEarlierReleaseLetsOnlyAQuerysFunctionWriteApart() throws Exception {
+        assumeTrue(database != Database.H2, "H2 cannot tell that a function has written");
+        createWritingFunction();
+        Runnable takeBack = Frameworks.behaveLike("0.0.5");
+        try {
+            inPiece(connection -> {
+                run(pool, "SELECT bill(1)");
+                inTransaction(pool, apart -> run(apart, "SELECT bill(2)"));
+            });
+            assertThatThrownBy(() -> inPiece(connection ->
+                            inTransaction(pool, apart -> run(apart, "SELECT bill(3)", insert(4, "apart")))))
+                    .isInstanceOf(UnguardedWriteException.class);
+        } finally {
+            takeBack.run();
+        }
 
-assertThat(rig.authors()).containsExactly("function", "function");
-}
+        assertThat(rig.authors()).containsExactly("function", "function");
+    }
 
     @Test
     void withinAPieceNoWriteCommitsOnAnotherConnection() throws Exception {

@@ -5,6 +5,7 @@ import io.mandate.election.internal.jdbc.fence.transaction.Lanes;
 import io.mandate.election.internal.jdbc.sql.Recent;
 import io.mandate.election.spi.jdbc.Callers;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
+import java.util.BitSet;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,9 @@ public final class JobDatabase {
     final int transactionsMax;
 
     final Predecessors predecessors;
+
+    /** For {@link RunLanes} alone. */
+    final BitSet lanesOfTasks = new BitSet();
 
     private final GuardedResource resource;
     private final boolean createsTables;

@@ -21,6 +21,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,6 +73,15 @@ final class Predecessors {
         } catch (Exception failure) {
             logFailure(failure);
         }
+    }
+
+    /** As {@link #endWithoutTurn}, on a connection that is opened here. */
+    void endOnNew(Term term, Callable<Connection> open) {
+        endWithoutTurn(term, work -> {
+            try (Connection connection = open.call()) {
+                work.run(connection);
+            }
+        });
     }
 
     private void look(Term term, Connection connection, List<Settings> settings, boolean again) throws SQLException {

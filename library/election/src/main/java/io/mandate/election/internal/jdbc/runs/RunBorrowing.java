@@ -50,12 +50,7 @@ public final class RunBorrowing {
     private static Runnable awaitTurn(RunFence fence, Callable<Connection> open) throws SQLException {
         try {
             return fence.turn.use(
-                    RunTurn.Use.CONNECTION,
-                    () -> fence.database.predecessors.endWithoutTurn(fence.run.term(), work -> {
-                        try (Connection connection = open.call()) {
-                            work.run(connection);
-                        }
-                    }));
+                    RunTurn.Use.CONNECTION, () -> fence.database.predecessors.endOnNew(fence.run.term(), open));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new SQLException(

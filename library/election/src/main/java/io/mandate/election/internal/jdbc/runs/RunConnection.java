@@ -15,6 +15,7 @@ import io.mandate.election.internal.jdbc.sql.DriverInternals;
 import io.mandate.election.internal.jdbc.sql.SnapshotReads;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.internal.jdbc.turns.RunTurn;
+import io.mandate.election.internal.jdbc.writes.CommitTrap;
 import io.mandate.election.internal.jdbc.writes.WriteProbe;
 import io.mandate.election.spi.jdbc.CallerWarning;
 import java.sql.Connection;
@@ -48,11 +49,7 @@ final class RunConnection {
      * @param unit null unless this is the transaction of the slot or of a piece
      */
     record Fenced(
-            GuardedTransaction transaction,
-            int lane,
-            FenceHome home,
-            HiddenCommits hiddenCommits,
-            RunFence.@Nullable Unit unit)
+            GuardedTransaction transaction, FenceHome home, HiddenCommits hiddenCommits, RunFence.@Nullable Unit unit)
             implements State {}
 
     private static final CallerWarning COMMITTED = new CallerWarning(
@@ -69,7 +66,7 @@ final class RunConnection {
     final boolean isOfJobsDatabase;
     final SnapshotReads reads = new SnapshotReads();
     private final RunFence fence;
-    private final DataSource source;
+    private final FenceEntry entry;
 
     /** Runs when this connection is closed, and ends the connection's use of the run's {@link RunTurn}. */
     private final Runnable closed;
@@ -84,11 +81,14 @@ final class RunConnection {
 
     private boolean hasQueried;
 
+    /** The trap of the transaction's latest script; null if it has had none. */
+    private @Nullable CommitTrap trap;
+
     RunConnection(RunThread thread, DataSource source, Connection real, Runnable closed) {
         this.closed = closed;
         this.thread = thread;
         this.fence = thread.fence();
-        this.source = source;
+        this.entry = new FenceEntry(thread, source, real);
         this.real = real;
         this.isOfJobsDatabase = fence.database.isOwn(source);
     }
@@ -111,8 +111,9 @@ final class RunConnection {
      * can block a query too. A transaction that passes the fence does the same when it takes a lane over.
      */
     void beforeUnfencedQuery() throws SQLException {
-        if (!hasQueried && isOfJobsDatabase && isFirst() && state instanceof Fresh fresh && canBeginAgain(fresh)) {
-            fence.database.predecessors.endAtFirstUse(fence.run.term(), real, fresh.settings);
+        List<Lanes.Settings> settings = !hasQueried && isOfJobsDatabase && isFirst() ? settingsToBeginAgain() : null;
+        if (settings != null) {
+            fence.database.predecessors.endAtFirstUse(fence.run.term(), real, settings);
         }
         hasQueried = true;
     }
@@ -189,7 +190,7 @@ final class RunConnection {
             return null;
         }
         Fenced fenced = state instanceof Fenced already ? already : RunThread.unwatched(this::enterFence);
-        state = new Fenced(fenced.transaction, fenced.lane, fenced.home, fenced.hiddenCommits, fence.openUnit());
+        state = new Fenced(fenced.transaction, fenced.home, fenced.hiddenCommits, fence.openUnit());
         return fenced;
     }
 
@@ -207,46 +208,27 @@ final class RunConnection {
         }
     }
 
-    /**
-     * Returns true if a read without the fence shows that the operation has committed, and false if that is not known.
-     * The read uses the piece's own connection, because another connection may lead to a different tenant.
-     */
     private boolean isKnownAsDone(String operationId) throws SQLException {
-        try {
-            return state instanceof Fresh fresh
-                    && canBeginAgain(fresh)
-                    && fence.database
-                            .lanesOf(source)
-                            .isKnownAsDone(operationId, fence.run.term(), real, fresh.settings);
-        } catch (SQLException failure) {
-            failedToBegin(failure);
-            throw failure;
-        }
+        List<Lanes.Settings> settings = settingsToBeginAgain();
+        return settings != null && entry.isKnownAsDone(operationId, settings);
     }
 
     /**
-     * Returns whether the transaction can be ended and begun again with the same settings. It cannot if a wrapper of
-     * the data source has begun it, because the wrapper's settings are unknown.
+     * Returns the settings with which the transaction can be ended and begun again. The result is null if it has done
+     * more, or if a wrapper of the data source has begun it, because the wrapper's settings are unknown.
      */
-    private boolean canBeginAgain(Fresh fresh) throws SQLException {
-        return !(fresh.settings.isEmpty() && Boolean.TRUE.equals(DriverInternals.hasBegunTransaction(real)));
+    private @Nullable List<Lanes.Settings> settingsToBeginAgain() throws SQLException {
+        return state instanceof Fresh fresh
+                        && !(fresh.settings.isEmpty() && Boolean.TRUE.equals(DriverInternals.hasBegunTransaction(real)))
+                ? fresh.settings
+                : null;
     }
 
     Fenced enterFence() throws SQLException {
-        int lane = fence.takeLane();
-        try {
-            Fenced fenced = new Fenced(enter(lane), lane, new FenceHome(real), new HiddenCommits(real), null);
-            state = fenced;
-            return fenced;
-        } catch (SQLException | RuntimeException failure) {
-            fence.releaseLane(lane);
-            if (failure instanceof SQLException) {
-                failedToBegin(failure);
-            } else {
-                fence.failures.wasAnswered();
-            }
-            throw failure;
-        }
+        Fenced fenced = new Fenced(
+                entry.enter(settingsToBeginAgain(), hasHadUnit), new FenceHome(real), new HiddenCommits(real), null);
+        state = fenced;
+        return fenced;
     }
 
     /** As {@link #enterFence}, but returns false if the server takes no writes and the transaction has done nothing. */
@@ -265,23 +247,37 @@ final class RunConnection {
         }
     }
 
-    private void failedToBegin(Exception failure) {
-        if (isOfJobsDatabase) {
-            fence.failures.failedToBegin();
-        } else {
-            fence.failures.failedElsewhere(failure);
+    /**
+     * Passes the fence and commits, so that the transaction which follows reads all writes of earlier terms, but holds
+     * no lock. It keeps the lane, so that no other transaction changes the row before it fences a write. Returns false
+     * if the transaction cannot be begun again, and so stays behind the fence.
+     */
+    boolean passFence() throws SQLException {
+        List<Lanes.Settings> settings = settingsToBeginAgain();
+        if (enterFenceIfWritable() && settings != null) {
+            ((Fenced) state).transaction.confirm();
+            real.commit();
+            state = new Fresh(settings);
+            Lanes.Settings.restoreAll(settings);
         }
+        return !(state instanceof Fenced);
     }
 
-    private GuardedTransaction enter(int lane) throws SQLException {
-        Lanes lanes = fence.database.lanesOf(source);
-        if (state instanceof Fresh fresh && canBeginAgain(fresh)) {
-            return lanes.enterFirst(lane, fence.run.term(), real, fresh.settings);
+    /** Sets the trap for a commit within a script, which the caller closes. */
+    CommitTrap trap(boolean isScript) throws SQLException {
+        if (!isScript) {
+            return new CommitTrap(real, false);
         }
-        if (lane > 0 || !hasHadUnit) {
-            lanes.takeOver(lane, fence.run.term());
+        closeTrap();
+        CommitTrap next = new CommitTrap(real, true);
+        trap = next.isSet() ? next : trap;
+        return next;
+    }
+
+    private void closeTrap() throws SQLException {
+        if (trap != null) {
+            trap.close();
         }
-        return lanes.enterLate(lane, fence.run.term(), real);
     }
 
     /**
@@ -322,6 +318,7 @@ final class RunConnection {
     void commit(GuardedAction<Connection> call) throws Exception {
         requireOutsideOperation("commit");
         try {
+            closeTrap();
             settle();
             if (state instanceof Fenced fenced) {
                 confirm(fenced);
@@ -400,12 +397,11 @@ final class RunConnection {
     }
 
     void ended(boolean hasCommitted) {
-        if (state instanceof Fenced fenced) {
-            fence.releaseLane(fenced.lane);
-            if (fenced.unit != null) {
-                fenced.unit.end(hasCommitted);
-            }
+        entry.leave();
+        if (state instanceof Fenced fenced && fenced.unit != null) {
+            fenced.unit.end(hasCommitted);
         }
+        trap = null;
         state = new Fresh(new ArrayList<>());
         reads.transactionEnded();
     }

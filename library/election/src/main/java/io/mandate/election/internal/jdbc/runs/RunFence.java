@@ -2,13 +2,11 @@ package io.mandate.election.internal.jdbc.runs;
 
 import io.mandate.election.Run;
 import io.mandate.election.guard.GuardException;
-import io.mandate.election.internal.jdbc.fence.transaction.Lanes;
 import io.mandate.election.internal.jdbc.turns.RunTurn;
-import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that all connections of one run of a guarded job share: its latest {@link Unit}, the {@link Lanes} that its
+ * The state that all connections of one run of a guarded job share: its latest {@link Unit}, the lanes that its
  * transactions hold, its turn at the pool, and its failures. Thread-safe.
  */
 final class RunFence {
@@ -47,12 +45,12 @@ final class RunFence {
     final JobDatabase database;
     final boolean inPieces;
     final RunTurn turn;
+    final RunLanes lanes;
     final RunFailures failures;
 
     /** Whether the run's own thread is within {@code Unguarded.run}. */
     final Declaration declaration = Declaration.ofThisThread();
 
-    private final BitSet lanes = new BitSet();
     private volatile boolean isInUnit;
     private volatile boolean isOver;
     private volatile @Nullable Unit unit;
@@ -61,6 +59,7 @@ final class RunFence {
         this.run = run;
         this.database = database;
         this.inPieces = inPieces;
+        this.lanes = new RunLanes(database.lanesOfTasks);
         this.turn = new RunTurn(run, database.dataSource, database.transactionsMax);
         this.failures = new RunFailures(run.job(), refusals);
     }
@@ -115,16 +114,6 @@ final class RunFence {
     void end() {
         isOver = true;
         turn.end();
-    }
-
-    synchronized int takeLane() {
-        int lane = Math.min(lanes.nextClearBit(0), Lanes.COUNT - 1);
-        lanes.set(lane);
-        return lane;
-    }
-
-    synchronized void releaseLane(int lane) {
-        lanes.clear(lane);
     }
 
     GuardException refuseForTenant(String write, String tenant) {

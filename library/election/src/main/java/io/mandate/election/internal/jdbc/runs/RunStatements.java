@@ -91,7 +91,10 @@ final class RunStatements {
         } else if (!connection.isOfJobsDatabase) {
             return Phase.READING;
         }
-        return connection.isFirst() ? Phase.FIRST : Phase.OPEN;
+        if (!connection.isFirst()) {
+            return Phase.OPEN;
+        }
+        return connection.thread.role() == RunThread.Role.TASK ? Phase.FIRST_OF_TASK : Phase.FIRST;
     }
 
     private Rule rule() {
@@ -117,6 +120,7 @@ final class RunStatements {
             case TRY -> tryOut(rule, sent);
             case FENCE -> fence(rule, kind, sent);
             case FENCE_IF_WRITABLE -> fenceIfWritable(rule, kind, sent);
+            case PASS_FENCE -> passFence(rule, kind, sent);
             case REFUSE ->
                 throw fence.failures.refuse(sql, connection.thread.whyRefused(connection.isOfJobsDatabase), null);
             case REFUSE_UNLESS_IDS -> refuseUnlessReservingIds(sent);
@@ -276,6 +280,10 @@ final class RunStatements {
                 : watch(connection.probe(), rule, sent);
     }
 
+    private Object passFence(Rule rule, Kind kind, SentStatement sent) throws Exception {
+        return connection.passFence() ? watch(connection.probe(), rule, sent) : act(Phase.FENCED, rule, kind, sent);
+    }
+
     private void beforeFenced(String sql) throws SQLException {
         requireTenant(sql);
         if (SqlText.begins(sql, "SET", "RESET", "USE") || sql.contains("search_path")) {
@@ -310,7 +318,7 @@ final class RunStatements {
     }
 
     private Object sendTrapped(SentStatement sent) throws Exception {
-        CommitTrap trap = new CommitTrap(real, SqlText.isScript(sent.sql()));
+        CommitTrap trap = connection.trap(SqlText.isScript(sent.sql()));
         try (trap) {
             return sent.send().call();
         } catch (SQLException failure) {

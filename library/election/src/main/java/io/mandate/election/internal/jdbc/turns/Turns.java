@@ -126,7 +126,7 @@ public final class Turns<R extends Turns.Run<R>> {
         Wait wait = queue.get(run);
         if (wait == null) {
             throw new AssertionError("a run that is not queued has asked for advice");
-        } else if (withExtraTurn.contains(run) || isNext(run, wait) || isAwaited(run, wait)) {
+        } else if (withExtraTurn.contains(run) || isNext(run, wait) || isAwaited(run)) {
             return grant(run, nowNanos, Advice.GO);
         }
         long stalledNanos = nowNanos - movedNanos;
@@ -154,8 +154,8 @@ public final class Turns<R extends Turns.Run<R>> {
         return holder.hasTerm() && !withExtraTurn.contains(holder);
     }
 
-    private boolean isAwaited(R run, Wait wait) {
-        return wait.progress != Progress.NOT_BEGUN && holders.stream().anyMatch(holder -> holder.waitsFor(run));
+    private boolean isAwaited(R run) {
+        return holders.stream().anyMatch(holder -> holder.waitsFor(run));
     }
 
     private boolean mayLook(R run, long stalledNanos) {

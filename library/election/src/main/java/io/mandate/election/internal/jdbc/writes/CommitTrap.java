@@ -23,7 +23,7 @@ public final class CommitTrap implements AutoCloseable {
     private static final String SETTING = "mandate.script_may_not_commit";
 
     private final Connection connection;
-    private final boolean isSet;
+    private boolean isSet;
 
     /** Sets the trap in the connection's transaction, if it is wanted. */
     public CommitTrap(Connection connection, boolean isWanted) throws SQLException {
@@ -57,7 +57,8 @@ public final class CommitTrap implements AutoCloseable {
 
     /**
      * Closes the cursor if it still exists. If the script has rolled back, the cursor is already gone. If the script
-     * has failed, the caller's rollback will remove the cursor.
+     * has failed, the trap stays {@linkplain #isSet set}. A rollback to a savepoint of the script keeps the cursor, so
+     * the caller then has to close the trap again.
      */
     @Override
     public void close() throws SQLException {
@@ -66,11 +67,16 @@ public final class CommitTrap implements AutoCloseable {
             if (isSet && count.number(connection) > 0) {
                 execute("CLOSE " + CURSOR);
             }
+            isSet = false;
         } catch (SQLException failure) {
             if (!SqlFailures.isOfAbortedTransaction(failure)) {
                 throw failure;
             }
         }
+    }
+
+    public boolean isSet() {
+        return isSet;
     }
 
     private void execute(String sql) throws SQLException {

@@ -19,14 +19,17 @@ final class PostgresWrites implements WriteProbe {
     private static final int VERSION_MIN = 10;
 
     /**
-     * Lists the relations that are locked for a write; a dropped relation has no row in the catalogue. Reading a large
+     * Lists the relations that are locked for a write; a dropped relation has no row in the catalogue. If a query has
+     * dropped it, and the transaction has created a temporary table, it is taken for such a table. Reading a large
      * object takes such a lock too, so for large objects the tuple counters decide. A row with relation 0 says that the
      * transaction has an id. Without an id, the locks are read only after a statement that {@link #prepareTrial} has
      * announced, which may have written to a foreign table. The SQL comment keeps Pgpool-II from asking a standby.
      */
     private static final String LOCKED = """
             /*NO LOAD BALANCE*/ SELECT 0::bigint, false WHERE txid_current_if_assigned() IS NOT NULL UNION ALL
-            SELECT relation::bigint, COALESCE(relpersistence = 't' OR relkind = 'S', false)
+            SELECT relation::bigint, COALESCE(relpersistence = 't' OR relkind = 'S', ? = 0 AND EXISTS (
+                SELECT FROM pg_catalog.pg_locks WHERE pid = pg_backend_pid() AND locktype = 'object'
+                AND classid = 'pg_catalog.pg_namespace'::regclass AND objid = pg_my_temp_schema()))
             FROM pg_catalog.pg_locks LEFT JOIN pg_catalog.pg_class c ON c.oid = relation
             WHERE (? > 0 OR txid_current_if_assigned() IS NOT NULL) AND pid = pg_backend_pid()
             AND locktype = 'relation' AND mode NOT IN ('AccessShareLock', 'RowShareLock', 'SIReadLock')
@@ -81,7 +84,8 @@ final class PostgresWrites implements WriteProbe {
 
     @Override
     public boolean hasWritten() throws SQLException {
-        List<Row> locked = rows(Sql.of(LOCKED, isAfterTrial ? 1L : 0L));
+        long trials = isAfterTrial ? 1 : 0;
+        List<Row> locked = rows(Sql.of(LOCKED, trials, trials));
         // A change of the catalogue alone, such as GRANT, keeps no lock, and shows only by a new transaction id.
         boolean hasUnexplainedId = isAfterTrial && trialHadNoId && locked.equals(List.of(new Row(0, false)));
         isAfterTrial = false;

@@ -38,24 +38,25 @@ class StatementRulesTest {
 
     static Stream<Case> cases() {
         return """
-                an outer transaction writes within a piece:  FENCED      READS_ONLY  WRITE     REFUSE
-                a piece locks tables:                        UNIT        READS_ONLY  LOCK      REFUSE_LOCK
-                a piece commits by SQL:                      UNIT        READS_ONLY  ENDING    REFUSE_END
-                DDL on MySQL between pieces:                 FENCED      FENCE_FIRST ENDING    SEND_CONFIRMED
-                a piece writes:                              UNIT        READS_ONLY  WRITE     SEND_FENCED
-                a transaction chooses its schema:            FIRST       FENCE_FIRST SETTING   SEND_SETTING
-                a declared write with auto-commit:           AUTO_COMMIT FREE        WRITE     SEND
-                a query that streams its rows:               AUTO_COMMIT READS_ONLY  TRUSTED   SEND
-                SQL begins a transaction:                    AUTO_COMMIT FENCE_FIRST BEGIN     SEND_BEGIN
-                a write with auto-commit:                    AUTO_COMMIT FENCE_FIRST WRITE     WRAP
-                a declared write in a transaction:           OPEN        FREE        WRITE     SEND_FREE
-                a call in a read-only transaction:           HINTED      FENCE_FIRST WRITE     WATCH_IF_ASKABLE
-                a write to another database between pieces:  READING     FENCE_FIRST WRITE     FENCE
-                the first query between pieces:              FIRST       FENCE_FIRST QUERY     FENCE_IF_WRITABLE
-                a savepoint in a listener:                   OPEN        FENCE_FIRST SAVEPOINT FENCE_IF_WRITABLE
-                a call in a new transaction within a piece:  FIRST       READS_ONLY  WRITE     TRY
-                a script that commits beside a piece:        READING     READS_ONLY  ENDING    REFUSE_UNLESS_IDS
-                a query in a new transaction within a piece: FIRST       READS_ONLY  QUERY     WATCH
+                an outer transaction writes within a piece:  FENCED        READS_ONLY  WRITE     REFUSE
+                a piece locks tables:                        UNIT          READS_ONLY  LOCK      REFUSE_LOCK
+                a piece commits by SQL:                      UNIT          READS_ONLY  ENDING    REFUSE_END
+                DDL on MySQL between pieces:                 FENCED        FENCE_FIRST ENDING    SEND_CONFIRMED
+                a piece writes:                              UNIT          READS_ONLY  WRITE     SEND_FENCED
+                a transaction chooses its schema:            FIRST         FENCE_FIRST SETTING   SEND_SETTING
+                a declared write with auto-commit:           AUTO_COMMIT   FREE        WRITE     SEND
+                a query that streams its rows:               AUTO_COMMIT   READS_ONLY  TRUSTED   SEND
+                SQL begins a transaction:                    AUTO_COMMIT   FENCE_FIRST BEGIN     SEND_BEGIN
+                a write with auto-commit:                    AUTO_COMMIT   FENCE_FIRST WRITE     WRAP
+                a declared write in a transaction:           OPEN          FREE        WRITE     SEND_FREE
+                a call in a read-only transaction:           HINTED        FENCE_FIRST WRITE     WATCH_IF_ASKABLE
+                a write to another database between pieces:  READING       FENCE_FIRST WRITE     FENCE
+                the first query between pieces:              FIRST         FENCE_FIRST QUERY     FENCE_IF_WRITABLE
+                a savepoint in a listener:                   OPEN          FENCE_FIRST SAVEPOINT FENCE_IF_WRITABLE
+                the first query of a task:                   FIRST_OF_TASK FENCE_FIRST QUERY     PASS_FENCE
+                a call in a new transaction within a piece:  FIRST         READS_ONLY  WRITE     TRY
+                a script that commits beside a piece:        READING       READS_ONLY  ENDING    REFUSE_UNLESS_IDS
+                a query in a new transaction within a piece: FIRST         READS_ONLY  QUERY     WATCH
                 """.lines().map(Case::of);
     }
 

@@ -108,7 +108,7 @@ public final class GuardedTransaction {
     }
 
     /** Whether this transaction has created the fence's row, or has taken it from another term. */
-    boolean takesOver() {
+    public boolean takesOver() {
         return fenced().passage.takesOver();
     }
 
