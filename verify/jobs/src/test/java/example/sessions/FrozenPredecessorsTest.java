@@ -19,6 +19,7 @@ import io.mandate.election.spi.jdbc.WatchedDataSource;
 import io.mandate.testkit.InMemoryStore;
 import io.mandate.testkit.SimulatedStore;
 import io.mandate.testkit.internal.StoppedTerm;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -175,6 +176,36 @@ class FrozenPredecessorsTest {
                     .run(runOf(Rig.term(2), "bill"));
 
             assertIsEnded(frozen);
+        }
+
+        @Test
+        void aQueryThatLooksKeepsTheSchemaThatAWrapperHasChosen() throws Exception {
+            assumeTrue(database == Database.POSTGRESQL, "only there does a rollback undo the choice");
+            rig.admin("CREATE SCHEMA acme", "CREATE TABLE acme.invoice AS SELECT 'acme' AS author");
+            DataSource ofTenant = JdbcJob.watch(new DelegatingDataSource(next.unwatched()) {
+                @Override
+                public Connection getConnection() throws SQLException {
+                    Connection connection = super.getConnection();
+                    connection.setAutoCommit(false);
+                    run(connection, "SET LOCAL search_path = acme, public");
+                    // The driver accepts no hint within a transaction.
+                    return (Connection) Proxy.newProxyInstance(
+                            getClass().getClassLoader(),
+                            new Class<?>[] {Connection.class},
+                            (proxy, method, arguments) -> method.getName().equals("setReadOnly")
+                                    ? null
+                                    : method.invoke(connection, arguments));
+                }
+            });
+
+            JdbcJob.guardedInPieces("bill", ofTenant, (pieces, slot) -> {
+                        try (Connection reader = ofTenant.getConnection()) {
+                            reader.setReadOnly(true);
+                            assertThat(run(reader, "SET TRANSACTION READ ONLY", "SELECT author FROM invoice"))
+                                    .containsExactly("acme");
+                        }
+                    })
+                    .run(runOf(Rig.term(2), "bill"));
         }
 
         @Test

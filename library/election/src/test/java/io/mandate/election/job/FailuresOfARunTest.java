@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.mandate.election.Run;
 import io.mandate.election.RunWork;
 import io.mandate.election.guard.FixedTerm;
+import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.DatabaseOutageException;
 import io.mandate.election.internal.HoldUpException;
 import io.mandate.election.internal.Proxies;
@@ -98,6 +99,47 @@ class FailuresOfARunTest {
                 .isInstanceOf(HoldUpException.class);
     }
 
+    @Test
+    void aLockedPieceHoldsTheSlotUpUnlessTheJobGoesOnWithOthers() {
+        GuardedAction<Connection> locked = connection -> {
+            throw new SQLException("lock timeout", "55P03");
+        };
+        RunWork stops = JdbcJob.guardedInPieces("bill", database, (pieces, slot) -> {
+            pieces.once("healthy", connection -> {});
+            pieces.once("locked", locked);
+        });
+        RunWork goesOn = JdbcJob.guardedInPieces("mail", database, (pieces, slot) -> {
+            assertThatThrownBy(() -> pieces.once("locked", locked)).hasMessageContaining("lock timeout");
+            pieces.once("healthy", connection -> {});
+        });
+
+        assertThatThrownBy(() -> stops.run(first)).isInstanceOf(HoldUpException.class);
+        assertThatThrownBy(() -> goesOn.run(first)).isInstanceOf(SetbackException.class);
+    }
+
+    @Test
+    void aQueryThatLosesTheJobsOwnSessionIsASetback() {
+        RunWork job = JdbcJob.guardedInPieces("bill", database, (pieces, slot) -> {
+            try (Connection own = database.getConnection();
+                    Statement query = own.createStatement()) {
+                query.execute("SELECT SIGNAL('08006', 'timed out')");
+            }
+        });
+
+        assertThatThrownBy(() -> job.run(first)).isInstanceOf(SetbackException.class);
+    }
+
+    @Test
+    void aTenantThatIsDownHoldsASlotWithoutPiecesUpButIsNoOutage() {
+        RunWork job = JdbcJob.guardedInPieces("bill", database, (pieces, slot) -> {
+            database.getConnection().close();
+            refusal = new SQLException("the second tenant is gone", "3D000");
+            database.getConnection().close();
+        });
+
+        assertThatThrownBy(() -> job.run(first)).isInstanceOf(HoldUpException.class);
+    }
+
     private static DataSource refusing(SQLException failure) {
         return Proxies.of(DataSource.class, (method, arguments) -> {
             throw failure;
@@ -114,8 +156,10 @@ class FailuresOfARunTest {
         DataSource closed = JdbcJob.watch(refusing(new SQLException("not accepting connections", "55000")));
         DataSource unwatched = refusing(new SQLException("refused", "08001"));
         DataSource exhausted = refusing(new SQLTransientConnectionException("request timed out"));
+        DataSource pooled = refusing(
+                new SQLTransientConnectionException("request timed out", "55000", new SQLException("closed", "55000")));
 
-        for (DataSource other : List.of(closed, unwatched, exhausted)) {
+        for (DataSource other : List.of(closed, unwatched, exhausted, pooled)) {
             assertThatThrownBy(() -> reading(other).run(first)).isInstanceOf(HoldUpException.class);
         }
     }

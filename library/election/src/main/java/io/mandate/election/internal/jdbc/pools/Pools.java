@@ -4,14 +4,12 @@ import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /** Finds a connection pool and its size. It uses reflection, because this module depends on no pool. */
 public final class Pools {
-    /** The default size of HikariCP, which stands in for a size that is unknown or unlimited. */
-    private static final int USUAL_SIZE = 10;
-
     /**
      * The names of the getters for the maximum size in HikariCP, DBCP, Tomcat's pool and Druid, c3p0 and UCP, and H2's
      * pool.
@@ -19,7 +17,10 @@ public final class Pools {
     private static final List<String> GETTERS =
             List.of("getMaximumPoolSize", "getMaxTotal", "getMaxActive", "getMaxPoolSize", "getMaxConnections");
 
-    private static final List<Class<?>> UNWRAPPED = Stream.of("com.zaxxer.hikari.HikariDataSource")
+    private static final List<Class<?>> UNWRAPPED = Stream.of(
+                    "com.zaxxer.hikari.HikariDataSource",
+                    "org.apache.commons.dbcp2.BasicDataSource",
+                    "com.alibaba.druid.pool.DruidDataSource")
             .flatMap(Pools::loaded)
             .toList();
 
@@ -59,13 +60,14 @@ public final class Pools {
         }
     }
 
-    public static int sizeOf(DataSource pool) {
+    /** Returns the most connections of a pool; empty if that is unknown or unlimited. */
+    public static OptionalInt sizeOf(DataSource pool) {
         Method getter = SIZE.get(pool.getClass()).orElse(null);
         try {
             int size = getter != null && getter.trySetAccessible() ? (Integer) getter.invoke(pool) : 0;
-            return size > 0 ? size : USUAL_SIZE;
+            return size > 0 ? OptionalInt.of(size) : OptionalInt.empty();
         } catch (ReflectiveOperationException unknown) {
-            return USUAL_SIZE;
+            return OptionalInt.empty();
         }
     }
 }

@@ -59,15 +59,25 @@ final class FenceEntry {
 
     /** Fences a transaction that cannot be committed here, so what needs a commit is done on a second connection. */
     private GuardedTransaction enterLate(boolean needsNoTakeOver) throws SQLException {
-        boolean hasSecond = Pools.sizeOf(Pools.behind(source)) > 1;
-        if (hasSecond && !needsNoTakeOver) {
+        if (!needsNoTakeOver && hasSecondConnection()) {
             lanes().takeOver(lane, term);
         }
         GuardedTransaction transaction = lanes().enterLate(lane, term, real);
-        if (hasSecond && transaction.takesOver()) {
-            fence.database.predecessors.endOnNew(term, source::getConnection);
+        if (transaction.takesOver()) {
+            endPredecessors();
         }
         return transaction;
+    }
+
+    /**
+     * Ends the sessions of former leaders if this is the term's first use of the database, and keeps the transaction.
+     */
+    void endPredecessors() throws SQLException {
+        fence.database.predecessors.endAtFirstUse(term, real, hasSecondConnection() ? source::getConnection : null);
+    }
+
+    private boolean hasSecondConnection() {
+        return Pools.sizeOf(Pools.behind(source)).orElse(2) > 1;
     }
 
     void leave() {

@@ -5,11 +5,14 @@ import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.fence.GuardSchema;
 import io.mandate.election.internal.jdbc.fence.JdbcGuardOptions;
+import io.mandate.election.internal.jdbc.fence.marks.Connections;
 import io.mandate.election.internal.jdbc.fence.marks.FormerLeaders;
 import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
+import io.mandate.election.internal.jdbc.fence.postgres.PostgresServer;
 import io.mandate.election.internal.jdbc.fence.transaction.Lanes.Settings;
 import io.mandate.election.internal.jdbc.sql.AutoCommit;
 import io.mandate.election.internal.jdbc.sql.Dialect;
+import io.mandate.election.internal.jdbc.sql.DriverInternals;
 import io.mandate.election.internal.jdbc.sql.MySqlSession;
 import io.mandate.election.internal.jdbc.sql.Recent;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
@@ -21,7 +24,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,11 +38,13 @@ final class Predecessors {
     private static final Set<Dialect> CAN_END_SESSIONS = Set.of(Dialect.POSTGRESQL, Dialect.MYSQL, Dialect.H2);
     private static final int PLACES_MAX = 4_096;
 
+    private record Place(String url, @Nullable SqlName schema) {}
+
     private final WatchedDataSource dataSource;
     private final JdbcGuardOptions options;
 
     /** The token of the last term that has looked in each database and schema. */
-    private final Recent<String, Long> places = new Recent<>(PLACES_MAX);
+    private final Recent<Place, Long> places = new Recent<>(PLACES_MAX);
 
     Predecessors(WatchedDataSource dataSource, JdbcGuardOptions options) {
         this.dataSource = dataSource;
@@ -47,16 +52,54 @@ final class Predecessors {
     }
 
     /**
-     * Ends the predecessors' transactions and sessions. The connection has auto-commit, or a transaction that has done
-     * nothing but apply the settings, and is left so.
+     * Ends the predecessors' transactions and sessions, on the given connection. Its transaction is rolled back, and
+     * begun again with the settings.
      */
     void end(Term term, Connection connection, List<Settings> settings) throws SQLException {
-        look(term, connection, settings, true);
+        if (!isWanted(connection)) {
+            return;
+        }
+        try {
+            Place place = placeOf(connection);
+            rollBack(connection);
+            endIn(place, term, connection);
+        } catch (SQLException | RuntimeException failure) {
+            logFailure(failure);
+        }
+        rollBack(connection);
+        Settings.restoreAll(settings);
     }
 
-    /** As {@link #end}, unless this term has done that in the connection's database and schema. */
-    void endAtFirstUse(Term term, Connection connection, List<Settings> settings) throws SQLException {
-        look(term, connection, settings, false);
+    /**
+     * As {@link #end}, unless this term has done that in the connection's database and schema. An open transaction
+     * stays as it is, because a wrapper may have chosen the tenant in it.
+     *
+     * @param second opens another connection for that case; null if the pool has none
+     */
+    void endAtFirstUse(Term term, Connection connection, @Nullable Connections second) throws SQLException {
+        boolean isIdle = connection.getAutoCommit();
+        if (!isWanted(connection) || !(isIdle || (second != null && mayAskInTransaction(connection)))) {
+            return;
+        }
+        try {
+            Place place = placeOf(connection);
+            if (Objects.equals(places.get(place), term.token())) {
+                return;
+            } else if (isIdle || second == null) {
+                endIn(place, term, connection);
+                return;
+            }
+            places.put(place, term.token());
+            try (Connection other = second.open()) {
+                // A data source with a single connection has given the same one.
+                if (DriverInternals.physical(other) != DriverInternals.physical(connection)) {
+                    rollBack(other);
+                    endIn(place, term, other);
+                }
+            }
+        } catch (SQLException | RuntimeException failure) {
+            logFailure(failure);
+        }
     }
 
     /** As {@link #end}, for a run that waits for its turn. A failure is left to the run's own use of the database. */
@@ -75,34 +118,22 @@ final class Predecessors {
         }
     }
 
-    /** As {@link #endWithoutTurn}, on a connection that is opened here. */
-    void endOnNew(Term term, Callable<Connection> open) {
-        endWithoutTurn(term, work -> {
-            try (Connection connection = open.call()) {
-                work.run(connection);
-            }
-        });
+    private boolean isWanted(Connection connection) throws SQLException {
+        return options.endsStaleTransactions() && CAN_END_SESSIONS.contains(Dialect.of(connection));
     }
 
-    private void look(Term term, Connection connection, List<Settings> settings, boolean again) throws SQLException {
-        if (!options.endsStaleTransactions() || !CAN_END_SESSIONS.contains(Dialect.of(connection))) {
-            return;
-        }
-        try {
-            // Name the schema, because the settings that have chosen it may end with the transaction.
-            String home = options.schema() == null ? SessionFence.homeOf(connection) : null;
-            String place = MySqlSession.url(connection) + " " + home;
-            if (again || !Objects.equals(places.get(place), term.token())) {
-                places.put(place, term.token());
-                rollBack(connection);
-                endIn(new GuardSchema(home == null ? options.schema() : new SqlName(home, true)), term, connection);
-            }
-        } catch (SQLException | RuntimeException failure) {
-            // A layer or a compatible product may reject these statements, and still run the job.
-            logFailure(failure);
-        }
-        rollBack(connection);
-        Settings.restoreAll(settings);
+    /**
+     * A product that only speaks PostgreSQL's protocol may fail the question for the schema, and with it the
+     * transaction.
+     */
+    private static boolean mayAskInTransaction(Connection connection) throws SQLException {
+        return Dialect.of(connection) != Dialect.POSTGRESQL || PostgresServer.showsLocksTo(connection);
+    }
+
+    /** Names the schema, because the settings that have chosen it may end with the transaction. */
+    private Place placeOf(Connection connection) throws SQLException {
+        String home = options.schema() == null ? SessionFence.homeOf(connection) : null;
+        return new Place(MySqlSession.url(connection), home == null ? options.schema() : new SqlName(home, true));
     }
 
     private static void rollBack(Connection connection) throws SQLException {
@@ -111,18 +142,20 @@ final class Predecessors {
         }
     }
 
+    /** A layer or a compatible product may reject these statements, and still run the job. */
     private static void logFailure(Exception failure) {
         LOG.debug("stale-transaction-look-failed cause=\"{}\"", LogText.escaped(SqlFailures.summary(failure)));
     }
 
-    private void endIn(GuardSchema schema, Term term, Connection connection) throws SQLException {
+    private void endIn(Place place, Term term, Connection connection) throws SQLException {
+        places.put(place, term.token());
         try (AutoCommit idle = AutoCommit.on(connection)) {
             boolean wasReadOnly = connection.isReadOnly();
             if (wasReadOnly) {
                 connection.setReadOnly(false);
             }
             try {
-                FenceTable table = FenceTable.of(idle.connection(), schema, options);
+                FenceTable table = FenceTable.of(idle.connection(), new GuardSchema(place.schema), options);
                 FormerLeaders.endTransactions(table, term);
                 FormerLeaders.endSessions(table, term, dataSource.unwatched());
             } finally {

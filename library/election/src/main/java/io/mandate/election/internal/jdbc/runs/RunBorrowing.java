@@ -29,11 +29,14 @@ public final class RunBorrowing {
         Runnable endOfUse = isOfJob ? awaitTurn(fence, open) : () -> {};
         try {
             Connection real = RunThread.unwatched(isOwn ? open : () -> underSessionGuard(source, open));
+            if (isOfJob) {
+                fence.failures.borrowed();
+            }
             return new ConnectionProxy(new RunConnection(thread, source, real, endOfUse)).proxy;
         } catch (Exception failure) {
             endOfUse.run();
             if (isOfJob && SqlFailures.isOfDatabase(failure)) {
-                fence.failures.failedToBegin();
+                fence.failures.failedToBorrow();
             } else if (SqlFailures.isOfDatabase(failure)) {
                 fence.failures.failedElsewhere(failure);
             }
@@ -50,7 +53,12 @@ public final class RunBorrowing {
     private static Runnable awaitTurn(RunFence fence, Callable<Connection> open) throws SQLException {
         try {
             return fence.turn.use(
-                    RunTurn.Use.CONNECTION, () -> fence.database.predecessors.endOnNew(fence.run.term(), open));
+                    RunTurn.Use.CONNECTION,
+                    () -> fence.database.predecessors.endWithoutTurn(fence.run.term(), work -> {
+                        try (Connection connection = open.call()) {
+                            work.run(connection);
+                        }
+                    }));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new SQLException(

@@ -5,12 +5,14 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.RunSignals;
+import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
 import io.mandate.election.internal.jdbc.fence.tables.FenceHome;
 import io.mandate.election.internal.jdbc.fence.transaction.GuardedTransaction;
 import io.mandate.election.internal.jdbc.fence.transaction.Lanes;
 import io.mandate.election.internal.jdbc.loan.HiddenCommits;
 import io.mandate.election.internal.jdbc.loan.SqlText;
 import io.mandate.election.internal.jdbc.runs.StatementRules.Rule;
+import io.mandate.election.internal.jdbc.sql.Dialect;
 import io.mandate.election.internal.jdbc.sql.DriverInternals;
 import io.mandate.election.internal.jdbc.sql.SnapshotReads;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
@@ -111,9 +113,8 @@ final class RunConnection {
      * can block a query too. A transaction that passes the fence does the same when it takes a lane over.
      */
     void beforeUnfencedQuery() throws SQLException {
-        List<Lanes.Settings> settings = !hasQueried && isOfJobsDatabase && isFirst() ? settingsToBeginAgain() : null;
-        if (settings != null) {
-            fence.database.predecessors.endAtFirstUse(fence.run.term(), real, settings);
+        if (!hasQueried && isOfJobsDatabase && isFirst()) {
+            entry.endPredecessors();
         }
         hasQueried = true;
     }
@@ -218,8 +219,7 @@ final class RunConnection {
      * more, or if a wrapper of the data source has begun it, because the wrapper's settings are unknown.
      */
     private @Nullable List<Lanes.Settings> settingsToBeginAgain() throws SQLException {
-        return state instanceof Fresh fresh
-                        && !(fresh.settings.isEmpty() && Boolean.TRUE.equals(DriverInternals.hasBegunTransaction(real)))
+        return state instanceof Fresh fresh && !(fresh.settings.isEmpty() && SessionFence.isInTransaction(real))
                 ? fresh.settings
                 : null;
     }
@@ -250,15 +250,16 @@ final class RunConnection {
     /**
      * Passes the fence and commits, so that the transaction which follows reads all writes of earlier terms, but holds
      * no lock. It keeps the lane, so that no other transaction changes the row before it fences a write. Returns false
-     * if the transaction cannot be begun again, and so stays behind the fence.
+     * if the transaction may have begun already, and so stays behind the fence.
      */
     boolean passFence() throws SQLException {
+        boolean isIdle = Boolean.FALSE.equals(DriverInternals.hasBegunTransaction(DriverInternals.physical(real)))
+                || Dialect.of(real) == Dialect.H2;
         List<Lanes.Settings> settings = settingsToBeginAgain();
-        if (enterFenceIfWritable() && settings != null) {
-            ((Fenced) state).transaction.confirm();
+        if (enterFenceIfWritable() && isIdle && List.of().equals(settings) && state instanceof Fenced fenced) {
+            fenced.transaction.confirm();
             real.commit();
-            state = new Fresh(settings);
-            Lanes.Settings.restoreAll(settings);
+            state = new Fresh(new ArrayList<>());
         }
         return !(state instanceof Fenced);
     }

@@ -28,11 +28,14 @@ public final class RunFailures {
     /** The run's latest fenced transaction whose rollback has failed; null if there is none. */
     private volatile @Nullable GuardedTransaction lost;
 
-    /** Whether a transaction could not get a connection or pass the fence. The job's work cannot have caused that. */
+    /** Whether a transaction could not pass the fence. The job's work cannot have caused that. */
     private volatile boolean hasFailedToBegin;
 
     private volatile boolean hasLostOwnSession;
+    private volatile boolean hasBorrowed;
+    private volatile boolean hasFailedToBorrow;
     private volatile boolean hasDonePiece;
+    private volatile boolean hasGoneOn;
 
     /** The exceptions with which other databases have refused a connection or the fence. */
     private final Set<Throwable> elsewhere =
@@ -63,7 +66,7 @@ public final class RunFailures {
         }
     }
 
-    /** Notes that a transaction could not get a connection, or could not pass the fence. */
+    /** Notes that a transaction could not pass the fence in the job's own database. */
     void failedToBegin() {
         hasFailedToBegin = true;
     }
@@ -73,7 +76,17 @@ public final class RunFailures {
         hasFailedToBegin = false;
     }
 
-    /** As {@link #failedToBegin}, for another data source than the job's own, or for another thread. */
+    /** Notes that the job's own data source has given the run a connection. */
+    void borrowed() {
+        hasBorrowed = true;
+    }
+
+    /** Notes that the job's own data source has given no connection. */
+    void failedToBorrow() {
+        hasFailedToBorrow = true;
+    }
+
+    /** Notes a failure to get a connection or to pass the fence, on another data source or thread. */
     void failedElsewhere(Exception failure) {
         elsewhere.add(failure);
     }
@@ -83,7 +96,12 @@ public final class RunFailures {
         hasDonePiece = true;
     }
 
-    /** Notes that a rollback has failed in the job's own database. */
+    /** Notes that the work has caught the failure of a piece, and returned. */
+    void wentOn() {
+        hasGoneOn = true;
+    }
+
+    /** Notes that a statement or a rollback has found its session in the job's own database gone. */
     void lostOwnSession() {
         hasLostOwnSession = true;
     }
@@ -104,22 +122,24 @@ public final class RunFailures {
      * Wraps a failure so that the schedule can tell how to retry. The first of these applies:
      *
      * <ol>
-     *   <li>It is an outage if the run could not begin a transaction in its own database, and has begun no unit before.
-     *   <li>The run was held up if another transaction was in its way. It was also held up if it could not use another
-     *       database, unless a piece is done, because one tenant's database that is down must not stop the other
-     *       tenants.
+     *   <li>It is an outage if the job's data source has given no connection at all, or no unit has passed its fence.
+     *       Otherwise that data source may route to several databases, of which one is down.
+     *   <li>The run was held up if another transaction was in its way, unless it went on and has done other pieces. It
+     *       was also held up if it could not use another database, unless a piece is done. One tenant must not stop the
+     *       others.
      *   <li>Any other failure of a database that may pass is a setback. That includes the loss of the job's own
      *       session, which the job itself may cause every time. If an outage has caused it, the next attempt detects
      *       that.
      * </ol>
      */
     Exception explained(Exception failure, boolean hasBegunUnit) {
-        if (hasFailedToBegin && !hasBegunUnit) {
+        if ((hasFailedToBorrow && !hasBorrowed) || (hasFailedToBegin && !hasBegunUnit)) {
             return new DatabaseOutageException(job, failure);
-        } else if (SqlFailures.isContention(failure)) {
+        } else if (SqlFailures.isContention(failure) && !(hasGoneOn && hasDonePiece)) {
             return new HoldUpException(job, "was held up by another transaction", failure);
         }
         boolean lacksDatabase = hasFailedToBegin
+                || hasFailedToBorrow
                 || SqlFailures.causes(failure).anyMatch(elsewhere::contains)
                 || (!hasLostOwnSession && SqlFailures.isWithoutConnection(failure));
         if (lacksDatabase && !hasDonePiece) {

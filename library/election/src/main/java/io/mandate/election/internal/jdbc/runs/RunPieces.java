@@ -153,6 +153,7 @@ public final class RunPieces {
      */
     void requireComplete() {
         if (!unfinished.isEmpty()) {
+            fence.failures.wentOn();
             throw new GuardException(
                     "job '" + run.job() + "' has returned, but " + unfinished.size() + " of its pieces have"
                             + " failed, first '" + unfinished.iterator().next() + "'; the last failure was "

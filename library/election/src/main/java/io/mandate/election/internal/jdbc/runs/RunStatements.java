@@ -11,6 +11,7 @@ import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.internal.jdbc.writes.CommitTrap;
 import io.mandate.election.internal.jdbc.writes.WriteProbe;
 import io.mandate.election.spi.jdbc.CallerWarning;
+import io.mandate.election.spi.jdbc.SqlStates;
 import java.sql.BatchUpdateException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -75,10 +76,17 @@ final class RunStatements {
         Phase phase = phaseOf(sent);
         Rule rule = !phase.hasFence() && fence.database.reservesIds(sent.sql()) ? Rule.FREE : rule();
         Kind kind = sent.kind(phase, real, readOnly);
-        if (rule == Rule.FENCE_FIRST && phase != Phase.FIRST && (kind == Kind.QUERY || kind == Kind.TRUSTED)) {
+        if (rule == Rule.FENCE_FIRST && (kind == Kind.QUERY || kind == Kind.TRUSTED) && !phase.isFirst()) {
             connection.beforeUnfencedQuery();
         }
-        return act(phase, rule, kind, sent);
+        try {
+            return act(phase, rule, kind, sent);
+        } catch (SQLException failure) {
+            if (connection.isOfJobsDatabase && SqlStates.isOutage(failure)) {
+                fence.failures.lostOwnSession();
+            }
+            throw failure;
+        }
     }
 
     private Phase phaseOf(SentStatement sent) throws SQLException {

@@ -51,7 +51,7 @@ record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTr
             });
         } catch (Exception failure) {
             if (!hasConnection.get() && SqlFailures.isOfDatabase(failure)) {
-                fence.failures.failedToBegin();
+                fence.failures.failedToBorrow();
             }
             throw failure;
         } finally {

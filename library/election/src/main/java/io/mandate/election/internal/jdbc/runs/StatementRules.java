@@ -72,6 +72,10 @@ final class StatementRules {
         /** It has passed the fence, and belongs to the slot or a piece. */
         UNIT;
 
+        boolean isFirst() {
+            return this == FIRST || this == FIRST_OF_TASK;
+        }
+
         boolean hasFence() {
             return this == FENCED || this == UNIT;
         }

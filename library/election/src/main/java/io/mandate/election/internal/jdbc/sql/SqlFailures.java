@@ -75,6 +75,9 @@ public final class SqlFailures {
      */
     private static final int CAUSES_MAX = 16;
 
+    /** MySQL's error code for a row that {@code NOWAIT} has found locked. Its SQLState is that of a general error. */
+    private static final int NOWAIT_OF_MYSQL = 3572;
+
     private SqlFailures() {}
 
     /** True if the transaction was undone in favour of another one, also if a framework has wrapped the failure. */
@@ -94,15 +97,21 @@ public final class SqlFailures {
 
     /** True if another transaction has won a conflict, or has kept a lock for too long. */
     public static boolean isContention(Throwable failure) {
-        return isConflict(failure) || hasCause(failure, Set.of("55P03", "HYT00")::contains);
+        return isConflict(failure)
+                || hasCause(failure, Set.of("55P03", "HYT00")::contains)
+                || causes(failure)
+                        .anyMatch(cause -> cause instanceof SQLException sql && sql.getErrorCode() == NOWAIT_OF_MYSQL);
     }
 
-    /** True if a database is unavailable, or a pool has had no connection in time, which it reports without a state. */
+    /**
+     * True if a database is unavailable, or a pool has had no connection in time. The pool reports that without a
+     * state, or with the driver's last failure. MariaDB's driver uses the same class for many errors of statements.
+     */
     public static boolean isWithoutConnection(Throwable failure) {
         return SqlStates.isOutage(failure)
                 || causes(failure)
                         .anyMatch(cause -> cause instanceof SQLTransientConnectionException timeout
-                                && timeout.getSQLState() == null);
+                                && (timeout.getSQLState() == null || timeout.getCause() instanceof SQLException));
     }
 
     /** True if the server is read-only, as a former primary is, also if a framework has wrapped the failure. */

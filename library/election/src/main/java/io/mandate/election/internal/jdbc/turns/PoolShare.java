@@ -55,7 +55,8 @@ public final class PoolShare {
                 .filter(set -> set > 0)
                 .mapToObj(Bounds::chosen)
                 .findFirst()
-                .orElseGet(() -> Bounds.ofPool(Pools.sizeOf(pool)));
+                .or(() -> Pools.sizeOf(pool).stream().mapToObj(Bounds::ofPool).findFirst())
+                .orElse(Bounds.OF_UNKNOWN_POOL);
     }
 
     /** Queues a run, and returns its first advice. */

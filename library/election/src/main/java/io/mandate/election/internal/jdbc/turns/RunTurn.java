@@ -33,6 +33,7 @@ public final class RunTurn implements Turns.Run<RunTurn> {
     private final @Nullable RunSignals signals;
     private final LockWaits locks = LockWaits.followThisThread();
     private final AtomicInteger connections = new AtomicInteger();
+    private volatile int connectionsMax;
 
     /** The pools at which the run has asked for a turn. A routing data source leads to several. */
     private final Set<PoolShare> visited = new HashSet<>();
@@ -94,7 +95,7 @@ public final class RunTurn implements Turns.Run<RunTurn> {
     private Runnable counted(Use use) {
         int itsConnections = use == Use.CONNECTION ? 1 : 0;
         uses++;
-        connections.addAndGet(itsConnections);
+        connectionsMax = Math.max(connectionsMax, connections.addAndGet(itsConnections));
         AtomicBoolean hasEnded = new AtomicBoolean();
         return () -> {
             if (!hasEnded.getAndSet(true)) {
@@ -137,7 +138,7 @@ public final class RunTurn implements Turns.Run<RunTurn> {
 
     @Override
     public int connections() {
-        return connections.get();
+        return connectionsMax;
     }
 
     @Override

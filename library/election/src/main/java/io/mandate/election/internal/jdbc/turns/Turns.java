@@ -41,7 +41,7 @@ public final class Turns<R extends Turns.Run<R>> {
         /** Whether the term is valid. Another holder does not count: it cannot commit, and may never return. */
         boolean hasTerm();
 
-        /** Returns how many connections of the pool the run has. */
+        /** Returns the most connections of the pool that the run has had at once. */
         int connections();
 
         /** Whether this run is known to wait for a lock that the other run has to release. */
@@ -55,6 +55,9 @@ public final class Turns<R extends Turns.Run<R>> {
      * @param connections how many connections the runs may have with an extra turn
      */
     public record Bounds(int turns, int connections) {
+        /** The turns are those of HikariCP's default size. Extra turns could take the last connections. */
+        public static final Bounds OF_UNKNOWN_POOL = new Bounds(ofPool(10).turns, 0);
+
         private static final int ALWAYS_FREE = 2;
 
         /** Returns the bounds by which jobs leave the application more than half of a pool. */
