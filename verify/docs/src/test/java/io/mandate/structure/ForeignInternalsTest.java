@@ -28,8 +28,8 @@ class ForeignInternalsTest {
             "\\.get(Method|Field)\\(\\s*\"|getClass\\(\\)\\s*\\.get(Method|Field)\\("));
 
     /** These reflect only on the application's own methods, or on a public API that may be absent. */
-    private static final List<String> HARMLESS =
-            List.of("jobs/JobMethod", "pools/Pools", "internal/Proxies", "jdbc/PostgresDriver", "kubernetes/Connections");
+    private static final List<String> HARMLESS = List.of(
+            "jobs/JobMethod", "pools/Pools", "internal/Proxies", "jdbc/PostgresDriver", "kubernetes/Connections");
 
     @Test
     void theTableNamesExactlyTheClassesThatUseThem() throws IOException {

@@ -19,7 +19,7 @@ public final class Pools {
 
     private static final List<Class<?>> UNWRAPPED = Stream.of(
                     "com.zaxxer.hikari.HikariDataSource",
-                    "org.apache.commons.dbcp2.BasicDataSource",
+                    "org.apache.commons.dbcp2.BasicDataSourceMXBean",
                     "com.alibaba.druid.pool.DruidDataSource")
             .flatMap(Pools::loaded)
             .toList();

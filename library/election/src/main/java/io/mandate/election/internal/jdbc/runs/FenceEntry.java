@@ -19,7 +19,7 @@ final class FenceEntry {
     private static final int NO_LANE = -1;
 
     private final RunFence fence;
-    private final RunThread.Role role;
+    private final boolean isOfTask;
     private final DataSource source;
     private final Connection real;
     private final Term term;
@@ -27,7 +27,7 @@ final class FenceEntry {
 
     FenceEntry(RunThread thread, DataSource source, Connection real) {
         this.fence = thread.fence();
-        this.role = thread.role();
+        this.isOfTask = thread.role() == RunThread.Role.TASK;
         this.source = source;
         this.real = real;
         this.term = fence.run.term();
@@ -41,7 +41,7 @@ final class FenceEntry {
      */
     GuardedTransaction enter(@Nullable List<Settings> settings, boolean isOfUnit) throws SQLException {
         boolean ownsLane = lane != NO_LANE;
-        lane = ownsLane ? lane : fence.lanes.take(role);
+        lane = ownsLane ? lane : fence.lanes.take(isOfTask);
         try {
             return settings == null
                     ? enterLate(ownsLane || (lane == 0 && isOfUnit))
@@ -82,7 +82,7 @@ final class FenceEntry {
 
     void leave() {
         if (lane != NO_LANE) {
-            fence.lanes.release(role, lane);
+            fence.lanes.release(isOfTask, lane);
             lane = NO_LANE;
         }
     }

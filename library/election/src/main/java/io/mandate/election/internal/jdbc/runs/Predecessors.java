@@ -102,14 +102,15 @@ final class Predecessors {
         }
     }
 
-    /** As {@link #end}, for a run that waits for its turn. A failure is left to the run's own use of the database. */
+    /**
+     * As {@link #end}, for a run that waits for its turn. A failure is left to the run's own use of the database.
+     *
+     * @param withConnection runs work on a connection that is not watched
+     */
     void endWithoutTurn(Term term, GuardedAction<GuardedAction<Connection>> withConnection) {
         try {
             if (options.endsStaleTransactions()) {
-                RunThread.unwatched(() -> {
-                    withConnection.run(connection -> end(term, connection, List.of()));
-                    return term;
-                });
+                withConnection.run(connection -> end(term, connection, List.of()));
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -55,7 +55,7 @@ public final class RunBorrowing {
             return fence.turn.use(
                     RunTurn.Use.CONNECTION,
                     () -> fence.database.predecessors.endWithoutTurn(fence.run.term(), work -> {
-                        try (Connection connection = open.call()) {
+                        try (Connection connection = RunThread.unwatched(open)) {
                             work.run(connection);
                         }
                     }));

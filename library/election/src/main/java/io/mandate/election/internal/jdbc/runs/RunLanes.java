@@ -17,8 +17,7 @@ final class RunLanes {
         this.ofTasks = ofTasks;
     }
 
-    int take(RunThread.Role role) {
-        boolean isTask = role == RunThread.Role.TASK;
+    int take(boolean isTask) {
         synchronized (ofTasks) {
             int lane = isTask ? 1 : 0;
             while (lane < Lanes.COUNT - 1 && (ofRun.get(lane) || ofTasks.get(lane))) {
@@ -29,9 +28,9 @@ final class RunLanes {
         }
     }
 
-    void release(RunThread.Role role, int lane) {
+    void release(boolean isTask, int lane) {
         synchronized (ofTasks) {
-            (role == RunThread.Role.TASK ? ofTasks : ofRun).clear(lane);
+            (isTask ? ofTasks : ofRun).clear(lane);
         }
     }
 }

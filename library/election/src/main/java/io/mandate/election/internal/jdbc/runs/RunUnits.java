@@ -39,9 +39,8 @@ record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTr
     }
 
     private void inUnit(UnitWork work) throws Exception {
-        Runnable endOfUse = fence.turn.use(
-                fence.inPieces ? RunTurn.Use.PIECE : RunTurn.Use.SLOT,
-                () -> fence.database.predecessors.endWithoutTurn(fence.run.term(), inNewTransaction));
+        Runnable endOfUse =
+                fence.turn.use(fence.inPieces ? RunTurn.Use.PIECE : RunTurn.Use.SLOT, this::endPredecessors);
         AtomicBoolean hasConnection = new AtomicBoolean();
         fence.enterUnit();
         try {
@@ -58,6 +57,16 @@ record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTr
             endOfUse.run();
             fence.leaveUnit();
         }
+    }
+
+    /** Uses a transaction of the framework, because only that leads to the tenant of the waiting slot or piece. */
+    private void endPredecessors() {
+        fence.database.predecessors.endWithoutTurn(
+                fence.run.term(),
+                work -> RunThread.unwatched(() -> {
+                    inNewTransaction.run(work);
+                    return work;
+                }));
     }
 
     private void follow(Connection connection, UnitWork work) throws Exception {
