@@ -133,7 +133,7 @@ final class Retries {
         Instant deadline = tally.deadline().orElseThrow();
         Duration took = Duration.between(run.began(), end);
         Duration period = Duration.between(deadline, following(deadline));
-        if (!triesAtDeadline(took, period)) {
+        if (!triesAtDeadline(run, took, period)) {
             return before(deadline, run, end, pause, tally);
         } else if (!run.began().isBefore(deadline)) {
             return Optional.empty();
@@ -146,12 +146,15 @@ final class Retries {
     }
 
     /**
-     * Whether a slot has an attempt at its deadline. It has none if one attempt leaves less than a second of the
-     * period, because a job that always fails would fall further behind with each slot.
+     * Whether a slot has an attempt at its deadline. It has none if the first attempt leaves less than a second of the
+     * period, because a job that always fails would fall further behind with each slot. Up to a period of 2 s, that
+     * holds for each attempt.
      */
-    private boolean triesAtDeadline(Duration took, Duration period) {
+    private boolean triesAtDeadline(JobRun run, Duration took, Duration period) {
+        boolean hasHadRoom = run.attempt() > 1 && period.compareTo(SECOND.multipliedBy(2)) > 0;
         return catchesUp
                 && (policy.schedule() instanceof Schedule.FixedDelay
+                        || hasHadRoom
                         || took.plus(SECOND).compareTo(period) < 0);
     }
 
