@@ -133,20 +133,26 @@ public final class RunFailures {
      * </ol>
      */
     Exception explained(Exception failure, boolean hasBegunUnit) {
-        if ((hasFailedToBorrow && !hasBorrowed) || (hasFailedToBegin && !hasBegunUnit)) {
+        if (isOutage(hasBegunUnit)) {
             return new DatabaseOutageException(job, failure);
         } else if (SqlFailures.isContention(failure) && !(hasGoneOn && hasDonePiece)) {
             return new HoldUpException(job, "was held up by another transaction", failure);
+        } else if (lacksDatabase(failure)) {
+            return hasDonePiece
+                    ? new SetbackException(job, failure)
+                    : new HoldUpException(job, "could not use a database", failure);
         }
-        boolean lacksDatabase = hasFailedToBegin
+        return lost != null || SqlFailures.mayPass(failure) ? new SetbackException(job, failure) : failure;
+    }
+
+    private boolean isOutage(boolean hasBegunUnit) {
+        return (hasFailedToBorrow && !hasBorrowed) || (hasFailedToBegin && !hasBegunUnit);
+    }
+
+    private boolean lacksDatabase(Exception failure) {
+        return hasFailedToBegin
                 || hasFailedToBorrow
                 || SqlFailures.causes(failure).anyMatch(elsewhere::contains)
                 || (!hasLostOwnSession && SqlFailures.isWithoutConnection(failure));
-        if (lacksDatabase && !hasDonePiece) {
-            return new HoldUpException(job, "could not use a database", failure);
-        }
-        return lacksDatabase || lost != null || SqlFailures.mayPass(failure)
-                ? new SetbackException(job, failure)
-                : failure;
     }
 }
