@@ -90,6 +90,9 @@ public enum PlantedLibraryMistake {
             "triesAtDeadline",
             Mistakes.AlwaysFalse.class,
             "Early"),
+    /** Each slot of a backlog is retried for a whole period, so a failing job never catches up. */
+    NO_SLOT_MAKES_WAY(
+            AttemptSimulation.class, "internal.jobs.rules.Retries", "deadlineIfBehind", Empty.class, "Behind"),
     /** An outage of a second database gives up one slot after the other. */
     NO_SLOT_IS_HELD(
             AttemptSimulation.class, "internal.jobs.rules.Retries", "mayHold", Mistakes.AlwaysFalse.class, "Early"),

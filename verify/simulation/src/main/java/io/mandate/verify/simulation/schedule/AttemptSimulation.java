@@ -188,6 +188,7 @@ public final class AttemptSimulation {
         }
         instance.process.stallHere(random.nextLong(Math.min(pace.period() / 4, pace.ttl() / 5) * SECOND));
         if (slot.readyAt == null) {
+            slots.missedInput(slot);
             Instant deadline = schedule.next(now(), now());
             long left = Duration.between(now(), deadline).toNanos();
             slot.readyAt = deadline.minusNanos(random.nextLong(random.nextBoolean() ? left : Math.min(left, SECOND)));

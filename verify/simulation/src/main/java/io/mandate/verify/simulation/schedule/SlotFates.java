@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>J8: while the database answers, the oldest open slot advances within a bound.
+ *   <li>Behind: a failing slot that is late behind a given-up one makes way soon, so that the job catches up.
  *   <li>Attempts: a slot has few attempts while the database answers, and none after its commit.
  *   <li>Early: no slot is given up that waits for an input which comes before its deadline, or for a database or a lock
  *       that is back within the time for which slots are held.
@@ -77,10 +78,15 @@ final class SlotFates {
         private final boolean requested;
         private boolean isGivenUp;
 
-        /** Whether the slot was still held up shortly before the limit for that. */
+        /**
+         * Whether the slot was still held up shortly before the limit for that, or has lacked its input while behind.
+         */
         private boolean isExcused;
 
         private int attempts;
+
+        /** Whether the slot was behind at its first attempt. */
+        private boolean wasBehind;
 
         /** When the attempts that are counted began. */
         private long since;
@@ -106,6 +112,7 @@ final class SlotFates {
 
     private final Map<Instant, Slot> slots = new HashMap<>();
     private final Pace pace;
+    private final boolean isDelay;
     private final long holdMax;
     private final long allowance;
     private final Violations violations;
@@ -117,6 +124,7 @@ final class SlotFates {
     /** @param clock the seconds since 1970 */
     SlotFates(Pace pace, boolean isDelay, Violations violations, LongSupplier clock) {
         this.pace = pace;
+        this.isDelay = isDelay;
         this.holdMax = pace.holdMax(isDelay);
         // Beyond a deadline and a delay: the pause of an outage, and a failover for each piece.
         this.allowance = 60 + PIECES * (pace.ttl() + 10);
@@ -189,16 +197,39 @@ final class SlotFates {
         long later = HELD_UP.contains(slot.fate)
                 ? (now - slot.since) / PAUSE_MIN
                 : Math.min(ATTEMPTS_LATER_MAX, pace.period() / PAUSE_MIN);
+        if (slot.fate == Fate.FAILS
+                && slot.attempts > 1
+                && slot.wasBehind
+                && now > slot.since + pace.period() / 24 + 1) {
+            violations.add("Behind: " + slot + " has attempt " + slot.attempts + " after " + (now - slot.since) + " s");
+        }
+        slot.wasBehind = slot.attempts == 1 ? isBehind(slot) : slot.wasBehind;
         if (slot.hasCommitted || slot.attempts > ATTEMPTS_AT_FIRST + later) {
             violations.add("Attempts: " + slot + " has attempt " + slot.attempts + ", committed " + slot.hasCommitted);
         }
         return slot.attempts;
     }
 
+    /** Notes a slot's first failure for a missing input, for which a slot that is behind need not wait. */
+    void missedInput(Slot slot) {
+        slot.isExcused = isBehind(slot);
+    }
+
+    /** Whether the slot before this one was given up, and the one after it is due. */
+    private boolean isBehind(Slot slot) {
+        Slot before = slots.get(slot.time.minusSeconds(pace.period()));
+        return !isDelay
+                && !slot.requested
+                && before != null
+                && before.isGivenUp
+                && slot.time.getEpochSecond() + pace.period() <= clock.getAsLong();
+    }
+
     void givenUp(Instant time) {
         Slot slot = slots.get(time);
         if (slot != null) {
             slot.isGivenUp = true;
+
             if (waits(slot) && mustCommit(slot)) {
                 violations.add("Early: " + slot + " is given up, though it could still succeed");
             }

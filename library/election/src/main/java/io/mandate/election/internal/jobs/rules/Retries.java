@@ -29,6 +29,9 @@ import java.util.Optional;
  * without a limit only while it cannot use its database, because no later slot could commit then either. Any other job
  * must not delay its next slot, so its pauses shrink towards the deadline, and its attempts begin before it.
  *
+ * <p>A slot is <em>behind</em> if the one before it was given up, and the one after it is due already. It is retried
+ * for only a 24th of its period, because a job with one piece that always fails would otherwise never catch up.
+ *
  * <table>
  *   <caption>The next attempt of a job that retries and catches up</caption>
  *   <tr><th>the attempt</th><th>pause</th><th>retried until</th></tr>
@@ -94,17 +97,35 @@ final class Retries {
         }
         // A slot that was only held up past its deadline gets a new one for a failure of another kind.
         boolean startsAnew = catchesUp && obstacle != Obstacle.HOLD_UP && before.hasOnlyWaitedPast(end);
-        Tally due = (startsAnew ? Tally.NONE : before).dueBy(following(end));
+        Optional<Instant> behind = deadlineIfBehind(job, run, end);
+        Tally due = (startsAnew ? Tally.NONE : before).dueBy(behind.orElse(following(end)));
         if ((obstacle == Obstacle.SETBACK || obstacle == Obstacle.HOLD_UP) && due.setbacks() < SETBACKS_PAST_DEADLINE) {
             Duration pause = jittered(AFTER_FAILURES.bound(due.setbacks()), jitter);
             return catchesUp
                     ? unlimited(run, end.plus(pause), due.plusSetback())
                     : byDeadline(run, end, pause, due.plusSetback());
         }
-        Duration part =
-                Duration.between(run.slot(), due.deadline().orElseThrow()).dividedBy(PAUSES_PER_SLOT);
+        Instant deadline = due.deadline().orElseThrow();
+        Duration part = Duration.between(run.slot(), deadline).dividedBy(PAUSES_PER_SLOT);
         Duration bound = shorter(AFTER_FAILURES.bound(due.failures()), longer(MINUTE, part));
-        return byDeadline(run, end, jittered(bound, jitter), due.plusFailure());
+        return behind.isPresent()
+                ? before(deadline, run, end, jittered(bound, jitter), due.plusFailure())
+                : byDeadline(run, end, jittered(bound, jitter), due.plusFailure());
+    }
+
+    /** Returns when a slot that is behind must make way; empty for any other slot. */
+    private Optional<Instant> deadlineIfBehind(JobRecord job, JobRun run, Instant end) {
+        Timetable times = new Timetable(policy.schedule(), job.progress());
+        Instant next = times.slotAfter(run.slot());
+        boolean followsGivenUp = job.unfinished().givenUp().stream()
+                .anyMatch(lost ->
+                        !lost.requested() && times.slotAfter(lost.slot()).equals(run.slot()));
+        // A slot whose attempts began in time keeps its last one at the deadline.
+        boolean wasInTime = tallyOf(job, run).deadline().equals(Optional.of(next));
+        return catchesUp && followsGivenUp && !next.isAfter(end) && !wasInTime && !job.isExtra(run)
+                ? Optional.of(
+                        run.began().plus(Duration.between(run.slot(), next).dividedBy(PAUSES_PER_SLOT)))
+                : Optional.empty();
     }
 
     /**

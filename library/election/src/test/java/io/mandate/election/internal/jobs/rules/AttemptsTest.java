@@ -214,6 +214,30 @@ class AttemptsTest {
         assertThat(job.totals().skips()).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({"4, 0", "4, 55", "60, 55", "3600, 10", "3600, 55", "86400, 0"})
+    void aJobWhoseSlotsAllFailCatchesUpAfterADowntime(long periodSeconds, int tookPercent) {
+        Duration period = Duration.ofSeconds(periodSeconds);
+        every(period, MissedRuns.CATCH_UP);
+        took = period.multipliedBy(tookPercent).dividedBy(100);
+        now = SLOT.plus(period.multipliedBy(5));
+        leadFor(period.multipliedBy(30));
+
+        assertThat(attemptsOf(SLOT)).last().matches(at -> at.compareTo(period.multipliedBy(6)) >= 0);
+        assertThat(lag()).isLessThan(period.multipliedBy(2));
+        assertThat(job.totals().skips()).isZero();
+    }
+
+    @Test
+    void aDailySlotThatIsBehindIsRetriedForAnHour() {
+        now = SLOT.plus(DAY.multipliedBy(3)).plus(HOUR);
+        leadFor(DAY.multipliedBy(2));
+
+        List<Duration> attempts = attemptsOf(SLOT.plus(DAY));
+        assertThat(attempts.get(attempts.size() - 1).minus(attempts.get(0))).isBetween(MINUTE.multipliedBy(59), HOUR);
+        assertThat(attemptsOf(SLOT.plus(DAY.multipliedBy(4)))).endsWith(DAY);
+    }
+
     @Test
     void anOldSlotThatIsHeldUpHasTheAttemptsOfASetback() {
         every(HOUR, MissedRuns.CATCH_UP);
