@@ -175,37 +175,58 @@ abstract class RunContract {
         assertThat(ids).containsExactly(1, 2, 3);
     }
 
-    @Test
-    void aTaskThatHasReadKeepsNoPieceWaitingAndIsFencedAtItsWrite() throws Exception {
-        List<Connection> ofTasks = new ArrayList<>();
-        Callable<Object> reads = () -> {
+    /** Returns the open transaction of a task that has outlived its run. */
+    private Connection leftByTask(String... statements) throws Exception {
+        Callable<Connection> work = () -> {
             Connection connection = pool.getConnection();
-            ofTasks.add(connection);
             connection.setAutoCommit(false);
-            if (database == Database.POSTGRESQL) {
-                connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
-            }
-            return run(connection, "SELECT id FROM invoice");
+            run(connection, statements);
+            return connection;
         };
+        List<Connection> left = new ArrayList<>();
         inPieces(1, pieces -> {
-            for (int i = 0; i < 3; i++) {
-                FutureTask<Object> task = new FutureTask<>(GuardedRuns.handOver(reads));
-                new Thread(task).start();
-                task.get();
-            }
+            FutureTask<Connection> task = new FutureTask<>(GuardedRuns.handOver(work));
+            new Thread(task).start();
+            left.add(task.get());
         });
+        return left.get(0);
+    }
 
-        inPiece(connection -> run(connection, insert(1, "next slot")));
-        run(ofTasks.get(0), insert(2, "task"));
-        ofTasks.get(0).commit();
-        succeed(insert(3, "successor"));
-
-        ofTasks.get(1).commit();
-        assertThatThrownBy(() -> run(ofTasks.get(2), insert(4, "stale"))).isInstanceOf(Exception.class);
-        for (Connection connection : ofTasks) {
-            connection.close();
+    @Test
+    void aTaskThatHasReadKeepsNoLaterPieceWaiting() throws Exception {
+        try (Connection task = leftByTask("SELECT id FROM invoice")) {
+            inPiece(connection -> run(connection, insert(1, "next slot")));
+            run(task, insert(2, "task"));
+            task.commit();
         }
-        assertThat(rig.authors()).containsExactly("next slot", "task", "successor");
+
+        assertThat(rig.authors()).containsExactly("next slot", "task");
+    }
+
+    @Test
+    void aSuccessorEndsATaskThatHasOnlyLockedARow() throws Exception {
+        assumeTrue(database != Database.H2, "H2 ends no session");
+        rig.admin(insert(1, "old"));
+        Connection task = leftByTask("SELECT id FROM invoice WHERE id = 1 FOR UPDATE");
+
+        succeed("UPDATE invoice SET author = 'successor'");
+
+        assertThatThrownBy(task::commit).isInstanceOf(Exception.class);
+        assertThat(rig.authors()).containsExactly("successor");
+    }
+
+    @Test
+    void aTaskMayChooseItsSchemaByAQuery() throws Exception {
+        assumeTrue(database == Database.POSTGRESQL, "only PostgreSQL has such a query");
+        rig.admin("CREATE SCHEMA acme", "CREATE VIEW acme.bill AS SELECT * FROM invoice");
+
+        try (Connection task = leftByTask(
+                "SELECT set_config('search_path', 'acme', true)",
+                insert(1, "task").replace("invoice", "bill"))) {
+            task.commit();
+        }
+
+        assertThat(rig.authors()).containsExactly("task");
     }
 
     @Test

@@ -56,6 +56,15 @@ public final class GuardedRuns {
             return null;
         }
 
+        /**
+         * Returns a value that changes with the tenant to which a new transaction of this thread would go.
+         *
+         * @since 0.1
+         */
+        default @Nullable Object currentTenant() {
+            return null;
+        }
+
         /** Returns whether the guard may create its tables in a database or schema that lacks them. */
         default boolean createsTables() {
             return true;
@@ -94,7 +103,8 @@ public final class GuardedRuns {
                 transactions::otherTenant,
                 transactions.openMax());
         this.guard = guard;
-        this.runner = new JobRunner(this::createOwedTables, transactions::inNew, UnguardedWriteException::new);
+        this.runner = new JobRunner(
+                this::createOwedTables, transactions::inNew, transactions::currentTenant, UnguardedWriteException::new);
     }
 
     /** Builds the guard of a job. Its resource is {@code job/NAME}, which stays the same if the election is moved. */

@@ -100,7 +100,7 @@ class FailuresOfARunTest {
     }
 
     @Test
-    void aLockedPieceHoldsTheSlotUpUnlessTheJobGoesOnWithOthers() {
+    void aLockedPieceHoldsTheSlotUpAlsoIfTheJobGoesOnWithOthers() {
         GuardedAction<Connection> locked = connection -> {
             throw new SQLException("lock timeout", "55P03");
         };
@@ -114,7 +114,38 @@ class FailuresOfARunTest {
         });
 
         assertThatThrownBy(() -> stops.run(first)).isInstanceOf(HoldUpException.class);
-        assertThatThrownBy(() -> goesOn.run(first)).isInstanceOf(SetbackException.class);
+        assertThatThrownBy(() -> goesOn.run(first)).isInstanceOf(HoldUpException.class);
+    }
+
+    private static void signal(Connection connection, String state) throws SQLException {
+        try (Statement query = connection.createStatement()) {
+            query.execute("SELECT SIGNAL('" + state + "', 'signalled')");
+        }
+    }
+
+    @Test
+    void aLockTimeoutThatTheWorkHidesHoldsTheSlotUpUnlessItsTransactionCommits() {
+        IllegalStateException own = new IllegalStateException("hides the cause");
+        GuardedAction<Connection> locked = connection ->
+                assertThatThrownBy(() -> signal(connection, "55P03")).isInstanceOf(SQLException.class);
+        RunWork rollsBack = JdbcJob.guarded("bill", database, (connection, slot) -> {
+            locked.run(connection);
+            throw own;
+        });
+        RunWork commits = JdbcJob.guardedInPieces("mail", database, (pieces, slot) -> {
+            pieces.once("locked", locked);
+            throw own;
+        });
+
+        assertThatThrownBy(() -> rollsBack.run(first)).isInstanceOf(HoldUpException.class);
+        assertThatThrownBy(() -> commits.run(first)).isSameAs(own);
+    }
+
+    @Test
+    void aDatabaseThatTheServerCannotReachHoldsTheSlotUp() {
+        RunWork job = JdbcJob.guarded("bill", database, (connection, slot) -> signal(connection, "08001"));
+
+        assertThatThrownBy(() -> job.run(first)).isInstanceOf(HoldUpException.class);
     }
 
     @Test

@@ -403,6 +403,17 @@ class TenantsTest {
     }
 
     @Test
+    void workOutsideATransactionThatClearsItsTenantIsLogged(CapturedOutput log) throws Exception {
+        Shop shop = start("routing");
+
+        shop.run("pieces", 1, pieces -> as("ASH", () -> pieces.atLeastOnce("keeps", key -> TENANT.set("ASH"))));
+        assertThat(log.getAll()).doesNotContain("piece-has-changed-its-tenant");
+        shop.run("pieces", 1, pieces -> as("ASH", () -> pieces.atLeastOnce("clears", key -> TENANT.remove())));
+
+        assertThat(log.getAll()).contains("piece-has-changed-its-tenant job=pieces");
+    }
+
+    @Test
     void aTenantThatAllThreadsShareIsNotTakenForTheDefault() throws Exception {
         Shop shop = start("routing shared=true");
 

@@ -40,12 +40,9 @@ final class FenceEntry {
      * @param isOfUnit whether the slot or a piece has used this connection
      */
     GuardedTransaction enter(@Nullable List<Settings> settings, boolean isOfUnit) throws SQLException {
-        boolean ownsLane = lane != NO_LANE;
-        lane = ownsLane ? lane : fence.lanes.take(isOfTask);
+        lane = fence.lanes.take(isOfTask);
         try {
-            return settings == null
-                    ? enterLate(ownsLane || (lane == 0 && isOfUnit))
-                    : lanes().enterFirst(lane, term, real, settings);
+            return settings == null ? enterLate(lane == 0 && isOfUnit) : lanes().enterFirst(lane, term, real, settings);
         } catch (SQLException failure) {
             leave();
             failed(failure);

@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the work of one guarded job, with the calling thread as the run's own, and tells the schedule why a run has
@@ -16,10 +18,12 @@ import java.util.concurrent.Executors;
  *
  * @param preparation runs before each run, and throws a {@link GuardException} if the database fails
  * @param inNewTransaction runs work with the connection of a new transaction, which commits unless the work throws
+ * @param tenant gives a value that changes with the tenant of such a transaction
  */
 public record JobRunner(
         Runnable preparation,
         GuardedAction<GuardedAction<Connection>> inNewTransaction,
+        Supplier<@Nullable Object> tenant,
         RunFailures.Refusals refusals) {
     /** Whether this thread is the own thread of a run. */
     public static boolean isRunning() {
@@ -45,7 +49,7 @@ public record JobRunner(
     /** Runs work outside any transaction, and fences each transaction that the work begins. */
     public void inPieces(Run run, JobDatabase database, GuardedAction<RunPieces> work) throws Exception {
         watch(new RunFence(run, database, true, refusals), units -> {
-            RunPieces pieces = new RunPieces(units);
+            RunPieces pieces = new RunPieces(units, tenant);
             work.run(pieces);
             pieces.requireComplete();
         });

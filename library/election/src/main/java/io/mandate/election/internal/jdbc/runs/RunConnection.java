@@ -12,14 +12,13 @@ import io.mandate.election.internal.jdbc.fence.transaction.Lanes;
 import io.mandate.election.internal.jdbc.loan.HiddenCommits;
 import io.mandate.election.internal.jdbc.loan.SqlText;
 import io.mandate.election.internal.jdbc.runs.StatementRules.Rule;
-import io.mandate.election.internal.jdbc.sql.Dialect;
-import io.mandate.election.internal.jdbc.sql.DriverInternals;
 import io.mandate.election.internal.jdbc.sql.SnapshotReads;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.internal.jdbc.turns.RunTurn;
 import io.mandate.election.internal.jdbc.writes.CommitTrap;
 import io.mandate.election.internal.jdbc.writes.WriteProbe;
 import io.mandate.election.spi.jdbc.CallerWarning;
+import io.mandate.election.spi.jdbc.SqlStates;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -82,6 +81,9 @@ final class RunConnection {
     private boolean inOperation;
 
     private boolean hasQueried;
+
+    /** Whether another transaction has made a statement of this one fail. */
+    private boolean wasHeldUp;
 
     /** The trap of the transaction's latest script; null if it has had none. */
     private @Nullable CommitTrap trap;
@@ -247,23 +249,6 @@ final class RunConnection {
         }
     }
 
-    /**
-     * Passes the fence and commits, so that the transaction which follows reads all writes of earlier terms, but holds
-     * no lock. It keeps the lane, so that no other transaction changes the row before it fences a write. Returns false
-     * if the transaction may have begun already, and so stays behind the fence.
-     */
-    boolean passFence() throws SQLException {
-        boolean isIdle = Boolean.FALSE.equals(DriverInternals.hasBegunTransaction(DriverInternals.physical(real)))
-                || Dialect.of(real) == Dialect.H2;
-        List<Lanes.Settings> settings = settingsToBeginAgain();
-        if (enterFenceIfWritable() && isIdle && List.of().equals(settings) && state instanceof Fenced fenced) {
-            fenced.transaction.confirm();
-            real.commit();
-            state = new Fresh(new ArrayList<>());
-        }
-        return !(state instanceof Fenced);
-    }
-
     /** Sets the trap for a commit within a script, which the caller closes. */
     CommitTrap trap(boolean isScript) throws SQLException {
         if (!isScript) {
@@ -288,6 +273,14 @@ final class RunConnection {
     void beforeSetting() throws SQLException {
         if (state instanceof Fenced fenced) {
             fenced.home.remember();
+        }
+    }
+
+    /** Notes what a statement's failure says of the run, because the work may catch or replace the exception. */
+    void statementFailed(SQLException failure) {
+        wasHeldUp |= SqlFailures.isContention(failure);
+        if (isOfJobsDatabase && SqlStates.isOutage(failure)) {
+            fence.failures.lostOwnSession();
         }
     }
 
@@ -401,7 +394,11 @@ final class RunConnection {
         entry.leave();
         if (state instanceof Fenced fenced && fenced.unit != null) {
             fenced.unit.end(hasCommitted);
+            if (wasHeldUp && !hasCommitted) {
+                fence.failures.wasHeldUp();
+            }
         }
+        wasHeldUp = false;
         trap = null;
         state = new Fresh(new ArrayList<>());
         reads.transactionEnded();

@@ -35,7 +35,7 @@ public final class RunFailures {
     private volatile boolean hasBorrowed;
     private volatile boolean hasFailedToBorrow;
     private volatile boolean hasDonePiece;
-    private volatile boolean hasGoneOn;
+    private volatile boolean wasHeldUp;
 
     /** The exceptions with which other databases have refused a connection or the fence. */
     private final Set<Throwable> elsewhere =
@@ -96,9 +96,9 @@ public final class RunFailures {
         hasDonePiece = true;
     }
 
-    /** Notes that the work has caught the failure of a piece, and returned. */
-    void wentOn() {
-        hasGoneOn = true;
+    /** Notes that the slot or a piece has rolled back after another transaction had made one of its statements fail. */
+    void wasHeldUp() {
+        wasHeldUp = true;
     }
 
     /** Notes that a statement or a rollback has found its session in the job's own database gone. */
@@ -124,9 +124,8 @@ public final class RunFailures {
      * <ol>
      *   <li>It is an outage if the job's data source has given no connection at all, or no unit has passed its fence.
      *       Otherwise that data source may route to several databases, of which one is down.
-     *   <li>The run was held up if another transaction was in its way, unless it went on and has done other pieces. It
-     *       was also held up if it could not use another database, unless a piece is done. One tenant must not stop the
-     *       others.
+     *   <li>The run was held up if another transaction was in its way. It was also held up if it could not use another
+     *       database, unless a piece is done, because a tenant that is gone must not stop the others.
      *   <li>Any other failure of a database that may pass is a setback. That includes the loss of the job's own
      *       session, which the job itself may cause every time. If an outage has caused it, the next attempt detects
      *       that.
@@ -135,7 +134,7 @@ public final class RunFailures {
     Exception explained(Exception failure, boolean hasBegunUnit) {
         if (isOutage(hasBegunUnit)) {
             return new DatabaseOutageException(job, failure);
-        } else if (SqlFailures.isContention(failure) && !(hasGoneOn && hasDonePiece)) {
+        } else if (wasHeldUp || SqlFailures.isContention(failure)) {
             return new HoldUpException(job, "was held up by another transaction", failure);
         } else if (lacksDatabase(failure)) {
             return hasDonePiece
@@ -153,6 +152,7 @@ public final class RunFailures {
         return hasFailedToBegin
                 || hasFailedToBorrow
                 || SqlFailures.causes(failure).anyMatch(elsewhere::contains)
+                || SqlFailures.couldNotConnect(failure)
                 || (!hasLostOwnSession && SqlFailures.isWithoutConnection(failure));
     }
 }

@@ -6,15 +6,18 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.OutsideEffects;
 import io.mandate.election.internal.RunSignals;
+import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.election.spi.retry.LogText;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,17 +33,25 @@ public final class RunPieces {
 
     private static final Logger LOG = LoggerFactory.getLogger(RunLog.of("Pieces"));
 
+    private static final CallerWarning CHANGES_TENANT = new CallerWarning(
+            RunLog.of("Pieces"),
+            "piece-has-changed-its-tenant",
+            "this piece and the next may be recorded for another tenant, so a retry can repeat them",
+            "let the piece's work restore the earlier tenant instead of clearing it");
+
     private static final GuardedAction<Connection> NOTHING = connection -> {};
 
     private final RunUnits units;
     private final RunFence fence;
     private final Run run;
+    private final Supplier<@Nullable Object> tenant;
     private final Set<String> done = new HashSet<>();
     private final Set<String> unfinished = new LinkedHashSet<>();
     private int records;
     private @Nullable Exception lastFailure;
 
-    RunPieces(RunUnits units) {
+    RunPieces(RunUnits units, Supplier<@Nullable Object> tenant) {
+        this.tenant = tenant;
         this.units = units;
         this.fence = units.fence();
         this.run = fence.run;
@@ -107,7 +118,14 @@ public final class RunPieces {
     private void runOutside(String name, String operationId, GuardedAction<String> work) throws Exception {
         OutsideEffects.announce(name);
         byte[] identity = (run.job() + "/" + operationId).getBytes(StandardCharsets.UTF_8);
-        work.run(UUID.nameUUIDFromBytes(identity).toString());
+        Object before = tenant.get();
+        try {
+            work.run(UUID.nameUUIDFromBytes(identity).toString());
+        } finally {
+            if (!Objects.equals(before, tenant.get())) {
+                CHANGES_TENANT.log("job=" + job());
+            }
+        }
     }
 
     private String idOf(String kind, String name) {
@@ -153,7 +171,6 @@ public final class RunPieces {
      */
     void requireComplete() {
         if (!unfinished.isEmpty()) {
-            fence.failures.wentOn();
             throw new GuardException(
                     "job '" + run.job() + "' has returned, but " + unfinished.size() + " of its pieces have"
                             + " failed, first '" + unfinished.iterator().next() + "'; the last failure was "

@@ -1,5 +1,6 @@
 package io.mandate.election.internal.jdbc.runs;
 
+import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.jdbc.fence.transaction.Lanes;
 import io.mandate.election.internal.jdbc.loan.SqlText;
 import io.mandate.election.internal.jdbc.runs.RunConnection.Fenced;
@@ -11,7 +12,6 @@ import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.internal.jdbc.writes.CommitTrap;
 import io.mandate.election.internal.jdbc.writes.WriteProbe;
 import io.mandate.election.spi.jdbc.CallerWarning;
-import io.mandate.election.spi.jdbc.SqlStates;
 import java.sql.BatchUpdateException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -76,15 +76,13 @@ final class RunStatements {
         Phase phase = phaseOf(sent);
         Rule rule = !phase.hasFence() && fence.database.reservesIds(sent.sql()) ? Rule.FREE : rule();
         Kind kind = sent.kind(phase, real, readOnly);
-        if (rule == Rule.FENCE_FIRST && (kind == Kind.QUERY || kind == Kind.TRUSTED) && !phase.isFirst()) {
+        if (rule == Rule.FENCE_FIRST && (kind == Kind.QUERY || kind == Kind.TRUSTED) && phase != Phase.FIRST) {
             connection.beforeUnfencedQuery();
         }
         try {
             return act(phase, rule, kind, sent);
         } catch (SQLException failure) {
-            if (connection.isOfJobsDatabase && SqlStates.isOutage(failure)) {
-                fence.failures.lostOwnSession();
-            }
+            connection.statementFailed(failure);
             throw failure;
         }
     }
@@ -99,10 +97,9 @@ final class RunStatements {
         } else if (!connection.isOfJobsDatabase) {
             return Phase.READING;
         }
-        if (!connection.isFirst()) {
-            return Phase.OPEN;
-        }
-        return connection.thread.role() == RunThread.Role.TASK ? Phase.FIRST_OF_TASK : Phase.FIRST;
+        // Release 0.0.5 lets a task that only reads outlive its term, and keep its locks.
+        boolean readsUnfenced = connection.thread.role() == RunThread.Role.TASK && Compatibility.names("0.0.5");
+        return connection.isFirst() && !readsUnfenced ? Phase.FIRST : Phase.OPEN;
     }
 
     private Rule rule() {
@@ -128,7 +125,6 @@ final class RunStatements {
             case TRY -> tryOut(rule, sent);
             case FENCE -> fence(rule, kind, sent);
             case FENCE_IF_WRITABLE -> fenceIfWritable(rule, kind, sent);
-            case PASS_FENCE -> passFence(rule, kind, sent);
             case REFUSE ->
                 throw fence.failures.refuse(sql, connection.thread.whyRefused(connection.isOfJobsDatabase), null);
             case REFUSE_UNLESS_IDS -> refuseUnlessReservingIds(sent);
@@ -286,10 +282,6 @@ final class RunStatements {
         return connection.enterFenceIfWritable()
                 ? act(Phase.FENCED, rule, kind, sent)
                 : watch(connection.probe(), rule, sent);
-    }
-
-    private Object passFence(Rule rule, Kind kind, SentStatement sent) throws Exception {
-        return connection.passFence() ? watch(connection.probe(), rule, sent) : act(Phase.FENCED, rule, kind, sent);
     }
 
     private void beforeFenced(String sql) throws SQLException {

@@ -2,7 +2,6 @@ package io.mandate.election.internal.jdbc.runs;
 
 import static io.mandate.election.internal.jdbc.runs.StatementRules.Action.FENCE;
 import static io.mandate.election.internal.jdbc.runs.StatementRules.Action.FENCE_IF_WRITABLE;
-import static io.mandate.election.internal.jdbc.runs.StatementRules.Action.PASS_FENCE;
 import static io.mandate.election.internal.jdbc.runs.StatementRules.Action.REFUSE;
 import static io.mandate.election.internal.jdbc.runs.StatementRules.Action.REFUSE_END;
 import static io.mandate.election.internal.jdbc.runs.StatementRules.Action.REFUSE_LOCK;
@@ -28,7 +27,6 @@ import static io.mandate.election.internal.jdbc.runs.StatementRules.Kind.WRITE;
 import static io.mandate.election.internal.jdbc.runs.StatementRules.Phase.AUTO_COMMIT;
 import static io.mandate.election.internal.jdbc.runs.StatementRules.Phase.FENCED;
 import static io.mandate.election.internal.jdbc.runs.StatementRules.Phase.FIRST;
-import static io.mandate.election.internal.jdbc.runs.StatementRules.Phase.FIRST_OF_TASK;
 import static io.mandate.election.internal.jdbc.runs.StatementRules.Phase.HINTED;
 import static io.mandate.election.internal.jdbc.runs.StatementRules.Phase.OPEN;
 import static io.mandate.election.internal.jdbc.runs.StatementRules.Phase.UNIT;
@@ -56,8 +54,6 @@ final class StatementRules {
         AUTO_COMMIT,
         /** It is in the job's database, has done nothing yet, and may write later. */
         FIRST,
-        /** As {@link #FIRST}, in a task, which may outlive the run and its term. */
-        FIRST_OF_TASK,
         /** It is in the job's database, has no fence, and may write later. */
         OPEN,
         /**
@@ -71,10 +67,6 @@ final class StatementRules {
         FENCED,
         /** It has passed the fence, and belongs to the slot or a piece. */
         UNIT;
-
-        boolean isFirst() {
-            return this == FIRST || this == FIRST_OF_TASK;
-        }
 
         boolean hasFence() {
             return this == FENCED || this == UNIT;
@@ -137,8 +129,6 @@ final class StatementRules {
         FENCE,
         /** As {@link #FENCE} if the server takes writes, and otherwise as {@link #WATCH}. */
         FENCE_IF_WRITABLE,
-        /** Pass the fence in a transaction before this one, and then {@link #WATCH}. */
-        PASS_FENCE,
         /** Refuse it, because it would commit apart from the slot or piece. */
         REFUSE,
         /** As {@link #REFUSE}, and roll back. An id generator's statement is sent instead. */
@@ -179,9 +169,7 @@ final class StatementRules {
             // A transaction that may write must read all writes of earlier terms (invariant E14), and no rollback to a
             // savepoint may undo its fence.
             new Row(Set.of(FIRST), Set.of(FENCE_FIRST), ANY_KIND, FENCE_IF_WRITABLE),
-            new Row(Set.of(OPEN, FIRST_OF_TASK), Set.of(FENCE_FIRST), Set.of(SAVEPOINT), FENCE_IF_WRITABLE),
-            // A task that only reads must not be ended by a successor.
-            new Row(Set.of(FIRST_OF_TASK), Set.of(FENCE_FIRST), ANY_KIND, PASS_FENCE),
+            new Row(Set.of(OPEN), Set.of(FENCE_FIRST), Set.of(SAVEPOINT), FENCE_IF_WRITABLE),
             new Row(ANY_PHASE, Set.of(READS_ONLY), Set.of(WRITE), TRY),
             new Row(ANY_PHASE, Set.of(READS_ONLY), Set.of(ENDING, LOCK), REFUSE_UNLESS_IDS),
             new Row(ANY_PHASE, ANY_RULE, ANY_KIND, WATCH));

@@ -114,6 +114,15 @@ public final class SqlFailures {
                                 && (timeout.getSQLState() == null || timeout.getCause() instanceof SQLException));
     }
 
+    /**
+     * True if a connection could not be opened. A server also says so of a foreign table's database, and a pool may
+     * then close the session that has asked.
+     */
+    public static boolean couldNotConnect(Throwable failure) {
+        return causes(failure)
+                .anyMatch(cause -> cause instanceof SQLException sql && "08001".equals(sql.getSQLState()));
+    }
+
     /** True if the server is read-only, as a former primary is, also if a framework has wrapped the failure. */
     private static boolean takesNoWrites(Throwable failure) {
         return causes(failure)

@@ -53,7 +53,6 @@ class StatementRulesTest {
                 a write to another database between pieces:  READING       FENCE_FIRST WRITE     FENCE
                 the first query between pieces:              FIRST         FENCE_FIRST QUERY     FENCE_IF_WRITABLE
                 a savepoint in a listener:                   OPEN          FENCE_FIRST SAVEPOINT FENCE_IF_WRITABLE
-                the first query of a task:                   FIRST_OF_TASK FENCE_FIRST QUERY     PASS_FENCE
                 a call in a new transaction within a piece:  FIRST         READS_ONLY  WRITE     TRY
                 a script that commits beside a piece:        READING       READS_ONLY  ENDING    REFUSE_UNLESS_IDS
                 a query in a new transaction within a piece: FIRST         READS_ONLY  QUERY     WATCH

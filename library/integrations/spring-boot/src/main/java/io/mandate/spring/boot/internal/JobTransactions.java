@@ -192,6 +192,11 @@ record JobTransactions(
     }
 
     @Override
+    public Object currentTenant() {
+        return Tenants.current(dataSource, hibernate);
+    }
+
+    @Override
     public @Nullable String otherTenant() {
         Tenants tenants = TENANTS.get();
         String other = tenants == null ? null : tenants.other();

@@ -53,6 +53,11 @@ final class Tenants {
         this.firstTarget = target(dataSource, routing -> routers.add(TenantSelector.of(routing, () -> keyOf(routing))));
     }
 
+    /** Returns what decides the tenant of a new transaction: the routing's target and the resolver's key. */
+    static Object current(DataSource dataSource, @Nullable HibernateTenants hibernate) {
+        return Arrays.asList(target(dataSource, routing -> {}), hibernate == null ? null : hibernate.current());
+    }
+
     private static Method ofRouting(String name) {
         Method method = Objects.requireNonNull(ReflectionUtils.findMethod(AbstractRoutingDataSource.class, name));
         ReflectionUtils.makeAccessible(method);
