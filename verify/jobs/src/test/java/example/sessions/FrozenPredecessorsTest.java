@@ -10,6 +10,7 @@ import example.jobs.Database;
 import io.mandate.election.Election;
 import io.mandate.election.Leadership;
 import io.mandate.election.Run;
+import io.mandate.election.RunWork;
 import io.mandate.election.Schedule;
 import io.mandate.election.Term;
 import io.mandate.election.guard.GuardedAction;
@@ -24,10 +25,13 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
@@ -176,6 +180,55 @@ class FrozenPredecessorsTest {
                     .run(runOf(Rig.term(2), "bill"));
 
             assertIsEnded(frozen);
+        }
+
+        @Test
+        void aQueryThatLooksNeedsNoSecondConnection() throws Exception {
+            AtomicInteger borrowed = new AtomicInteger();
+            DataSource counting = JdbcJob.watch(new DelegatingDataSource(next.unwatched()) {
+                @Override
+                public Connection getConnection() throws SQLException {
+                    borrowed.incrementAndGet();
+                    return super.getConnection();
+                }
+            });
+
+            JdbcJob.guardedInPieces("bill", counting, (pieces, slot) -> {
+                        try (Connection reader = counting.getConnection()) {
+                            borrowed.set(0);
+                            reader.setReadOnly(true);
+                            reader.setAutoCommit(false);
+                            run(reader, "SELECT author FROM invoice");
+                        }
+                    })
+                    .run(runOf(Rig.term(2), "bill"));
+
+            assertThat(borrowed).hasValue(0);
+        }
+
+        @Test
+        void aRunEndsItsPredecessorAlthoughRequestsThatWaitForItHaveFilledThePool() throws Exception {
+            FutureTask<Object> frozen = freeze(Rig.term(1), sign("old"));
+            RunWork job = JdbcJob.guarded("bill", next, (connection, slot) -> run(connection, insert(2, "next")));
+            List<FutureTask<Object>> requests = new ArrayList<>();
+            for (int i = 0; i < 3; i++) {
+                Connection connection = next.getConnection();
+                FutureTask<Object> request = new FutureTask<>(() -> {
+                    try (connection) {
+                        return run(connection, sign("request"));
+                    }
+                });
+                requests.add(request);
+                new Thread(request).start();
+            }
+
+            job.run(runOf(Rig.term(2), "bill"));
+
+            for (FutureTask<Object> request : requests) {
+                request.get();
+            }
+            assertIsEnded(frozen);
+            assertThat(rig.authors()).containsExactly("request", "next");
         }
 
         @Test

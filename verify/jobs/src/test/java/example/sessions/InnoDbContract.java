@@ -8,9 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import example.jobs.Database;
+import io.mandate.election.Run;
+import io.mandate.election.RunWork;
+import io.mandate.election.job.JdbcJob;
 import io.mandate.election.job.SessionGuard;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,6 +82,20 @@ abstract class InnoDbContract extends ServerContract {
         }
 
         assertThat(rig.admin("SHOW TABLES")).containsExactly("invoice");
+    }
+
+    @Test
+    void aGuardedJobsQueryRaisesNoFenceOnAReplica() throws Exception {
+        as(1, () -> run(old, "SELECT 1"));
+        RunWork reads = JdbcJob.guardedInPieces("bill", next, (pieces, slot) -> run(next, "SELECT * FROM invoice"));
+        rig.admin("SET GLOBAL read_only = ON");
+        try {
+            reads.run(new Run(Rig.term(2), "bill", Instant.EPOCH, 1, false));
+        } finally {
+            rig.admin("SET GLOBAL read_only = OFF");
+        }
+
+        assertThat(rig.admin("SELECT MAX(token) FROM mandate_fence")).containsExactly("1");
     }
 
     @Test

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>J8: while the database answers, the oldest open slot advances within a bound.
- *   <li>Behind: a failing slot that is late behind a given-up one makes way soon, so that the job catches up.
+ *   <li>Behind: a failing slot that is late behind two given-up ones makes way soon, so that the job catches up.
  *   <li>Attempts: a slot has few attempts while the database answers, and none after its commit.
  *   <li>Early: no slot is given up that waits for an input which comes before its deadline, or for a database or a lock
  *       that is back within the time for which slots are held.
@@ -200,7 +200,7 @@ final class SlotFates {
         if (slot.fate == Fate.FAILS
                 && slot.attempts > 1
                 && slot.wasBehind
-                && now > slot.since + pace.period() / 24 + 1) {
+                && now > slot.since + pace.period() / 24 + 6) {
             violations.add("Behind: " + slot + " has attempt " + slot.attempts + " after " + (now - slot.since) + " s");
         }
         slot.wasBehind = slot.attempts == 1 ? isBehind(slot) : slot.wasBehind;
@@ -215,13 +215,14 @@ final class SlotFates {
         slot.isExcused = isBehind(slot);
     }
 
-    /** Whether the slot before this one was given up, and the one after it is due. */
+    /** Whether the two slots before this one were given up, and the one after it is due. */
     private boolean isBehind(Slot slot) {
-        Slot before = slots.get(slot.time.minusSeconds(pace.period()));
+
         return !isDelay
                 && !slot.requested
-                && before != null
-                && before.isGivenUp
+                && Stream.of(1, 2)
+                        .map(back -> slots.get(slot.time.minusSeconds(back * pace.period())))
+                        .allMatch(before -> before != null && before.isGivenUp)
                 && slot.time.getEpochSecond() + pace.period() <= clock.getAsLong();
     }
 

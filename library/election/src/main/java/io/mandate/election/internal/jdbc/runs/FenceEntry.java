@@ -60,17 +60,10 @@ final class FenceEntry {
             lanes().takeOver(lane, term);
         }
         GuardedTransaction transaction = lanes().enterLate(lane, term, real);
-        if (transaction.takesOver()) {
-            endPredecessors();
+        if (transaction.takesOver() && hasSecondConnection()) {
+            fence.database.predecessors.endBeside(term, real, source);
         }
         return transaction;
-    }
-
-    /**
-     * Ends the sessions of former leaders if this is the term's first use of the database, and keeps the transaction.
-     */
-    void endPredecessors() throws SQLException {
-        fence.database.predecessors.endAtFirstUse(term, real, hasSecondConnection() ? source::getConnection : null);
     }
 
     private boolean hasSecondConnection() {

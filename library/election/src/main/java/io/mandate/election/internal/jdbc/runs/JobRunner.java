@@ -57,6 +57,7 @@ public record JobRunner(
 
     private void watch(RunFence fence, GuardedAction<RunUnits> work) throws Exception {
         try {
+            fence.database.predecessors.endIfPoolIsExhausted(fence.run.term());
             prepare(fence);
             RunThread.asOwnThread(fence, () -> {
                 work.run(new RunUnits(fence, inNewTransaction));

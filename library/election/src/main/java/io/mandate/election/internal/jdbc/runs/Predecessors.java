@@ -5,11 +5,11 @@ import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.fence.GuardSchema;
 import io.mandate.election.internal.jdbc.fence.JdbcGuardOptions;
-import io.mandate.election.internal.jdbc.fence.marks.Connections;
 import io.mandate.election.internal.jdbc.fence.marks.FormerLeaders;
 import io.mandate.election.internal.jdbc.fence.marks.SessionFence;
 import io.mandate.election.internal.jdbc.fence.postgres.PostgresServer;
 import io.mandate.election.internal.jdbc.fence.transaction.Lanes.Settings;
+import io.mandate.election.internal.jdbc.pools.SpareConnections;
 import io.mandate.election.internal.jdbc.sql.AutoCommit;
 import io.mandate.election.internal.jdbc.sql.Dialect;
 import io.mandate.election.internal.jdbc.sql.DriverInternals;
@@ -24,6 +24,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +38,7 @@ final class Predecessors {
 
     private static final Set<Dialect> CAN_END_SESSIONS = Set.of(Dialect.POSTGRESQL, Dialect.MYSQL, Dialect.H2);
     private static final int PLACES_MAX = 4_096;
+    private static final String ROLE_OF_LOGIN = "none";
 
     private record Place(String url, @Nullable SqlName schema) {}
 
@@ -45,6 +47,8 @@ final class Predecessors {
 
     /** The token of the last term that has looked in each database and schema. */
     private final Recent<Place, Long> places = new Recent<>(PLACES_MAX);
+
+    private volatile long tokenBesidePool = -1;
 
     Predecessors(WatchedDataSource dataSource, JdbcGuardOptions options) {
         this.dataSource = dataSource;
@@ -71,31 +75,68 @@ final class Predecessors {
     }
 
     /**
-     * As {@link #end}, unless this term has done that in the connection's database and schema. An open transaction
-     * stays as it is, because a wrapper may have chosen the tenant in it.
-     *
-     * @param second opens another connection for that case; null if the pool has none
+     * As {@link #end}, unless this term has done that in the connection's database and schema, or a transaction may be
+     * open. It takes no second connection, because readers that each wait for one could deadlock the pool.
      */
-    void endAtFirstUse(Term term, Connection connection, @Nullable Connections second) throws SQLException {
-        boolean isIdle = connection.getAutoCommit();
-        if (!isWanted(connection) || !(isIdle || (second != null && mayAskInTransaction(connection)))) {
+    void endAtFirstUse(Term term, Connection connection) throws SQLException {
+        if (!isWanted(connection) || !isIdle(connection)) {
+            return;
+        }
+        try (AutoCommit idle = AutoCommit.on(connection)) {
+            Place place = placeOf(idle.connection());
+            if (!Objects.equals(places.get(place), term.token())) {
+                endIn(place, term, connection);
+            }
+        } catch (SQLException | RuntimeException failure) {
+            logFailure(failure);
+        }
+    }
+
+    private static boolean isIdle(Connection connection) throws SQLException {
+        return connection.getAutoCommit()
+                || Boolean.FALSE.equals(DriverInternals.hasBegunTransaction(DriverInternals.physical(connection)));
+    }
+
+    /**
+     * As {@link #end}, for a transaction that must stay as it is, because a wrapper may have chosen the tenant in it.
+     *
+     * @param source gives a second connection
+     */
+    void endBeside(Term term, Connection connection, DataSource source) throws SQLException {
+        if (!isWanted(connection) || !mayAskInTransaction(connection)) {
             return;
         }
         try {
             Place place = placeOf(connection);
             if (Objects.equals(places.get(place), term.token())) {
                 return;
-            } else if (isIdle || second == null) {
-                endIn(place, term, connection);
-                return;
             }
             places.put(place, term.token());
-            try (Connection other = second.open()) {
+            Connection spare = SpareConnections.besideExhausted(source, () -> SpareConnections.roleOf(connection));
+            try (Connection other = spare == null ? source.getConnection() : spare) {
                 // A data source with a single connection has given the same one.
                 if (DriverInternals.physical(other) != DriverInternals.physical(connection)) {
                     rollBack(other);
                     endIn(place, term, other);
                 }
+            }
+        } catch (SQLException | RuntimeException failure) {
+            logFailure(failure);
+        }
+    }
+
+    /**
+     * As {@link #end}, once for each term, on a login beside the pool if that is exhausted. The application's requests
+     * may have filled the pool while they wait for a predecessor's locks.
+     */
+    void endIfPoolIsExhausted(Term term) {
+        if (!options.endsStaleTransactions() || tokenBesidePool == term.token()) {
+            return;
+        }
+        try (Connection spare = SpareConnections.besideExhausted(dataSource.unwatched(), () -> ROLE_OF_LOGIN)) {
+            if (spare != null && isWanted(spare)) {
+                tokenBesidePool = term.token();
+                shutOut(placeOf(spare), term, spare);
             }
         } catch (SQLException | RuntimeException failure) {
             logFailure(failure);
@@ -150,6 +191,10 @@ final class Predecessors {
 
     private void endIn(Place place, Term term, Connection connection) throws SQLException {
         places.put(place, term.token());
+        shutOut(place, term, connection);
+    }
+
+    private void shutOut(Place place, Term term, Connection connection) throws SQLException {
         try (AutoCommit idle = AutoCommit.on(connection)) {
             boolean wasReadOnly = connection.isReadOnly();
             if (wasReadOnly) {

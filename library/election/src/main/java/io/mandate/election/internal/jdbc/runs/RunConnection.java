@@ -115,8 +115,8 @@ final class RunConnection {
      * can block a query too. A transaction that passes the fence does the same when it takes a lane over.
      */
     void beforeUnfencedQuery() throws SQLException {
-        if (!hasQueried && isOfJobsDatabase && isFirst()) {
-            entry.endPredecessors();
+        if (!hasQueried && isOfJobsDatabase && isFirst() && state instanceof Fresh fresh && fresh.settings.isEmpty()) {
+            fence.database.predecessors.endAtFirstUse(fence.run.term(), real);
         }
         hasQueried = true;
     }

@@ -33,7 +33,6 @@ public final class RunTurn implements Turns.Run<RunTurn> {
     private final @Nullable RunSignals signals;
     private final LockWaits locks = LockWaits.followThisThread();
     private final AtomicInteger connections = new AtomicInteger();
-    private volatile int connectionsMax;
 
     /** The pools at which the run has asked for a turn. A routing data source leads to several. */
     private final Set<PoolShare> visited = new HashSet<>();
@@ -95,7 +94,7 @@ public final class RunTurn implements Turns.Run<RunTurn> {
     private Runnable counted(Use use) {
         int itsConnections = use == Use.CONNECTION ? 1 : 0;
         uses++;
-        connectionsMax = Math.max(connectionsMax, connections.addAndGet(itsConnections));
+        connections.addAndGet(itsConnections);
         AtomicBoolean hasEnded = new AtomicBoolean();
         return () -> {
             if (!hasEnded.getAndSet(true)) {
@@ -138,7 +137,7 @@ public final class RunTurn implements Turns.Run<RunTurn> {
 
     @Override
     public int connections() {
-        return connectionsMax;
+        return connections.get();
     }
 
     @Override

@@ -41,7 +41,7 @@ public final class Turns<R extends Turns.Run<R>> {
         /** Whether the term is valid. Another holder does not count: it cannot commit, and may never return. */
         boolean hasTerm();
 
-        /** Returns the most connections of the pool that the run has had at once. */
+        /** Returns how many connections of the pool the run has now. */
         int connections();
 
         /** Whether this run is known to wait for a lock that the other run has to release. */

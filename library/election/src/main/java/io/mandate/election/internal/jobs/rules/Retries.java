@@ -16,6 +16,7 @@ import io.mandate.election.internal.jobs.stored.JobRecord.Progress;
 import io.mandate.election.internal.jobs.stored.Repeat;
 import io.mandate.election.internal.jobs.stored.Repeat.Tally;
 import io.mandate.election.internal.jobs.stored.Unfinished.Extra;
+import io.mandate.election.internal.jobs.stored.Unfinished.GivenUp;
 import io.mandate.election.spi.retry.Backoff;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,8 +30,8 @@ import java.util.Optional;
  * without a limit only while it cannot use its database, because no later slot could commit then either. Any other job
  * must not delay its next slot, so its pauses shrink towards the deadline, and its attempts begin before it.
  *
- * <p>A slot is <em>behind</em> if the one before it was given up, and the one after it is due already. It is retried
- * for only a 24th of its period, because a job with one piece that always fails would otherwise never catch up.
+ * <p>A slot is <em>behind</em> if the two before it were given up, and the one after it is due already. It is retried
+ * for only a part of its period, because a job with one piece that always fails would otherwise never catch up.
  *
  * <table>
  *   <caption>The next attempt of a job that retries and catches up</caption>
@@ -54,6 +55,8 @@ final class Retries {
 
     /** The longest pause is this part of the time from a slot to its deadline, so a daily slot is tried hourly. */
     private static final int PAUSES_PER_SLOT = 24;
+
+    private static final Duration PAUSES_WHILE_BEHIND = Duration.ofSeconds(5);
 
     private static final int SETBACKS_PAST_DEADLINE = 3;
 
@@ -113,19 +116,34 @@ final class Retries {
                 : byDeadline(run, end, jittered(bound, jitter), due.plusFailure());
     }
 
-    /** Returns when a slot that is behind must make way; empty for any other slot. */
+    /**
+     * Returns when a slot that is behind must make way; empty for any other slot. It has a 24th of its period and the
+     * time for some retries, but at most half of the period.
+     */
     private Optional<Instant> deadlineIfBehind(JobRecord job, JobRun run, Instant end) {
         Timetable times = new Timetable(policy.schedule(), job.progress());
         Instant next = times.slotAfter(run.slot());
-        boolean followsGivenUp = job.unfinished().givenUp().stream()
-                .anyMatch(lost ->
-                        !lost.requested() && times.slotAfter(lost.slot()).equals(run.slot()));
+        boolean followsTwoGivenUp = givenUpBefore(job, times, run.slot())
+                .flatMap(previous -> givenUpBefore(job, times, previous))
+                .isPresent();
         // A slot whose attempts began in time keeps its last one at the deadline.
         boolean wasInTime = tallyOf(job, run).deadline().equals(Optional.of(next));
-        return catchesUp && followsGivenUp && !next.isAfter(end) && !wasInTime && !job.isExtra(run)
-                ? Optional.of(
-                        run.began().plus(Duration.between(run.slot(), next).dividedBy(PAUSES_PER_SLOT)))
-                : Optional.empty();
+        if (!catchesUp || !followsTwoGivenUp || next.isAfter(end) || wasInTime || job.isExtra(run)) {
+            return Optional.empty();
+        }
+        Duration period = Duration.between(run.slot(), next);
+        Duration retries = Duration.between(run.began(), end).multipliedBy(2).plus(PAUSES_WHILE_BEHIND);
+        return Optional.of(
+                run.began().plus(shorter(period.dividedBy(PAUSES_PER_SLOT).plus(retries), period.dividedBy(2))));
+    }
+
+    /** Returns the slot before the given one, if it was given up. */
+    private static Optional<Instant> givenUpBefore(JobRecord job, Timetable times, Instant slot) {
+        return job.unfinished().givenUp().stream()
+                .filter(lost ->
+                        !lost.requested() && times.slotAfter(lost.slot()).equals(slot))
+                .map(GivenUp::slot)
+                .findFirst();
     }
 
     /**

@@ -231,11 +231,24 @@ class AttemptsTest {
     @Test
     void aDailySlotThatIsBehindIsRetriedForAnHour() {
         now = SLOT.plus(DAY.multipliedBy(3)).plus(HOUR);
-        leadFor(DAY.multipliedBy(2));
+        leadFor(DAY.multipliedBy(3));
 
-        List<Duration> attempts = attemptsOf(SLOT.plus(DAY));
-        assertThat(attempts.get(attempts.size() - 1).minus(attempts.get(0))).isBetween(MINUTE.multipliedBy(59), HOUR);
-        assertThat(attemptsOf(SLOT.plus(DAY.multipliedBy(4)))).endsWith(DAY);
+        List<Duration> attempts = attemptsOf(SLOT.plus(DAY.multipliedBy(2)));
+        assertThat(attempts.get(attempts.size() - 1).minus(attempts.get(0))).isBetween(HOUR, HOUR.plus(MINUTE));
+        assertThat(attemptsOf(SLOT.plus(DAY))).endsWith(DAY.multipliedBy(4));
+        assertThat(attemptsOf(SLOT.plus(DAY.multipliedBy(5)))).endsWith(DAY);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 500", "3600, 600000"})
+    void aSlotThatIsBehindGetsARetryThatFitsIntoHalfOfItsPeriod(long periodSeconds, long tookMillis) {
+        Duration period = Duration.ofSeconds(periodSeconds);
+        every(period, MissedRuns.CATCH_UP);
+        took = Duration.ofMillis(tookMillis);
+        now = SLOT.plus(period.multipliedBy(5));
+        leadFor(period.multipliedBy(5));
+
+        assertThat(attemptsOf(SLOT.plus(period.multipliedBy(2)))).hasSizeBetween(2, 4);
     }
 
     @Test

@@ -36,10 +36,13 @@ public final class FormerLeaders {
         }
     }
 
-    /** Ends the sessions under a session guard, and admits no further one. */
+    /**
+     * Ends the sessions under a session guard, and admits no further one. That is a write, which a privileged login
+     * could also make on a replica, and so stop its replication.
+     */
     public static void endSessions(FenceTable table, Term term, DataSource source) {
         try {
-            if (!SPARED.contains(source)) {
+            if (!SPARED.contains(source) && !OwnSessions.isReplica(table.connection())) {
                 new SessionTakeOver(OwnSessions.marksOf(table.connection()), term, true, OtherLogins.NONE)
                         .shutOut(table.of(SessionTakeOver.resourceOf(term.election())));
             }
