@@ -86,10 +86,11 @@ class WrittenTodayTest {
     void jobsHaveTheFieldsOfTheReleases() throws Exception {
         JobsFixture.write(today, scratch);
 
-        assertThat(withoutMarks(shapesOfKeys(today, key -> true)))
+        Set<String> written = withLimits(shapesOfKeys(today, key -> true));
+        assertThat(withoutMarks(written))
                 .isEqualTo(withoutMarks(shapesOfKeys(Release.SIXTH.fixture("jobs"), key -> true)));
         // The releases before 0.0.6 skip this line.
-        Set<String> known = without(shapesOfKeys(today, key -> true), "tally-#\t#\t#\t<time>");
+        Set<String> known = without(written, "tally-#\t#\t#\t<time>");
         assertThat(withoutMarks(known))
                 .isEqualTo(withoutMarks(shapesOfKeys(Release.FIFTH.fixture("jobs"), key -> true)))
                 .isEqualTo(withoutMarks(shapesOfKeys(Release.FOURTH.fixture("jobs"), key -> true)));
@@ -201,7 +202,8 @@ class WrittenTodayTest {
         UnfinishedFixture.write(today, scratch);
 
         Predicate<String> read = key -> key.endsWith("/state");
-        assertThat(shapesOfKeys(today, read)).isEqualTo(shapesOfKeys(Release.SIXTH.fixture("unfinished"), read));
+        assertThat(withLimits(shapesOfKeys(today, read)))
+                .isEqualTo(shapesOfKeys(Release.SIXTH.fixture("unfinished"), read));
     }
 
     @Test
@@ -367,6 +369,17 @@ class WrittenTodayTest {
     }
 
     /** The second release reads only the lease at the start of a candidate's key, and the priority at its end. */
+    /**
+     * Fills in the time at which a planned attempt lapses. That field is optional in every release. Their fixtures have
+     * it, but today a job that catches up makes its last attempt however late.
+     */
+    private static Set<String> withLimits(Set<String> shapes) {
+        return shapes.stream()
+                .map(shape -> shape.replaceFirst(
+                        "^((?:repeat|extras-#\trequested\t<time>)\t<time>\t#\t<time>\t)-", "$1<time>"))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
     private static Set<String> withoutMarks(Set<String> shapes) {
         return shapes.stream().map(shape -> shape.replace(MARK, "")).collect(Collectors.toCollection(TreeSet::new));
     }
