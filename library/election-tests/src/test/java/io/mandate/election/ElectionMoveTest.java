@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.WrongElectionException;
-import io.mandate.election.internal.jobs.driver.JobKeys;
+import io.mandate.election.internal.jobs.admin.JobKeys;
 import io.mandate.election.internal.jobs.stored.JobRecordText;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;

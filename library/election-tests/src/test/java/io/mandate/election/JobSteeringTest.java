@@ -7,7 +7,7 @@ import static io.mandate.election.VirtualFleet.seconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.mandate.election.internal.jobs.driver.JobKeys;
+import io.mandate.election.internal.jobs.admin.JobKeys;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.testkit.time.VirtualExecutor;
 import io.mandate.testkit.time.VirtualScheduler;

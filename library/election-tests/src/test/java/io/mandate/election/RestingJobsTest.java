@@ -2,7 +2,7 @@ package io.mandate.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.election.internal.jobs.driver.JobKeys;
+import io.mandate.election.internal.jobs.admin.JobKeys;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.JobRecordText;
 import io.mandate.election.store.LeaseStore;

@@ -71,6 +71,20 @@ public interface ElectionMonitor {
      */
     default void jobChanged(Job job, JobStatus status) {}
 
+    /**
+     * Called as {@link #jobChanged} is, when the progress of a job or partition has changed.
+     *
+     * @since 0.1
+     */
+    default void jobProgressed(Job job, JobProgress progress) {}
+
+    /**
+     * Called when a run on a candidate of this runtime finds that a piece is {@linkplain JobProgress#lost lost}.
+     *
+     * @since 0.1
+     */
+    default void pieceLost(Job job) {}
+
     /** Called when a run has begun on a candidate of this runtime. */
     default void runBegan(Job job, JobRun run) {}
 

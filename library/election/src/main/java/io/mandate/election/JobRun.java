@@ -16,7 +16,8 @@ import java.util.Optional;
  * @param ended when the work returned; empty if the run is in progress or was cut off
  * @param result how the run ended
  * @param failure the class of the exception that the work threw and, {@linkplain ScheduleBuilder#failureMessagesKept
- *     for a time}, the beginning of its message; empty if the work threw nothing
+ *     for a time}, the beginning of its message; empty if the work threw nothing. For a successful run, it says how
+ *     many pieces the slot has {@linkplain JobProgress#lost lost}, if any
  */
 public record JobRun(
         Instant slot,

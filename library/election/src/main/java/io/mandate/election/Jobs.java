@@ -1,8 +1,9 @@
 package io.mandate.election;
 
-import io.mandate.election.internal.jobs.driver.JobAdmin;
-import io.mandate.election.internal.jobs.driver.WholeJobs;
+import io.mandate.election.internal.jobs.admin.JobAdmin;
+import io.mandate.election.internal.jobs.admin.WholeJobs;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.RefusedRequestException;
 import io.mandate.election.store.StoreException;
 import java.time.Instant;
 import java.util.List;
@@ -20,7 +21,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>No method blocks. A returned future fails with a {@link StoreException} if the store fails, in which case a change
  * may or may not have taken effect. It fails with a {@link NoSuchElementException} if the store has no job of the given
- * name. A future may complete on a thread of the store, so dependent stages must not block. This class is thread-safe.
+ * name, and with a {@link RefusedRequestException} if a request does not suit the job's state. A future may complete on
+ * a thread of the store, so dependent stages must not block. This class is thread-safe.
  */
 public final class Jobs {
     private final WholeJobs admin;
@@ -110,8 +112,11 @@ public final class Jobs {
      *
      * <p>The run begins within some seconds, or within a minute if the leader does not have the job. It waits for a run
      * that is in progress. Its slot is the time of this call. It is retried and repeated as the job's other slots are,
-     * until a later pause. Several pending requests cause only one run, and a request while a requested run waits for
-     * its next attempt begins that attempt.
+     * until a later pause.
+     *
+     * <p>While an earlier {@linkplain JobProgress#openRequest requested slot} is open in any partition, a request
+     * retries that slot and adds none. The exception is a job with neither partitions nor an exactly-once guard: a
+     * request during its run adds a slot. A slot that was given up is not open, so use {@link #retry} to finish it.
      *
      * @return a future that completes when the store has recorded the request
      */
@@ -143,6 +148,41 @@ public final class Jobs {
     }
 
     /**
+     * Reads how far the job's runs have got, and what the job has left undone.
+     *
+     * @throws IllegalArgumentException if no schedule can have this name
+     * @since 0.1
+     */
+    public CompletableFuture<JobProgress> progress(String job) {
+        return admin.progress(job);
+    }
+
+    /**
+     * Accepts a slot as it is: the slot gets no further attempt, cannot be retried, and no longer counts as
+     * {@linkplain #unfinished unfinished} or as having {@linkplain JobProgress#lost lost pieces}. No instance needs to
+     * run.
+     *
+     * @return a future that fails with a {@link NoSuchElementException} if the job has no such slot, and with a
+     *     {@link RefusedRequestException} while the slot runs
+     * @since 0.1
+     */
+    public CompletableFuture<JobStatus> dismiss(String job, Instant slot) {
+        return admin.dismiss(job, slot);
+    }
+
+    /**
+     * {@linkplain #dismiss Dismisses} all that a paused job has not finished, including pending requests, runs that
+     * were left without an end, and slots from before the pause that have not begun. The job stays paused, and can then
+     * be deployed with another count of partitions. This is the way back from a release that cannot finish its slots.
+     *
+     * @return a future that fails with a {@link RefusedRequestException} unless the job is paused
+     * @since 0.1
+     */
+    public CompletableFuture<JobStatus> dismissAll(String job) {
+        return admin.dismissAll(job);
+    }
+
+    /**
      * Pauses a job: its slots are skipped from now on, whichever candidate leads. After the future has completed, no
      * further run begins, except by {@link #runNow} and {@link #retry}. A run that is in progress continues.
      */
@@ -160,8 +200,22 @@ public final class Jobs {
     }
 
     /**
+     * Resumes a job as {@link #resume} does, and makes the slots of its pause due again, as far as they come after the
+     * last slot that any count of partitions has begun. They are missed slots, so all of them run only with
+     * {@link MissedRuns#CATCH_UP}.
+     *
+     * @return a future that fails with a {@link RefusedRequestException} if the job is not paused, or if its last slot
+     *     is none of the present schedule
+     * @since 0.1
+     */
+    public CompletableFuture<JobStatus> resumeAndCatchUp(String job) {
+        return admin.resumeAndCatchUp(job);
+    }
+
+    /**
      * Deletes the status of a job that no candidate has any more, including its pause and its history. If a candidate
-     * still has the job, that candidate writes a new status.
+     * still has the job, that candidate writes a new status. For a job that has or has had partitions, the request is
+     * refused instead, because the pause keeps two counts apart.
      */
     public CompletableFuture<Void> forget(String job) {
         return admin.forget(job);

@@ -2,7 +2,7 @@ package io.mandate.election;
 
 import io.mandate.election.internal.Compatibility;
 import io.mandate.election.internal.elections.runtime.ScheduleAccess;
-import io.mandate.election.internal.jobs.driver.JobKeys;
+import io.mandate.election.internal.jobs.admin.JobKeys;
 import io.mandate.election.internal.jobs.driver.ScheduleSettings;
 import io.mandate.election.internal.jobs.driver.Schedules;
 import io.mandate.election.internal.jobs.rules.JobPolicy;
@@ -46,6 +46,7 @@ public final class ScheduleBuilder {
     private CompletionStage<?> ready = CompletableFuture.completedFuture(true);
     private boolean spread;
     private int partitions = 1;
+    private int partitionsAtOnce = Integer.MAX_VALUE;
     private boolean enabled = true;
 
     ScheduleBuilder(Schedules schedules, Schedule schedule) {
@@ -183,6 +184,18 @@ public final class ScheduleBuilder {
     }
 
     /**
+     * Sets the most runs of this job's {@linkplain #partitions partitions} that work at once on one candidate, at least
+     * 1. By default there is no limit. Further runs wait in order, which counts towards no time limit, and a partition
+     * that waits for a retry takes no place. Runs that wait for other partitions of the job must not have a limit.
+     *
+     * @since 0.1
+     */
+    public ScheduleBuilder partitionsAtOnce(int runs) {
+        this.partitionsAtOnce = runs;
+        return this;
+    }
+
+    /**
      * Sets whether the job is enabled on this candidate; the default is true. A disabled schedule starts but never runs
      * its work, which is useful in local development and in tests.
      */
@@ -231,6 +244,8 @@ public final class ScheduleBuilder {
                         enabled,
                         spread,
                         partitions,
+                        partitionsAtOnce,
+                        Optional.empty(),
                         Compatibility.isEarlier()),
                 work));
     }

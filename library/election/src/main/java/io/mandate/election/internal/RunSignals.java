@@ -13,6 +13,18 @@ import java.util.concurrent.ConcurrentHashMap;
 public abstract class RunSignals {
     private static final Map<Run, RunSignals> IN_PROGRESS = new ConcurrentHashMap<>();
 
+    /** Is told which piece a run is in. */
+    public interface PieceLog {
+        PieceLog NONE = new PieceLog() {};
+
+        default void begins(String piece) {}
+
+        default void ends(boolean isDone) {}
+
+        /** The work of a piece that runs at most once has thrown, or was cut off in an earlier attempt. */
+        default void lost() {}
+    }
+
     /** Returns the signals of a run; empty for a run that no schedule has begun, such as a run that a test has made. */
     public static Optional<RunSignals> of(Run run) {
         return Optional.ofNullable(IN_PROGRESS.get(run));
@@ -57,4 +69,16 @@ public abstract class RunSignals {
      * Whether an operator has requested this further attempt, so that other slots may have run since the first attempt.
      */
     public abstract boolean isResumed();
+
+    /** Whether an earlier run has begun this slot. After a hand-over, that holds even in the first attempt. */
+    public boolean isRepeated() {
+        return false;
+    }
+
+    /** Reports that the work skips what its slot has committed. */
+    public void countsOnce() {}
+
+    public PieceLog pieces() {
+        return PieceLog.NONE;
+    }
 }

@@ -104,7 +104,11 @@ public final class GuardedRuns {
                 transactions.openMax());
         this.guard = guard;
         this.runner = new JobRunner(
-                this::createOwedTables, transactions::inNew, transactions::currentTenant, UnguardedWriteException::new);
+                this::createOwedTables,
+                transactions::inNew,
+                transactions::currentTenant,
+                UnguardedWriteException::new,
+                NothingSentException.class::isInstance);
     }
 
     /** Builds the guard of a job. Its resource is {@code job/NAME}, which stays the same if the election is moved. */

@@ -175,8 +175,26 @@ public final class JdbcJob {
             int partitions,
             DataSource dataSource,
             PartitionWork work) {
+        return startPartitioned(election, name, schedule, partitions, Integer.MAX_VALUE, dataSource, work);
+    }
+
+    /**
+     * As the method without {@code atOnce}, which is the {@linkplain ScheduleBuilder#partitionsAtOnce most runs} of the
+     * job's partitions on one instance.
+     *
+     * @since 0.1
+     */
+    public static LeaderSchedule startPartitioned(
+            Election election,
+            String name,
+            Schedule schedule,
+            int partitions,
+            int atOnce,
+            DataSource dataSource,
+            PartitionWork work) {
         return describe(election, name, schedule)
                 .partitions(partitions)
+                .partitionsAtOnce(atOnce)
                 .startRuns(guardedPartitioned(name, dataSource, work));
     }
 

@@ -6,6 +6,10 @@ import java.util.function.Consumer;
 /**
  * Commits a long run in pieces. A repetition of the slot skips the pieces that have committed, so a successor goes on
  * where the last leader has stopped. Only the thread of the run may use this object.
+ *
+ * <p>If the run must move to another instance, the next piece throws an {@link Error}, which a loop that catches the
+ * exceptions of single pieces lets pass. The slot goes on there, and the run counts neither as an attempt nor as a
+ * failure.
  */
 @FunctionalInterface
 public interface Pieces {
@@ -52,7 +56,9 @@ public interface Pieces {
      * <p>A crash loses at most the piece that was under way. The next attempt logs {@code piece-may-be-lost} with that
      * piece's name when it reaches the piece, and does not run it. A leader that is paused may do that one piece at any
      * later time, and then begins no other. If the work throws, this method logs the name and throws too. The piece is
-     * not repeated, so a run that catches the exception can succeed.
+     * not repeated, so a run that catches the exception can succeed. Both kinds of loss are
+     * {@linkplain io.mandate.election.JobProgress#lost counted}. Work that has certainly had no effect throws a
+     * {@link NothingSentException} instead, and is repeated by a retry.
      *
      * @param name as in {@link #once}, and different from the names of all other pieces of the run. The piece counts
      *     twice towards {@link #PIECES_MAX}

@@ -1,5 +1,6 @@
 package io.mandate.election.spi;
 
+import io.mandate.election.JobProgress;
 import io.mandate.election.JobStatus;
 import io.mandate.election.NumberedRun;
 import io.mandate.election.UnfinishedSlots;
@@ -18,10 +19,12 @@ import java.util.Map;
  * @since 0.1
  */
 public final class StoredJob {
+    private final JobFamily family;
     private final PartitionRecords shown;
 
-    private StoredJob(PartitionRecords shown) {
-        this.shown = shown;
+    private StoredJob(JobFamily family) {
+        this.family = family;
+        this.shown = family.shown();
     }
 
     /**
@@ -38,7 +41,7 @@ public final class StoredJob {
         if (family == null) {
             throw new IllegalArgumentException("job '" + job + "' has no record among " + records.keySet());
         }
-        return new StoredJob(family.shown());
+        return new StoredJob(family);
     }
 
     /** Returns the status of the whole job. */
@@ -56,8 +59,13 @@ public final class StoredJob {
         return shown.history();
     }
 
+    /** Returns the progress of the whole job. */
+    public JobProgress progress() {
+        return family.progress();
+    }
+
     /** Returns the slots that are unfinished in any partition. */
     public UnfinishedSlots unfinished() {
-        return shown.unfinished();
+        return family.unfinished();
     }
 }

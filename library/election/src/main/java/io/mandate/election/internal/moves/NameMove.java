@@ -3,7 +3,7 @@ package io.mandate.election.internal.moves;
 import io.mandate.election.internal.elections.origin.MoveRecord;
 import io.mandate.election.internal.elections.origin.Origins;
 import io.mandate.election.internal.elections.origin.TransitRecord;
-import io.mandate.election.internal.jobs.driver.JobKeys;
+import io.mandate.election.internal.jobs.admin.JobKeys;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.JobRecordText;
 import io.mandate.election.internal.partitions.plan.PlanKeys;

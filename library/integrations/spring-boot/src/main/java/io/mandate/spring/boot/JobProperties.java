@@ -41,6 +41,7 @@ public record JobProperties(
             @DefaultValue("false") boolean guarded,
             @DefaultValue Set<String> unguardedDataSources,
             @Nullable Integer transactionsMax,
+            @Nullable Integer partitionsAtOnce,
             @Nullable Duration failureMessagesKept) {
         this(enabled, spread, waitForReady, lateTolerance, timeLimit);
     }

@@ -4,11 +4,13 @@ import io.mandate.election.Run;
 import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.GuardException;
 import io.mandate.election.guard.GuardedAction;
+import io.mandate.election.internal.RunSignals;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +21,14 @@ import org.jspecify.annotations.Nullable;
  * @param preparation runs before each run, and throws a {@link GuardException} if the database fails
  * @param inNewTransaction runs work with the connection of a new transaction, which commits unless the work throws
  * @param tenant gives a value that changes with the tenant of such a transaction
+ * @param saysNothingWasSent tests the exception of a piece that runs at most once
  */
 public record JobRunner(
         Runnable preparation,
         GuardedAction<GuardedAction<Connection>> inNewTransaction,
         Supplier<@Nullable Object> tenant,
-        RunFailures.Refusals refusals) {
+        RunFailures.Refusals refusals,
+        Predicate<Exception> saysNothingWasSent) {
     /** Whether this thread is the own thread of a run. */
     public static boolean isRunning() {
         return RunThread.ownRun() != null;
@@ -49,14 +53,19 @@ public record JobRunner(
     /** Runs work outside any transaction, and fences each transaction that the work begins. */
     public void inPieces(Run run, JobDatabase database, GuardedAction<RunPieces> work) throws Exception {
         watch(new RunFence(run, database, true, refusals), units -> {
-            RunPieces pieces = new RunPieces(units, tenant);
-            work.run(pieces);
+            RunPieces pieces = new RunPieces(units, tenant, saysNothingWasSent);
+            try {
+                work.run(pieces);
+            } catch (RunPieces.HandOver moves) {
+                throw new GuardException(String.valueOf(moves.getMessage()), null);
+            }
             pieces.requireComplete();
         });
     }
 
     private void watch(RunFence fence, GuardedAction<RunUnits> work) throws Exception {
         try {
+            RunSignals.of(fence.run).ifPresent(RunSignals::countsOnce);
             fence.database.predecessors.endIfPoolIsExhausted(fence.run.term());
             prepare(fence);
             RunThread.asOwnThread(fence, () -> {

@@ -181,6 +181,11 @@ final class RunConnection {
         return false;
     }
 
+    /** Passes the fence as a unit that runs no work, and returns its transaction. */
+    GuardedTransaction fenced() throws Exception {
+        return enterUnit().transaction;
+    }
+
     /**
      * Passes the fence, and makes the current transaction the run's unit. Returns null instead if a read without the
      * fence has shown that the operation has already committed.
@@ -189,9 +194,14 @@ final class RunConnection {
         hasHadUnit = true;
         // A repeated attempt skips committed pieces without the fence. Its first piece passes the fence in any case,
         // because that shows whether the database accepts writes.
-        if (fence.unit() != null && fence.run.attempt() > 1 && RunThread.unwatched(() -> isKnownAsDone(operationId))) {
+        if (fence.unit() != null && fence.isRepeated() && RunThread.unwatched(() -> isKnownAsDone(operationId))) {
             return null;
         }
+        return enterUnit();
+    }
+
+    private Fenced enterUnit() throws Exception {
+        hasHadUnit = true;
         Fenced fenced = state instanceof Fenced already ? already : RunThread.unwatched(this::enterFence);
         state = new Fenced(fenced.transaction, fenced.home, fenced.hiddenCommits, fence.openUnit());
         return fenced;

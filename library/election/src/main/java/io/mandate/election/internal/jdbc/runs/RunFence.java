@@ -2,6 +2,7 @@ package io.mandate.election.internal.jdbc.runs;
 
 import io.mandate.election.Run;
 import io.mandate.election.guard.GuardException;
+import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.jdbc.turns.RunTurn;
 import org.jspecify.annotations.Nullable;
 
@@ -122,5 +123,11 @@ final class RunFence {
                 "it is meant for " + tenant + ". " + (inPieces ? "Make" : "Give the job a Pieces parameter, make")
                         + " each tenant a piece, and choose the tenant before the call of pieces.once(…)",
                 null);
+    }
+
+    /** Whether an earlier run has begun this run's slot. */
+    boolean isRepeated() {
+        return run.attempt() > 1
+                || RunSignals.of(run).filter(RunSignals::isRepeated).isPresent();
     }
 }

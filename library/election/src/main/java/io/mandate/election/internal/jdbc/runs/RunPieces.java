@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,20 +42,43 @@ public final class RunPieces {
 
     private static final GuardedAction<Connection> NOTHING = connection -> {};
 
+    // The results of the first record of a piece that runs at most once, other than the initial empty one. The record
+    // is
+    // changed in place, because a new record for each attempt would push the slot's earlier ones out of the guard's
+    // table.
+    private static final String NOT_SENT = "not-sent-1";
+    private static final String SENT_AGAIN = "sent-again-1";
+
+    /**
+     * Stops a run between two pieces. It is no exception, so that a loop does not take it for the failure of each
+     * further piece.
+     */
+    static final class HandOver extends Error {
+        private static final long serialVersionUID = 1L;
+
+        HandOver(String job) {
+            super("'" + job + "' leaves this instance, and its slot goes on with the next piece");
+        }
+    }
+
     private final RunUnits units;
     private final RunFence fence;
     private final Run run;
     private final Supplier<@Nullable Object> tenant;
+    private final Predicate<Exception> saysNothingWasSent;
+    private final RunSignals.PieceLog log;
     private final Set<String> done = new HashSet<>();
     private final Set<String> unfinished = new LinkedHashSet<>();
     private int records;
     private @Nullable Exception lastFailure;
 
-    RunPieces(RunUnits units, Supplier<@Nullable Object> tenant) {
+    RunPieces(RunUnits units, Supplier<@Nullable Object> tenant, Predicate<Exception> saysNothingWasSent) {
+        this.saysNothingWasSent = saysNothingWasSent;
         this.tenant = tenant;
         this.units = units;
         this.fence = units.fence();
         this.run = fence.run;
+        this.log = RunSignals.of(run).map(RunSignals::pieces).orElse(RunSignals.PieceLog.NONE);
     }
 
     /** Runs work within the transaction of the record. */
@@ -79,25 +103,25 @@ public final class RunPieces {
     public void afterRecord(String name, GuardedAction<String> work) {
         AtomicReference<@Nullable Exception> thrown = new AtomicReference<>();
         piece(name, 2, id -> {
+            String ended = idOf("ended", name);
             boolean isNew = units.once(id, NOTHING);
-            try {
-                if (isNew) {
-                    runOutside(name, id, work);
-                }
-            } catch (Exception failure) {
-                thrown.set(failure);
-                LOG.warn("piece-not-repeated job={} slot={} piece={}", job(), run.slot(), LogText.word(name), failure);
+            if (!isNew && units.isDone(ended)) {
+                return;
+            } else if (isNew || units.changeResult(id, NOT_SENT::equals, SENT_AGAIN)) {
+                thrown.set(runOnce(name, id, work));
+                units.once(ended, NOTHING);
+            } else if (units.once(ended, NOTHING)) {
+                LOG.warn(
+                        "piece-may-be-lost job={} slot={} piece={} cause=\"{}\"",
+                        job(),
+                        run.slot(),
+                        LogText.word(name),
+                        "an earlier attempt has stopped during this piece, which runs at most once");
+                log.lost();
             }
-            units.once(idOf("ended", name), connection -> {
-                if (!isNew) {
-                    LOG.warn(
-                            "piece-may-be-lost job={} slot={} piece={} cause=\"{}\"",
-                            job(),
-                            run.slot(),
-                            LogText.word(name),
-                            "an earlier attempt has stopped during this piece, which runs at most once");
-                }
-            });
+            if (thrown.get() != null) {
+                log.lost();
+            }
         });
         Exception failure = thrown.get();
         if (failure instanceof InterruptedException) {
@@ -108,6 +132,24 @@ public final class RunPieces {
                     ? unchecked
                     : new GuardException(
                             "piece '" + name + "' of job '" + run.job() + "' has failed: " + failure, failure);
+        }
+    }
+
+    /**
+     * Runs the work of a piece that runs at most once, and returns the exception by which the piece is lost, or null.
+     * If the work has sent nothing, the piece is released for another attempt, and fails.
+     */
+    private @Nullable Exception runOnce(String name, String operationId, GuardedAction<String> work) throws Exception {
+        try {
+            runOutside(name, operationId, work);
+            return null;
+        } catch (Exception failure) {
+            if (saysNothingWasSent.test(failure)) {
+                units.changeResult(operationId, any -> true, NOT_SENT);
+                throw failure;
+            }
+            LOG.warn("piece-not-repeated job={} slot={} piece={}", job(), run.slot(), LogText.word(name), failure);
+            return failure;
         }
     }
 
@@ -151,10 +193,9 @@ public final class RunPieces {
                 // all pieces.
                 throw new InterruptedException();
             } else if (RunSignals.of(run).filter(RunSignals::yields).isPresent()) {
-                throw new GuardException(
-                        "partition '" + run.job() + "' leaves this instance, and its slot goes on later", null);
+                throw new HandOver(run.job());
             }
-            steps.run(idOf("piece", name));
+            follow(name, steps);
             unfinished.remove(name);
             done.add(name);
             fence.failures.pieceIsDone();
@@ -162,6 +203,17 @@ public final class RunPieces {
         } catch (Exception failure) {
             lastFailure = failure;
             throw GuardException.unchecked("job/" + run.job(), run.term(), failure);
+        }
+    }
+
+    private void follow(String name, GuardedAction<String> steps) throws Exception {
+        boolean isDone = false;
+        log.begins(name);
+        try {
+            steps.run(idOf("piece", name));
+            isDone = true;
+        } finally {
+            log.ends(isDone);
         }
     }
 
@@ -180,9 +232,9 @@ public final class RunPieces {
         run.term().requireValid(Duration.ZERO);
     }
 
-    private void requireAllowed(String name, int itsRecords) {
+    private void requireAllowed(@Nullable String name, int itsRecords) {
         String piece = "piece '" + name + "' of job '" + run.job() + "' ";
-        if (name.isEmpty() || name.length() > NAME_CHARS_MAX) {
+        if (name == null || name.isEmpty() || name.length() > NAME_CHARS_MAX) {
             throw new IllegalArgumentException(piece + "needs a name of 1 to " + NAME_CHARS_MAX + " characters");
         }
         Guard.requireName("name of a piece", name);

@@ -2,11 +2,13 @@ package io.mandate.election.internal.jdbc.runs;
 
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.internal.RunSignals;
+import io.mandate.election.internal.jdbc.fence.transaction.GuardedTransaction;
 import io.mandate.election.internal.jdbc.sql.SqlFailures;
 import io.mandate.election.internal.jdbc.turns.RunTurn;
 import java.sql.Connection;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /**
  * Begins the transactions of one run's slot or pieces, each of which first passes the fence. Confined to the run's
@@ -36,6 +38,16 @@ record RunUnits(RunFence fence, GuardedAction<GuardedAction<Connection>> inNewTr
         AtomicBoolean isDone = new AtomicBoolean();
         inUnit((followed, connection) -> isDone.set(followed.isDone(operationId)));
         return isDone.get();
+    }
+
+    /** Changes the result of a piece's record behind the fence, if it is as expected. Returns whether it has. */
+    boolean changeResult(String operationId, Predicate<String> expected, String result) throws Exception {
+        AtomicBoolean hasChanged = new AtomicBoolean();
+        inUnit((followed, connection) -> {
+            GuardedTransaction transaction = followed.fenced();
+            hasChanged.set(RunThread.unwatched(() -> transaction.changeResult(operationId, expected, result)));
+        });
+        return hasChanged.get();
     }
 
     private void inUnit(UnitWork work) throws Exception {

@@ -4,6 +4,8 @@ import io.mandate.election.guard.Fence;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.elections.origin.Origin;
 import io.mandate.election.internal.elections.origin.Origins;
+import io.mandate.election.internal.jobs.admin.JobAdmin;
+import io.mandate.election.internal.jobs.admin.JobKeys;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.store.LeaseStore;
 import java.time.Instant;

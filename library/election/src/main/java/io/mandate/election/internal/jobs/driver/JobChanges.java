@@ -1,5 +1,6 @@
 package io.mandate.election.internal.jobs.driver;
 
+import io.mandate.election.internal.jobs.admin.JobKeys;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;

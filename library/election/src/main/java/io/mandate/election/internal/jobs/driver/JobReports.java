@@ -1,11 +1,15 @@
 package io.mandate.election.internal.jobs.driver;
 
 import io.mandate.election.ElectionMonitor;
+import io.mandate.election.JobProgress;
 import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.SkippedSlots;
+import io.mandate.election.internal.jobs.admin.JobKeys;
 import io.mandate.election.internal.jobs.machine.JobLog;
+import io.mandate.election.internal.jobs.rules.Undone;
 import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.internal.jobs.stored.PieceNotes;
 import io.mandate.election.internal.jobs.stored.SlotRecord;
 import io.mandate.election.internal.jobs.stored.Unfinished;
 import io.mandate.election.internal.time.Moment;
@@ -14,6 +18,8 @@ import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.StoreException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +44,8 @@ public final class JobReports implements JobLog {
     private volatile String runFailure = "";
     private @Nullable Instant loggedAhead;
     private @Nullable JobStatus reported;
+    private @Nullable JobProgress reportedProgress;
+    private @Nullable JobRecord lastFound;
 
     /** @param monitors applies a call to each monitor asynchronously */
     public JobReports(JobKeys keys, Consumer<Consumer<ElectionMonitor>> monitors) {
@@ -101,6 +109,17 @@ public final class JobReports implements JobLog {
             reported = status;
             monitors.accept(monitor -> monitor.jobChanged(job, status));
         }
+        JobProgress progress = Undone.of(Map.of(job.name(), record));
+        if (!progress.equals(reportedProgress)) {
+            reportedProgress = progress;
+            monitors.accept(monitor -> monitor.jobProgressed(job, progress));
+        }
+        lastFound = record;
+    }
+
+    /** Returns the record that was reported last. When a run begins, that is the record with this run. */
+    JobRecord lastFound() {
+        return Objects.requireNonNull(lastFound, "a run has a record");
     }
 
     @Override
@@ -188,7 +207,7 @@ public final class JobReports implements JobLog {
 
     @Override
     public void returned(JobRun run, @Nullable Throwable thrown) {
-        runFailure = run.failure();
+        runFailure = run.result() == JobRun.Result.SUCCEEDED ? "" : run.failure();
         if (run.result() != JobRun.Result.SUCCEEDED) {
             LOG.error(
                     "scheduled-run-failed {} slot={} attempt={} result={}",
@@ -204,6 +223,11 @@ public final class JobReports implements JobLog {
     @Override
     public void returnedUncounted(JobRun run, String cause) {
         LOG.warn("scheduled-run-cut-off {} slot={} cause=\"{}\"", fields, run.slot(), cause);
+    }
+
+    @Override
+    public void handedOver(JobRun run) {
+        LOG.info("scheduled-run-handed-over {} slot={}", fields, run.slot());
     }
 
     @Override
@@ -236,6 +260,30 @@ public final class JobReports implements JobLog {
                 LogText.escaped(cause),
                 "this candidate begins no other run of this job until it returns",
                 LogText.escaped(where));
+    }
+
+    /** Logs a run that takes far longer than usual. {@code where} is as for {@link #stuck}. */
+    void slow(JobRun run, PieceNotes.Position at, String where) {
+        LOG.warn(
+                "scheduled-run-slow {} slot={} began={} pieces-done={} piece={} at=\"{}\"",
+                fields,
+                run.slot(),
+                run.began(),
+                at.done(),
+                LogText.word(at.piece()),
+                LogText.escaped(where));
+    }
+
+    void pieceLost() {
+        monitors.accept(monitor -> monitor.pieceLost(job));
+    }
+
+    void runsManyPartitions() {
+        LOG.warn(
+                "many-partitions-at-once {} runs={} remedy=\"{}\"",
+                fields,
+                RunPlaces.UNWARNED_MAX + 1,
+                "set mandate.jobs.partitions-at-once or ScheduleBuilder.partitionsAtOnce to what your services and heap can bear");
     }
 
     public void closed() {

@@ -2,6 +2,7 @@ package io.mandate.election.internal.jobs.driver;
 
 import io.mandate.election.internal.elections.loop.StoreLoop;
 import io.mandate.election.internal.elections.queue.ElectionQueue;
+import io.mandate.election.internal.jobs.admin.JobKeys;
 import io.mandate.election.internal.jobs.machine.JobLog;
 import io.mandate.election.internal.jobs.machine.JobsEffect;
 import io.mandate.election.internal.jobs.machine.JobsEvent;

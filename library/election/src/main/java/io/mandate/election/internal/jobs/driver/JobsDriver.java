@@ -9,6 +9,7 @@ import io.mandate.election.internal.elections.candidate.ElectionDriver;
 import io.mandate.election.internal.elections.candidate.HeldTerm;
 import io.mandate.election.internal.elections.loop.MachineDriver;
 import io.mandate.election.internal.elections.loop.StoreLoop;
+import io.mandate.election.internal.jobs.admin.JobKeys;
 import io.mandate.election.internal.jobs.machine.JobHealth;
 import io.mandate.election.internal.jobs.machine.JobTerm;
 import io.mandate.election.internal.jobs.machine.JobsEffect;
@@ -151,7 +152,7 @@ final class JobsDriver {
      */
     private void close(OpenSchedule schedule, boolean drains) {
         if (isOpen(schedule)) {
-            Optional.ofNullable(lastRuns.get(schedule.name())).ifPresent(ScheduledRun::withdraw);
+            Optional.ofNullable(lastRuns.get(schedule.name())).ifPresent(run -> run.makeWay(drains));
             driver.on(new JobsEvent.Closing(schedule.name(), drains));
             if (drains) {
                 leaveLaterIfIdle();
@@ -257,7 +258,7 @@ final class JobsDriver {
         @Override
         protected void askedToFinish() {
             driver.on(new JobsEvent.AskedToFinish());
-            lastRuns.values().forEach(ScheduledRun::withdraw);
+            lastRuns.values().forEach(run -> run.makeWay(true));
         }
 
         @Override
@@ -292,6 +293,15 @@ final class JobsDriver {
 
         private HeldTerm term() {
             return Objects.requireNonNull(lastTerm, "only a leader has this effect");
+        }
+
+        @Override
+        public void forgotten(JobsEffect.Forgotten effect) {
+            OpenSchedule partition = schedule(effect.job());
+            if (!partition.isHandedOver()) {
+                partition.reports.recordDeleted(partition.settings.keys().record());
+                partition.settings.whole().ifPresent(whole -> scheduler.execute(whole.forgotten()));
+            }
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.mandate.election.internal.jobs.driver;
 
 import io.mandate.election.ScheduleHealth;
 import io.mandate.election.internal.elections.candidate.ElectionDriver;
+import io.mandate.election.internal.jobs.admin.JobAdmin;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.spi.retry.Causes;
 import java.time.Instant;
@@ -29,6 +30,7 @@ final class PartitionedSchedule implements StartedSchedule {
     private final Runnable stopped;
     private final Scheduler loop;
     private final JobReports reports;
+    private final ScheduleSettings.Whole whole;
     private final CompletableFuture<Void> closed;
 
     /**
@@ -58,6 +60,8 @@ final class PartitionedSchedule implements StartedSchedule {
         this.stopped = stopped;
         this.loop = election.loop().scheduler();
         this.reports = new JobReports(settings.keys(), election.monitors()::report);
+        this.whole = new ScheduleSettings.Whole(
+                new RunPlaces(settings.partitionsAtOnce(), reports::runsManyPartitions), this::startOver);
         this.closed = election.candidate().threads().afterWork();
         this.waitsFor = settings.enabled() ? "its start" : "nothing: it is disabled on this candidate";
     }
@@ -82,7 +86,7 @@ final class PartitionedSchedule implements StartedSchedule {
     }
 
     private void create(Instant started) {
-        if (election.loop().isStoreClosed()) {
+        if (closing || election.loop().isStoreClosed()) {
             close();
             return;
         }
@@ -147,8 +151,23 @@ final class PartitionedSchedule implements StartedSchedule {
                 () -> share.stream().filter(index -> !open.containsKey(index)).forEach(this::open));
     }
 
+    /**
+     * Leaves all partitions, and asks for admission again, because another count may have begun since their records
+     * were deleted.
+     */
+    private void startOver() {
+        JobMembers former = members;
+        if (former != null && !closing) {
+            members = null;
+            share = List.of();
+            followShare();
+            former.closeAsync()
+                    .thenRun(() -> loop.execute(() -> create(loop.now().wallTime())));
+        }
+    }
+
     private void open(int index) {
-        OpenSchedule partition = opener.apply(settings.ofPartition(index));
+        OpenSchedule partition = opener.apply(settings.ofPartition(index, whole));
         open.put(index, partition);
         partition.whenClosed().thenRun(() -> loop.execute(() -> left(index)));
     }

@@ -1,5 +1,7 @@
 package io.mandate.election.internal.jobs.driver;
 
+import io.mandate.election.internal.jobs.admin.JobAdmin;
+import io.mandate.election.internal.jobs.admin.JobKeys;
 import io.mandate.election.internal.jobs.rules.JobFamily;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.JobRecordText;
@@ -34,7 +36,7 @@ record PartitionsCreation(JobAdmin admin, ScheduleSettings settings, Instant sta
         int count = settings.partitions();
         Optional<String> obstacle = family.obstacleToStart(count);
         List<JobKeys> missing = IntStream.range(0, count)
-                .mapToObj(index -> settings.ofPartition(index).keys())
+                .mapToObj(settings::keysOf)
                 .filter(keys -> !family.of(count).records().containsKey(keys.name()))
                 .toList();
         if (obstacle.isPresent() || missing.isEmpty()) {

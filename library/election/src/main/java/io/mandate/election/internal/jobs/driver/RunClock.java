@@ -1,27 +1,31 @@
 package io.mandate.election.internal.jobs.driver;
 
 import io.mandate.election.JobRun;
-import io.mandate.election.MissedRuns;
 import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.elections.candidate.ElectionDriver;
+import io.mandate.election.internal.jobs.admin.JobAdmin;
+import io.mandate.election.internal.jobs.admin.JobKeys;
 import io.mandate.election.internal.jobs.machine.JobsEffect;
 import io.mandate.election.internal.jobs.rules.Attempts;
-import io.mandate.election.internal.jobs.rules.JobPolicy;
 import io.mandate.election.internal.jobs.rules.JobRuns;
 import io.mandate.election.internal.jobs.rules.JobStep;
+import io.mandate.election.internal.jobs.rules.Steering;
+import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.Unfinished.Wait;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the working time of one run against its time limit. Time spent waiting for a connection does not count. A
- * long wait is marked in the job's record, for the console, and so that a successor knows if the work has not begun.
- * The {@link RunSignals} come from the work's thread; all else is confined to the loop.
+ * Measures the working time of one run against its time limit. Time spent waiting for a turn does not count. A long
+ * wait is marked in the job's record, for the console, and so that a successor knows if the work has not begun. The
+ * {@link RunSignals} come from the work's thread; all else is confined to the loop.
  */
 final class RunClock extends RunSignals {
     /** A wait is marked in the job's record only after this time, because the mark costs two writes. */
@@ -37,10 +41,15 @@ final class RunClock extends RunSignals {
     private final Scheduler loop;
     private final RunNotes notes;
     private final Runnable atTimeLimit;
+    private final PieceTally pieces;
     private final boolean isResumed;
+    private final boolean isRepeated;
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.WORKING);
     private volatile boolean hasAdvanced;
+    private volatile boolean mustYield;
     private volatile boolean hasYielded;
+    private volatile boolean countsOnce;
+    private boolean hasEnded;
     private JobRun run;
 
     /** When the present wait, or the present stretch of work, began. */
@@ -60,10 +69,22 @@ final class RunClock extends RunSignals {
         this.loop = election.loop().scheduler();
         this.run = start.run();
         this.notes = new RunNotes(
-                new JobAdmin(election.store(), keys.election(), () -> loop.now().wallTime()), keys, token, run);
+                new JobAdmin(election.store(), keys.election(), () -> loop.now().wallTime()),
+                keys,
+                token,
+                run,
+                record -> loop.execute(() -> noted(record)));
+        this.pieces = new PieceTally(job, loop, notes, run.slot());
+        this.isRepeated = job.reports.lastFound().repeatOf(run).isPresent();
         this.atTimeLimit = atTimeLimit;
         this.isResumed = start.isExtra() && run.attempt() > 1;
         this.since = loop.now();
+    }
+
+    private void noted(JobRecord record) {
+        if (!hasEnded) {
+            job.reports.found(record);
+        }
     }
 
     /** Starts or resumes counting the working time. */
@@ -84,6 +105,22 @@ final class RunClock extends RunSignals {
             phase.set(Phase.BEFORE_WORK);
         }
         loop.execute(() -> beginWait(beforeWork ? Wait.BEFORE_WORK : Wait.WITHIN_WORK));
+    }
+
+    /** Reports that the run waits for a place among the partitions of its candidate, before it gets a thread. */
+    void waitsForPlace() {
+        phase.set(Phase.BEFORE_WORK);
+        beginWait(Wait.BEFORE_WORK);
+    }
+
+    /** Ends the wait for a place. Completes on the loop, with false if the work may not begin any more. */
+    CompletableFuture<Boolean> hasPlace() {
+        return unmark().thenApplyAsync(
+                        unmarked -> unmarked && phase.compareAndSet(Phase.BEFORE_WORK, Phase.WORKING), loop::execute)
+                .thenApply(begins -> {
+                    endWait();
+                    return begins;
+                });
     }
 
     private void beginWait(Wait kind) {
@@ -120,13 +157,23 @@ final class RunClock extends RunSignals {
         cancelTimer();
         boolean was = isMarked;
         isMarked = false;
-        return was ? notes.write(stored -> stored.with(Wait.NONE)) : CompletableFuture.completedFuture(true);
+        if (!was) {
+            return CompletableFuture.completedFuture(true);
+        }
+        // A run is slow by the time since its work began, so the record gets that time.
+        Optional<JobRun> begun = Optional.of(beginningNow()).filter(now -> waits == Wait.BEFORE_WORK);
+        return notes.write(stored ->
+                stored.with(Wait.NONE).with(stored.progress().withRunning(begun.or(stored.progress()::running))));
+    }
+
+    private JobRun beginningNow() {
+        JobStep.Begin same = new JobStep.Begin(run.slot(), run.attempt(), run.requested());
+        return JobRuns.running(same, run.candidate(), loop.now().wallTime());
     }
 
     private void endWait() {
         if (waits == Wait.BEFORE_WORK) {
-            JobStep.Begin same = new JobStep.Begin(run.slot(), run.attempt(), run.requested());
-            run = JobRuns.running(same, run.candidate(), loop.now().wallTime());
+            run = beginningNow();
         }
         if (waits != Wait.NONE) {
             job.reports.waited(Duration.ofNanos(loop.now().nanosSince(since)));
@@ -152,16 +199,37 @@ final class RunClock extends RunSignals {
         }
     }
 
-    /** Returns whether the run should stop for a hand-over. It stops only if the job's policy is sure to repeat it. */
     @Override
     public boolean yields() {
-        JobPolicy policy = job.settings.policy();
-        if (job.isHandedOver()
-                && policy.missedRuns() == MissedRuns.CATCH_UP
-                && policy.attemptsMax() == Integer.MAX_VALUE) {
+        if (mustYield || job.isHandedOver()) {
             hasYielded = true;
         }
         return hasYielded;
+    }
+
+    /** Makes the run stop before its next piece. */
+    void stopBetweenPieces() {
+        mustYield = true;
+    }
+
+    @Override
+    public boolean isRepeated() {
+        return isRepeated;
+    }
+
+    @Override
+    public void countsOnce() {
+        countsOnce = true;
+    }
+
+    @Override
+    public PieceTally pieces() {
+        return pieces;
+    }
+
+    /** Returns the run, with the time at which its work began. */
+    JobRun run() {
+        return run;
     }
 
     boolean hasYielded() {
@@ -188,11 +256,14 @@ final class RunClock extends RunSignals {
         return phase.compareAndSet(Phase.BEFORE_WORK, Phase.WITHDRAWN);
     }
 
-    /** Stops the clock, and returns the run with the time at which its work began. */
-    JobRun end() {
+    /** Stops the clock. Completes when the job's record has what the run had yet to note, or the store has failed. */
+    CompletableFuture<Boolean> end() {
+        hasEnded = true;
         cancelTimer();
         endWait();
-        return run;
+        Instant now = loop.now().wallTime();
+        CompletableFuture<Boolean> losses = pieces.end();
+        return run.requested() && countsOnce ? notes.write(stored -> Steering.joined(stored, run, now)) : losses;
     }
 
     private void cancelTimer() {

@@ -1,8 +1,11 @@
 package io.mandate.election.internal.jobs.driver;
 
 import io.mandate.election.JobRun;
+import io.mandate.election.internal.jobs.admin.JobAdmin;
+import io.mandate.election.internal.jobs.admin.JobKeys;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -14,9 +17,12 @@ final class RunNotes {
     private final JobKeys keys;
     private final long token;
     private final JobRun run;
+    private final Consumer<JobRecord> written;
     private CompletableFuture<Boolean> last = CompletableFuture.completedFuture(true);
 
-    RunNotes(JobAdmin admin, JobKeys keys, long token, JobRun run) {
+    /** @param written gets the record after each change, on any thread */
+    RunNotes(JobAdmin admin, JobKeys keys, long token, JobRun run, Consumer<JobRecord> written) {
+        this.written = written;
         this.admin = admin;
         this.keys = keys;
         this.token = token;
@@ -29,7 +35,13 @@ final class RunNotes {
      */
     CompletableFuture<Boolean> write(UnaryOperator<JobRecord> change) {
         last = last.thenCompose(before -> admin.write(keys, job -> hasRun(job) ? change.apply(job) : job))
-                .handle((job, failure) -> failure == null && hasRun(job));
+                .handle((job, failure) -> {
+                    if (failure != null || !hasRun(job)) {
+                        return false;
+                    }
+                    written.accept(job);
+                    return true;
+                });
         return last;
     }
 

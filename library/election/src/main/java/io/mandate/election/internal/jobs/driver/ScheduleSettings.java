@@ -3,6 +3,7 @@ package io.mandate.election.internal.jobs.driver;
 import io.mandate.election.internal.PartitionName;
 import io.mandate.election.internal.elections.candidate.ElectionOptions;
 import io.mandate.election.internal.elections.queue.Names;
+import io.mandate.election.internal.jobs.admin.JobKeys;
 import io.mandate.election.internal.jobs.machine.JobSpec;
 import io.mandate.election.internal.jobs.rules.JobPolicy;
 import java.time.Duration;
@@ -16,6 +17,8 @@ import java.util.concurrent.CompletionStage;
  * @param timeLimit the time limit of one run; empty for none
  * @param initialDelay counts from when {@code ready} has completed
  * @param partitions 1 for a job without partitions, and for a single partition
+ * @param partitionsAtOnce {@link Integer#MAX_VALUE} for no limit
+ * @param whole empty unless these are the settings of a single partition
  * @param dropsLateSlots whether a new leader with {@code MissedRuns.SKIP} skips every slot that is already due, as
  *     release 0.0.2 did
  */
@@ -28,12 +31,25 @@ public record ScheduleSettings(
         boolean enabled,
         boolean spread,
         int partitions,
+        int partitionsAtOnce,
+        Optional<Whole> whole,
         boolean dropsLateSlots) {
+    /**
+     * What a partition shares with the other partitions of its job on one candidate.
+     *
+     * @param forgotten called on the loop if the partition's record is gone
+     */
+    public record Whole(RunPlaces places, Runnable forgotten) {}
+
     private static final Duration TIME_LIMIT_MIN = Duration.ofMillis(1);
 
     public ScheduleSettings {
         timeLimit.ifPresent(limit -> ElectionOptions.requireDuration("a time limit", limit, TIME_LIMIT_MIN));
         ElectionOptions.requireDuration("an initial delay", initialDelay, Duration.ZERO);
+        if (partitionsAtOnce < 1) {
+            throw new IllegalArgumentException("with " + partitionsAtOnce + " partitions at once, job '" + keys.name()
+                    + "' could not run: choose at least 1");
+        }
         if (spread && keys.name().isEmpty()) {
             throw new IllegalArgumentException(
                     "a schedule of election " + keys.election() + " is spread, and has no name: give it one");
@@ -52,10 +68,14 @@ public record ScheduleSettings(
         return keys.name();
     }
 
+    JobKeys keysOf(int partition) {
+        return new JobKeys(keys.election(), new PartitionName(name(), partition, partitions).text());
+    }
+
     /** Returns the settings of one partition, which is opened when the whole job is ready. */
-    ScheduleSettings ofPartition(int index) {
+    ScheduleSettings ofPartition(int index, Whole of) {
         return new ScheduleSettings(
-                new JobKeys(keys.election(), new PartitionName(name(), index, partitions).text()),
+                keysOf(index),
                 policy,
                 timeLimit,
                 Duration.ZERO,
@@ -63,11 +83,22 @@ public record ScheduleSettings(
                 true,
                 true,
                 1,
+                partitionsAtOnce,
+                Optional.of(of),
                 false);
     }
 
     JobSpec spec() {
-        return new JobSpec(name(), keys.record(), keys.slot(), policy, initialDelay, enabled, spread, dropsLateSlots);
+        return new JobSpec(
+                name(),
+                keys.record(),
+                keys.slot(),
+                policy,
+                initialDelay,
+                enabled,
+                spread,
+                whole.isPresent(),
+                dropsLateSlots);
     }
 
     /** Whether the schedule campaigns as soon as it is started: it is enabled and ready, and has no initial delay. */

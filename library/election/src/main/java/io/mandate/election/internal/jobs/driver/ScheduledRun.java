@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,12 +38,18 @@ final class ScheduledRun {
     private final Executor workers;
     private final Consumer<JobsEvent> jobs;
     private final InterruptibleRun thread;
+    private final SlowRunWatch slowness;
+    private final Duration drainTimeout;
+    private final Optional<RunPlaces> places;
+    private final Runnable atPlace = this::hasPlace;
     private final List<Scheduler.Timer> timers = new ArrayList<>();
     private volatile boolean begun;
     private boolean interrupted;
     private boolean timedOut;
     private boolean drained;
     private boolean stuck;
+    private boolean isLeaving;
+    private boolean hasReturned;
 
     ScheduledRun(
             OpenSchedule job,
@@ -68,6 +75,9 @@ final class ScheduledRun {
                     }
                 },
                 thrown -> loop.execute(() -> returned(thrown)));
+        this.slowness = new SlowRunWatch(job.reports, loop, signals, thread::where);
+        this.drainTimeout = election.options().drainTimeout();
+        this.places = job.settings.whole().map(ScheduleSettings.Whole::places);
     }
 
     /** Calls the job's work, with the job, slot and token in the MDC. Runs on the worker thread. */
@@ -87,9 +97,28 @@ final class ScheduledRun {
 
     void start(Optional<Duration> overrunAfter) {
         job.reports.began(run);
-        signals.start();
         overrunAfter.ifPresent(wait ->
                 after(wait.toNanos(), () -> job.reports.stuck(run, "its next slot is overdue", thread.where())));
+        if (places.map(limited -> limited.take(atPlace)).orElse(true)) {
+            work();
+        } else {
+            signals.waitsForPlace();
+        }
+    }
+
+    private void hasPlace() {
+        signals.hasPlace().thenAccept(begins -> {
+            if (begins) {
+                work();
+            } else {
+                returned(null);
+            }
+        });
+    }
+
+    private void work() {
+        signals.start();
+        slowness.check();
         workers.execute(thread);
     }
 
@@ -99,10 +128,26 @@ final class ScheduledRun {
         interrupt("its time limit has passed");
     }
 
-    /** Ends the run if it still waits for its first connection, so that the next leader begins it instead. */
-    void withdraw() {
+    /**
+     * Prepares for a hand-over. A run that still waits for its turn ends, so that the next leader begins it instead. A
+     * run in pieces stops between two of them in the last quarter of the drain timeout, because an interruption could
+     * lose a piece that runs at most once.
+     *
+     * @param drains whether the run will be interrupted at the drain timeout
+     */
+    void makeWay(boolean drains) {
         if (signals.withdraw()) {
             thread.interrupt();
+            leaveQueue();
+        } else if (drains && !isLeaving && !hasReturned) {
+            isLeaving = true;
+            after(drainTimeout.toNanos() / 4 * 3, signals::stopBetweenPieces);
+        }
+    }
+
+    private void leaveQueue() {
+        if (places.filter(limited -> limited.cancel(atPlace)).isPresent()) {
+            scheduler.execute(() -> returned(null));
         }
     }
 
@@ -123,7 +168,8 @@ final class ScheduledRun {
      */
     void interrupt(String why) {
         thread.interrupt();
-        if (!interrupted) {
+        leaveQueue();
+        if (!interrupted && !hasReturned) {
             interrupted = true;
             after(STUCK_NANOS, () -> {
                 stuck = true;
@@ -133,31 +179,49 @@ final class ScheduledRun {
         }
     }
 
+    private void returned(@Nullable Throwable thrown) {
+        hasReturned = true;
+        timers.forEach(Scheduler.Timer::cancel);
+        slowness.stop();
+        places.ifPresent(limited -> limited.leave(atPlace));
+        boolean hasBegun = begun && signals.hasBegunWork();
+        CompletableFuture<Boolean> noted = signals.end();
+        JobRun ended = resultOf(signals.run(), hasBegun, thrown);
+        // A partition that has not begun goes on too, because others have done their part of the slot.
+        boolean continues =
+                ended.result() == JobRun.Result.CUT_OFF && (hasBegun ? signals.hasYielded() : places.isPresent());
+        noted.thenRunAsync(
+                () -> jobs.accept(new JobsEvent.Returned(
+                        job.name(),
+                        ended,
+                        thrown,
+                        hasBegun,
+                        continues,
+                        signals.hasAdvanced(),
+                        term.isOver(),
+                        term.refusal())),
+                noted.isDone() ? Runnable::run : scheduler::execute);
+    }
+
     /**
      * Determines the run's result. An interruption counts only if it has ended the work, because some work, such as a
      * JDBC call, ignores the interruption and commits.
      */
-    private void returned(@Nullable Throwable thrown) {
-        timers.forEach(Scheduler.Timer::cancel);
-        boolean hasBegun = begun && signals.hasBegunWork();
-        JobRun worked = signals.end();
+    private JobRun resultOf(JobRun worked, boolean hasBegun, @Nullable Throwable thrown) {
         Optional<Instant> now = Optional.of(scheduler.now().wallTime());
         boolean stopped = thrown != null || (!stuck && thread.hasHeededInterruption());
-        JobRun ended;
         if (!hasBegun) {
-            ended = JobRuns.ended(worked, Optional.empty(), JobRun.Result.CUT_OFF, "its work has not begun");
+            return JobRuns.ended(worked, Optional.empty(), JobRun.Result.CUT_OFF, "its work has not begun");
         } else if (timedOut && stopped) {
             String failure = "interrupted after " + job.settings.timeLimit().orElseThrow();
-            ended = JobRuns.ended(worked, now, JobRun.Result.TIMED_OUT, failure);
+            return JobRuns.ended(worked, now, JobRun.Result.TIMED_OUT, failure);
         } else if ((drained || signals.hasYielded()) && stopped) {
-            String why = drained ? DRAINED : "its partition leaves this instance";
-            ended = JobRuns.ended(worked, Optional.empty(), JobRun.Result.CUT_OFF, why);
-        } else if (thrown == null) {
-            ended = JobRuns.ended(worked, now, JobRun.Result.SUCCEEDED, "");
-        } else {
-            ended = JobRuns.ended(worked, now, JobRun.Result.FAILED, FailureText.of(thrown, job.settings.policy()));
+            return JobRuns.ended(worked, Optional.empty(), JobRun.Result.CUT_OFF, DRAINED);
+        } else if (thrown != null) {
+            return JobRuns.ended(worked, now, JobRun.Result.FAILED, FailureText.of(thrown, job.settings.policy()));
         }
-        jobs.accept(new JobsEvent.Returned(
-                job.name(), ended, thrown, hasBegun, signals.hasAdvanced(), term.isOver(), term.refusal()));
+        int lost = signals.pieces().lostInSlot();
+        return JobRuns.ended(
+                worked, now, JobRun.Result.SUCCEEDED, lost == 0 ? "" : "lost pieces that run at most once: " + lost);
     }
 }

@@ -4,6 +4,8 @@ import io.mandate.election.RunWork;
 import io.mandate.election.TermAction;
 import io.mandate.election.internal.elections.candidacy.CandidacyOptions;
 import io.mandate.election.internal.elections.candidate.ElectionDriver;
+import io.mandate.election.internal.jobs.admin.JobAdmin;
+import io.mandate.election.internal.jobs.admin.WholeJobs;
 import io.mandate.election.internal.threads.OwnedThreads;
 import io.mandate.election.internal.threads.RunPool;
 import io.mandate.election.internal.threads.WorkThreads;

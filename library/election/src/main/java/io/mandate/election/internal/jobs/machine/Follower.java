@@ -64,6 +64,9 @@ record Follower(Records records, JobRules rules, Step step) {
     }
 
     private JobState polled(Overdue overdue, boolean advanced) {
+        if (records.isForgotten()) {
+            return attended(BUSY_POLL);
+        }
         Instant now = step.now().wallTime();
         JobRecord job = records.current();
         records.report(log -> log.found(job));

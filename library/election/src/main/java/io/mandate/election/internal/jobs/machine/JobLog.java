@@ -49,6 +49,9 @@ public interface JobLog {
     /** The work has returned after its term, or because it was interrupted for a hand-over. */
     void returnedUncounted(JobRun run, String cause);
 
+    /** The run has made way for a hand-over, and its slot goes on. */
+    void handedOver(JobRun run);
+
     /** A guard has refused a write of this candidate's last run, which has ended the run's term. */
     void refused(String why);
 

@@ -7,6 +7,7 @@ import java.time.Duration;
  * The settings and store keys of a scheduled job that the {@link JobsMachine} needs.
  *
  * @param spread whether the job has an election of its own
+ * @param isPartition whether the job is a partition, which must not create its own record
  * @param dropsLateSlots whether a new leader with {@code MissedRuns.SKIP} skips every slot that is already due, as
  *     release 0.0.2 did
  */
@@ -18,4 +19,5 @@ public record JobSpec(
         Duration initialDelay,
         boolean enabled,
         boolean spread,
+        boolean isPartition,
         boolean dropsLateSlots) {}

@@ -2,7 +2,6 @@ package io.mandate.election.internal.jobs.machine;
 
 import io.mandate.election.JobRun;
 import io.mandate.election.internal.jobs.rules.Attempts.Obstacle;
-import io.mandate.election.internal.jobs.stored.Control;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.SlotRecord;
 import io.mandate.election.internal.time.Moment;
@@ -80,7 +79,7 @@ sealed interface JobState {
 
     record Refreshing() implements Reads {}
 
-    record Noting(JobRecord changed, Control before, Instant decidedAt) implements Reads {}
+    record Noting(JobRecord changed, JobRecord before, Instant decidedAt) implements Reads {}
 
     /** A run is due, but the candidate hands over, or the job is being closed. */
     record Held(Instant due) implements JobState {}
@@ -101,7 +100,7 @@ sealed interface JobState {
     record RecordingSlot(Instant due, JobRun run) implements Runs {}
 
     /** A cut-off run is being recorded. The slot record keeps its claim without an end, as after a crash. */
-    record RecordingCutOff(Instant due, JobRun run, boolean hasBegun, Instant end) implements Runs {}
+    record RecordingCutOff(Instant due, JobRun run, boolean hasBegun, boolean continues, Instant end) implements Runs {}
 
     /** The term is over, and the work has not returned. */
     record Late(Instant slot, boolean isStuck) implements JobState {}

@@ -15,6 +15,8 @@ public sealed interface JobsEffect {
 
     /** One method for each effect, so that a new one does not compile until it is handled. */
     interface Handler {
+        void forgotten(Forgotten effect);
+
         void read(Read effect);
 
         void write(Write effect);
@@ -201,6 +203,14 @@ public sealed interface JobsEffect {
         @Override
         public void accept(Handler handler) {
             handler.rethrow(this);
+        }
+    }
+
+    /** The record of a partition is gone, so its count must be admitted again before it runs. */
+    record Forgotten(String job) implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.forgotten(this);
         }
     }
 

@@ -177,14 +177,16 @@ public sealed interface JobsEvent {
     }
 
     /**
-     * The work has returned. {@code hasAdvanced} is true if it has committed a new piece, {@code isLate} is true if its
-     * term had already ended, and {@code refusal} is a guard's latest refusal of a write in that term.
+     * The work has returned. {@code continues} is true if it has made way for a hand-over, so that its slot goes on.
+     * {@code hasAdvanced} is true if it has committed a new piece, {@code isLate} is true if its term had already
+     * ended, and {@code refusal} is a guard's latest refusal of a write in that term.
      */
     record Returned(
             String job,
             JobRun run,
             @Nullable Throwable thrown,
             boolean hasBegun,
+            boolean continues,
             boolean hasAdvanced,
             boolean isLate,
             Optional<Refusal> refusal)

@@ -58,7 +58,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
     JobState answered(JobState state, Records.Answer answer) {
         boolean written = answer.written();
         if (state instanceof Reading) {
-            return checkHolder();
+            return records.isForgotten() ? new Retired() : checkHolder();
         } else if (state instanceof CheckingHolder) {
             return holderChecked(answer.leader());
         } else if (state instanceof Taking taking) {
@@ -202,15 +202,22 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
     private JobState note(JobStep.Note note, Instant decidedAt) {
         records.report(log -> log.noted(note));
         records.ownRun.decided(note.changed());
-        return writeNote(new Noting(note.changed(), stored().control(), decidedAt));
+        return writeNote(new Noting(note.changed(), stored(), decidedAt));
     }
 
+    /**
+     * Keeps an operator's new pause or request. After a dismissal or a resume the note may be wrong, so the leader
+     * decides again.
+     */
     private JobState writeNote(Noting state) {
         Control control = stored().control();
-        return writes(
-                        control.equals(state.before())
-                                ? state.changed()
-                                : state.changed().with(control))
+        Control before = state.before().control();
+        boolean holds = stored().with(before).equals(state.before()) && (control.paused() || !before.paused());
+        return holds
+                        && writes(
+                                control.equals(before)
+                                        ? state.changed()
+                                        : state.changed().with(control))
                 ? state
                 : decide(state.decidedAt());
     }
@@ -268,7 +275,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         JobRun run = work.run();
         if (run.result() == JobRun.Result.CUT_OFF) {
             uncounted(work, run.failure());
-            RecordingCutOff cutOff = new RecordingCutOff(state.due(), run, work.hasBegun(), now());
+            RecordingCutOff cutOff = new RecordingCutOff(state.due(), run, work.hasBegun(), work.continues(), now());
             JobStep.Note note = noteOf(cutOff);
             records.report(log -> log.noted(note));
             return writeCutOff(cutOff);
@@ -314,9 +321,9 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
     // The remaining methods handle runs that are cut off, and writes of other terms.
 
     private JobStep.Note noteOf(RecordingCutOff cut) {
-        return cut.hasBegun()
+        return cut.hasBegun() && !cut.continues()
                 ? rules.attempts().drained(stored(), cut.run(), cut.end())
-                : rules.attempts().withdrawn(stored(), cut.run(), cut.end());
+                : rules.attempts().withdrawn(stored(), cut.run(), cut.end(), cut.continues());
     }
 
     private JobState writeCutOff(RecordingCutOff state) {
@@ -329,8 +336,8 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
      */
     void returnedLate(JobsEvent.Returned work) {
         uncounted(work, "its term is over");
-        if (!work.hasBegun()) {
-            records.offer(rules.attempts().withdrawn(stored(), work.run(), now()));
+        if (!work.hasBegun() || work.continues()) {
+            records.offer(rules.attempts().withdrawn(stored(), work.run(), now(), work.continues()));
         } else if (work.thrown() != null && work.refusal().isPresent()) {
             String why = work.refusal().get().text();
             records.report(log -> log.refused(why));
@@ -347,7 +354,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         if (!done && !stored().isExtra(run) && spec.policy().missedRuns() == MissedRuns.CATCH_UP) {
             records.ownRun.undone();
         }
-        records.report(log -> log.returnedUncounted(run, why));
+        records.report(work.continues() ? log -> log.handedOver(run) : log -> log.returnedUncounted(run, why));
     }
 
     boolean isMine() {

@@ -93,6 +93,7 @@ final class Records {
 
     final OwnRun ownRun = new OwnRun();
     private final String name;
+    private final boolean isPartition;
     private final JobRules rules;
     private final Step step;
     private final Stored<JobRecord> job;
@@ -111,6 +112,7 @@ final class Records {
 
     Records(JobSpec spec, JobRules rules, Step step) {
         this.name = spec.name();
+        this.isPartition = spec.isPartition();
         this.rules = rules;
         this.step = step;
         this.job = new Stored<>(spec.recordKey(), this::parseJob);
@@ -146,6 +148,18 @@ final class Records {
         Instant now = step.now().wallTime();
         return rules.withNext(ownRun.withoutEndedRun(
                 rules.current(job(), ownRun.orStored(slot()), Objects.requireNonNullElse(since, now), now)));
+    }
+
+    /**
+     * Returns whether the job is a partition whose record is gone, and tells the driver if so. A partition that wrote a
+     * new record could run beside another count.
+     */
+    boolean isForgotten() {
+        boolean isGone = isPartition && job.value == null;
+        if (isGone) {
+            step.add(new JobsEffect.Forgotten(name));
+        }
+        return isGone;
     }
 
     /** Whether an operator may have changed the job since it was read. */
@@ -237,7 +251,7 @@ final class Records {
             // Notify the followers: a follower with the former schedule must restore it if this candidate leaves.
             step.add(new JobsEffect.TouchListing(name));
         }
-        if (entry.isEmpty()) {
+        if (entry.isEmpty() && !(isPartition && write.record == job)) {
             report(log -> log.recordDeleted(write.record.key));
             listed = false;
             send(write, 0);

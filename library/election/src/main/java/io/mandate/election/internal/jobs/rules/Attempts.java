@@ -101,7 +101,7 @@ public final class Attempts {
     /** Records the run that an earlier term has left without an end. */
     JobStep.Note abandoned(JobRecord job, JobRun run, Instant now) {
         return job.unfinished().waits() == Wait.BEFORE_WORK
-                ? withdrawn(job, run, now)
+                ? withdrawn(job, run, now, false)
                 : cutOff(job, JobRuns.ended(run, Optional.empty(), JobRun.Result.CUT_OFF, ""), now, false);
     }
 
@@ -110,10 +110,15 @@ public final class Attempts {
         return cutOff(job, run, now, true);
     }
 
-    /** Keeps a slot due if its work has not begun. The slot is charged neither a run nor an attempt. */
-    public JobStep.Note withdrawn(JobRecord job, JobRun run, Instant now) {
-        return JobStep.Note.of(
-                planned(job, over(job, run, now).with(job.totals()), run, retries.afterWithdrawal(job, run, now)));
+    /**
+     * Keeps a slot due if its work has not begun, or has stopped between two pieces. The slot is charged neither a run
+     * nor an attempt.
+     *
+     * @param continues whether the slot goes on however late, because a part of its work is done
+     */
+    public JobStep.Note withdrawn(JobRecord job, JobRun run, Instant now, boolean continues) {
+        return JobStep.Note.of(planned(
+                job, over(job, run, now).with(job.totals()), run, retries.afterWithdrawal(job, run, now, continues)));
     }
 
     private JobStep.Note cutOff(JobRecord job, JobRun cut, Instant now, boolean drained) {
@@ -213,6 +218,6 @@ public final class Attempts {
                 : idle.from(later(idle.through(), run.slot()), end).withRepeat(Optional.empty());
         return job.with(progress)
                 .with(job.totals().plus(run))
-                .with(job.unfinished().without(run.slot(), run.requested()).with(Wait.NONE));
+                .with(job.unfinished().without(run.slot(), run.requested()).withoutRun());
     }
 }

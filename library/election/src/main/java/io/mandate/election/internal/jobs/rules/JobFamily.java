@@ -1,6 +1,8 @@
 package io.mandate.election.internal.jobs.rules;
 
+import io.mandate.election.JobProgress;
 import io.mandate.election.JobRun;
+import io.mandate.election.UnfinishedSlots;
 import io.mandate.election.internal.PartitionName;
 import io.mandate.election.internal.jobs.stored.Control;
 import io.mandate.election.internal.jobs.stored.JobRecord;
@@ -12,11 +14,13 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The records of one job for every count of partitions that it has had, and the rule that keeps two counts from running
@@ -79,6 +83,13 @@ public record JobFamily(String name, SortedMap<Integer, PartitionRecords> counts
         return of(1).records().values().iterator().next();
     }
 
+    /** Returns the names of all records, the job's own first. */
+    public List<String> names() {
+        return counts.values().stream()
+                .flatMap(count -> count.records().keySet().stream())
+                .toList();
+    }
+
     public boolean hasPartitions() {
         return counts.lastKey() > 1;
     }
@@ -89,6 +100,53 @@ public record JobFamily(String name, SortedMap<Integer, PartitionRecords> counts
                 .thenComparing(each -> each.lastBegun().map(JobRun::began).orElse(Instant.MIN))
                 .thenComparingInt(PartitionRecords::count);
         return counts.values().stream().max(order).orElseThrow();
+    }
+
+    /** Returns the request that some partitions of a count may not have got, because the store has failed midway. */
+    public Optional<Instant> undelivered(int count) {
+        return own().control()
+                .shared()
+                .filter(it -> it.count() == count && !it.isDelivered())
+                .map(Control.SharedRequest::slot);
+    }
+
+    /** Returns the slot that a request to run this count continues; empty if the request adds a slot. */
+    public Optional<Instant> openRequest(int count) {
+        return undelivered(count)
+                .or(() -> of(count).records().values().stream()
+                        .flatMap(Undone::openRequests)
+                        .min(Instant::compareTo));
+    }
+
+    /** Returns the progress of the {@linkplain #shown shown} count. */
+    public JobProgress progress() {
+        PartitionRecords shown = shown();
+        JobProgress its = Undone.of(shown.records());
+        return new JobProgress(
+                its.runs(),
+                its.usual(),
+                its.unfinishedSince(),
+                its.failedSlots(),
+                its.lost(),
+                openRequest(shown.count()),
+                its.pausedPartitions());
+    }
+
+    /** Returns the unfinished slots of the {@linkplain #shown shown} count, among them an {@link #undelivered} one. */
+    public UnfinishedSlots unfinished() {
+        PartitionRecords shown = shown();
+        UnfinishedSlots its = shown.unfinished();
+        Stream<UnfinishedSlots.Slot> request = undelivered(shown.count())
+                .filter(slot ->
+                        its.slots().stream().noneMatch(known -> known.slot().equals(slot)))
+                .map(slot -> new UnfinishedSlots.Slot(slot, true, 0, Optional.empty()))
+                .stream();
+        return new UnfinishedSlots(
+                Stream.concat(request, its.slots().stream())
+                        .sorted(Comparator.comparing(UnfinishedSlots.Slot::slot).reversed())
+                        .toList(),
+                its.givenUp(),
+                its.waitsForConnection());
     }
 
     /** Says why an instance with this count must not start, and what to do; empty if the instance may start. */
@@ -102,7 +160,7 @@ public record JobFamily(String name, SortedMap<Integer, PartitionRecords> counts
                 .filter(other ->
                         other != count && beganWith(other) && !of(other).isComplete())
                 .mapToObj(other -> "an instance with " + other + " has not finished its first start. Start one with "
-                        + other + ", or forget the job")
+                        + other + ", or stop all those instances and forget the job")
                 .findFirst();
         return counts.values().stream()
                 .filter(other -> other.count() != count)
@@ -118,9 +176,11 @@ public record JobFamily(String name, SortedMap<Integer, PartitionRecords> counts
                     + " slots, wait until its runs have ended, deploy, and resume it. A rollback takes the same steps");
         }
         return other.unfinishedWork()
+                .or(() -> undelivered(other.count())
+                        .map(slot -> "the requested slot " + slot + " has not reached all partitions"))
                 .map(work -> work + ". With instances that have " + words(other.count())
-                        + ", let that finish, resuming the job meanwhile if need be. Or forget the job, and lose that"
-                        + " slot");
+                        + ", let that finish, by a retry or by resuming the job meanwhile. If they cannot finish it, leave it undone by"
+                        + " mandate jobs --dismiss-all or Jobs.dismissAll");
     }
 
     /** Returns a partition count in words for messages: "no partitions" or "16 partitions". */

@@ -80,8 +80,10 @@ public final class JobRules {
         Optional<JobRun> claimed =
                 progress.running().filter(run -> run.requested() || !run.slot().isAfter(progress.through()));
         JobRecord found = job.with(progress.withRunning(claimed));
-        // The mark of a wait for a connection applies only to the run that the job's record names.
-        return claimed.equals(known.running()) ? found : found.with(Unfinished.Wait.NONE);
+        // What a run has noted applies only to the run that the job's record names.
+        return claimed.equals(known.running())
+                ? found
+                : found.with(found.unfinished().withoutRun());
     }
 
     private static Progress after(Progress known, SlotRecord claim, Instant now) {
@@ -250,7 +252,7 @@ public final class JobRules {
 
     /**
      * Returns the job with this run in progress. The job is unchanged if it already has a run in progress, or if an
-     * operator has paused it meanwhile, even if that pause has ended.
+     * operator has paused it meanwhile, even if that pause has ended, or has dismissed the slot.
      */
     public static JobRecord begun(JobRecord job, JobRun run) {
         Control control = job.control();
@@ -258,11 +260,16 @@ public final class JobRules {
                 .extraOf(run)
                 .map(extra -> control.isPausedAfter(extra.asked()))
                 .orElse(!control.pauses().isEmpty() && !run.requested());
-        if (job.progress().running().isPresent() || isPaused) {
+        boolean isDismissed = job.repeatOf(run).isEmpty()
+                && (run.attempt() > 1
+                        || (run.requested()
+                                ? !control.requested().equals(Optional.of(run.slot()))
+                                : !run.slot().isAfter(job.progress().through())));
+        if (job.progress().running().isPresent() || isPaused || isDismissed) {
             return job;
         }
-        JobRecord running =
-                job.with(job.progress().withRunning(Optional.of(run))).with(Unfinished.Wait.NONE);
+        JobRecord running = job.with(job.progress().withRunning(Optional.of(run)))
+                .with(job.unfinished().withoutRun());
         return run.requested() && control.requested().equals(Optional.of(run.slot()))
                 ? running.with(control.withoutRequest())
                 : running;

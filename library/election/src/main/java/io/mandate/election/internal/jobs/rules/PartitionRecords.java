@@ -89,7 +89,11 @@ public record PartitionRecords(String job, int count, Map<String, JobRecord> rec
     /** Returns the status of the whole job, as {@link JobStatus} describes it. */
     public JobStatus status() {
         List<JobStatus> all = statuses();
+        if (count == 1) {
+            return all.get(0);
+        }
         Comparator<JobRun> worst = Comparator.comparing((JobRun run) -> run.result() != JobRun.Result.SUCCEEDED)
+                .thenComparing(run -> !run.failure().isEmpty())
                 .thenComparing(JobRun::began);
         return new JobStatus(
                 job,
@@ -148,7 +152,8 @@ public record PartitionRecords(String job, int count, Map<String, JobRecord> rec
                 .toList();
         Stream<NumberedRun> failures = all.stream()
                 .skip(RUNS_SHOWN_MAX)
-                .filter(each -> each.run().result() != JobRun.Result.SUCCEEDED)
+                .filter(each -> each.run().result() != JobRun.Result.SUCCEEDED
+                        || !each.run().failure().isEmpty())
                 .limit(RUNS_SHOWN_MAX);
         return Stream.concat(all.stream().limit(RUNS_SHOWN_MAX), failures).toList();
     }

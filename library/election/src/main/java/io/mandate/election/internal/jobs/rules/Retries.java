@@ -248,11 +248,14 @@ final class Retries {
         return next.filter(repeat -> repeats);
     }
 
-    /** Returns the same attempt again, because its work has not begun. */
-    Repeat afterWithdrawal(JobRecord job, JobRun run, Instant now) {
+    /** Returns the same attempt again. It has no limit if the slot continues, or had none before. */
+    Repeat afterWithdrawal(JobRecord job, JobRun run, Instant now, boolean continues) {
+        boolean isUnlimited = catchesUp
+                || continues
+                || job.repeatOf(run).filter(repeat -> repeat.until().isEmpty()).isPresent();
         Instant late = later(following(now), now.plus(policy.lateTolerance()));
         return new Repeat(
-                run.slot(), run.attempt(), now, catchesUp ? Optional.empty() : Optional.of(late), tallyOf(job, run));
+                run.slot(), run.attempt(), now, isUnlimited ? Optional.empty() : Optional.of(late), tallyOf(job, run));
     }
 
     static Tally excused(Tally tally, JobRun run) {

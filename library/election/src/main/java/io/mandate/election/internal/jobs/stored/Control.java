@@ -13,9 +13,11 @@ import java.util.stream.Stream;
  * @param pauses the pauses whose skipped slots no leader has counted yet, in order. Only the last may be open-ended
  * @param requested when an operator requested a run that has not begun yet; empty if no request is pending
  * @param retries the requests to retry a slot that no leader has processed
+ * @param shared the latest request for all partitions; only the own record of a job with partitions has one
  */
-public record Control(List<Pause> pauses, Optional<Instant> requested, List<Retry> retries) {
-    public static final Control NONE = new Control(List.of(), Optional.empty(), List.of());
+public record Control(
+        List<Pause> pauses, Optional<Instant> requested, List<Retry> retries, Optional<SharedRequest> shared) {
+    public static final Control NONE = new Control(List.of(), Optional.empty(), List.of(), Optional.empty());
 
     private static final Pause PROBE = new Pause(Instant.EPOCH, Optional.of(Instant.EPOCH));
 
@@ -32,6 +34,14 @@ public record Control(List<Pause> pauses, Optional<Instant> requested, List<Retr
 
     /** A request to run an unfinished slot again. */
     public record Retry(Instant slot, Instant asked) {}
+
+    /**
+     * A request to run all partitions of a count. It is stored before any partition gets it, so that requests which
+     * coincide, or follow one that has failed midway, agree on its slot.
+     *
+     * @param isDelivered whether each partition has got the request
+     */
+    public record SharedRequest(Instant slot, int count, boolean isDelivered) {}
 
     public Control {
         pauses = List.copyOf(pauses);
@@ -59,7 +69,7 @@ public record Control(List<Pause> pauses, Optional<Instant> requested, List<Retr
     public Control withProbe() {
         return hasProbe()
                 ? this
-                : new Control(Stream.concat(Stream.of(PROBE), pauses.stream()).toList(), requested, retries);
+                : new Control(Stream.concat(Stream.of(PROBE), pauses.stream()).toList(), requested, retries, shared);
     }
 
     public boolean hasProbe() {
@@ -84,11 +94,11 @@ public record Control(List<Pause> pauses, Optional<Instant> requested, List<Retr
 
     /** Adds a request for a run, unless a request is already pending. */
     public Control request(Instant now) {
-        return new Control(pauses, requested.or(() -> Optional.of(now)), retries);
+        return new Control(pauses, requested.or(() -> Optional.of(now)), retries, shared);
     }
 
     public Control withoutRequest() {
-        return new Control(pauses, Optional.empty(), retries);
+        return new Control(pauses, Optional.empty(), retries, shared);
     }
 
     /** Adds a request to retry a slot, which replaces an earlier request for the same slot. */
@@ -96,11 +106,28 @@ public record Control(List<Pause> pauses, Optional<Instant> requested, List<Retr
         List<Retry> all = new ArrayList<>(retries);
         all.removeIf(retry -> retry.slot.equals(slot));
         all.add(new Retry(slot, now));
-        return new Control(pauses, requested, all);
+        return new Control(pauses, requested, all, shared);
     }
 
     public Control withoutFirstRetry() {
-        return new Control(pauses, requested, retries.subList(1, retries.size()));
+        return new Control(pauses, requested, retries.subList(1, retries.size()), shared);
+    }
+
+    /** Removes the pending requests to run or retry a slot. */
+    public Control withoutRequestsOf(Instant slot) {
+        return new Control(
+                pauses,
+                requested.filter(other -> !other.equals(slot)),
+                retries.stream().filter(retry -> !retry.slot.equals(slot)).toList(),
+                shared);
+    }
+
+    public Control with(SharedRequest request) {
+        return new Control(pauses, requested, retries, Optional.of(request));
+    }
+
+    public Control withPauses(List<Pause> changed) {
+        return new Control(changed, requested, retries, shared);
     }
 
     public Control pause(Instant now) {
@@ -117,12 +144,12 @@ public record Control(List<Pause> pauses, Optional<Instant> requested, List<Retr
     }
 
     public Control withoutFirstPause() {
-        return new Control(pauses.subList(1, pauses.size()), requested, retries);
+        return new Control(pauses.subList(1, pauses.size()), requested, retries, shared);
     }
 
     private Control with(int kept, Pause next) {
         List<Pause> all = new ArrayList<>(pauses.subList(0, kept));
         all.add(next);
-        return new Control(all, requested, retries);
+        return new Control(all, requested, retries, shared);
     }
 }

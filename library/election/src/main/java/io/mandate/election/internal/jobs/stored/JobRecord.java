@@ -195,6 +195,16 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
         return with(unfinished.with(waits));
     }
 
+    public JobRecord with(PieceNotes changed) {
+        return with(unfinished.with(changed));
+    }
+
+    /** Returns the run in progress, and the ended runs that the record keeps. */
+    public Stream<JobRun> runs() {
+        return Stream.concat(
+                progress.running.stream(), totals.history().stream().map(NumberedRun::run));
+    }
+
     /** Whether a run is on an operator's behalf, and so {@linkplain Unfinished.Extra apart from the schedule}. */
     public boolean isExtra(JobRun run) {
         return run.requested() || unfinished.extraOf(run).isPresent();

@@ -1,5 +1,6 @@
 package io.mandate.election.internal.jobs.stored;
 
+import io.mandate.election.JobProgress;
 import io.mandate.election.JobRun;
 import io.mandate.election.internal.jobs.stored.Control.Pause;
 import io.mandate.election.internal.jobs.stored.JobRecord.Holder;
@@ -38,6 +39,11 @@ public final class JobRecordText {
     private static final String EXTRAS = "extras-1";
     private static final String GIVEN_UP = "given-up-1";
     private static final String WAITS = "waits-1";
+
+    // Release 0.0.6 skips and drops these lines too.
+    private static final String SHARED_REQUEST = "shared-request-1";
+    private static final String POSITION = "position-1";
+    private static final String LOST = "lost-1";
 
     private static final String ABSENT = "-";
     private static final int SHOWN_CHARS_MAX = 60;
@@ -84,6 +90,7 @@ public final class JobRecordText {
         progress.repeat().ifPresent(it -> line(text, "repeat", it.slot(), it.attempt(), it.at(), it.until()));
         progress.repeat().ifPresent(it -> line(text, TALLY, fields(it.tally()).toArray()));
         list(text, RETRIES, control.retries(), retry -> Stream.of(retry.slot(), retry.asked()));
+        control.shared().ifPresent(it -> line(text, SHARED_REQUEST, it.slot(), it.count(), it.isDelivered()));
         write(text, job.unfinished());
         totals.last().ifPresent(run -> line(text, "last", run));
         if (!totals.earlier().isEmpty()) {
@@ -111,6 +118,8 @@ public final class JobRecordText {
         if (unfinished.waits() != Unfinished.Wait.NONE) {
             line(text, WAITS, unfinished.waits());
         }
+        unfinished.pieces().position().ifPresent(it -> line(text, POSITION, it.done(), it.piece(), it.since()));
+        list(text, LOST, unfinished.pieces().lost(), it -> Stream.of(it.slot(), it.pieces()));
     }
 
     private static Stream<?> fields(Tally tally) {
@@ -192,7 +201,7 @@ public final class JobRecordText {
         Fields totals = line.apply("totals").orElseThrow();
         return new JobRecord(
                 new Holder(holder.text(), holder.number(), holder.text()),
-                control.control(line.apply("pauses"), line.apply(RETRIES)),
+                control.control(line.apply("pauses"), line.apply(RETRIES), line.apply(SHARED_REQUEST)),
                 new Progress(
                         progress.time(),
                         progress.time(),
@@ -221,7 +230,10 @@ public final class JobRecordText {
                 line.apply(EXTRAS).map(all -> all.list(Fields::extra)).orElse(List.of()),
                 givenUp.map(all -> all.list(Fields::givenUp)).orElse(List.of()),
                 count,
-                line.apply(WAITS).map(it -> Unfinished.Wait.valueOf(it.text())).orElse(Unfinished.Wait.NONE));
+                line.apply(WAITS).map(it -> Unfinished.Wait.valueOf(it.text())).orElse(Unfinished.Wait.NONE),
+                new PieceNotes(
+                        line.apply(POSITION).map(Fields::position),
+                        line.apply(LOST).map(all -> all.list(Fields::lost)).orElse(List.of())));
     }
 
     /** The fields of a line that have not been read yet. */
@@ -285,7 +297,7 @@ public final class JobRecordText {
          * Reads the control line. Release 0.0.3 drops the pauses line when it writes the record, and does not store
          * when a pause began, so such a pause starts in 1970.
          */
-        Control control(Optional<Fields> pauses, Optional<Fields> retries) {
+        Control control(Optional<Fields> pauses, Optional<Fields> retries, Optional<Fields> shared) {
             boolean paused = is("paused", "active");
             Optional<Instant> resumed = optionalTime();
             List<Pause> fromTheBeginning = paused || resumed.isPresent()
@@ -294,7 +306,8 @@ public final class JobRecordText {
             return new Control(
                     pauses.map(all -> all.list(Fields::pause)).orElse(fromTheBeginning),
                     optionalTime(),
-                    retries.map(all -> all.list(Fields::retry)).orElse(List.of()));
+                    retries.map(all -> all.list(Fields::retry)).orElse(List.of()),
+                    shared.map(Fields::sharedRequest));
         }
 
         Pause pause() {
@@ -324,6 +337,18 @@ public final class JobRecordText {
 
         Control.Retry retry() {
             return new Control.Retry(time(), time());
+        }
+
+        Control.SharedRequest sharedRequest() {
+            return new Control.SharedRequest(time(), count(), is("true", "false"));
+        }
+
+        PieceNotes.Position position() {
+            return new PieceNotes.Position(count(), text(), optionalTime());
+        }
+
+        JobProgress.Lost lost() {
+            return new JobProgress.Lost(time(), count());
         }
 
         Unfinished.Extra extra() {

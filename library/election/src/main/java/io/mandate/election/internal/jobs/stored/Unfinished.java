@@ -12,15 +12,16 @@ import java.util.stream.Stream;
  * @param extras the slots that run again on an operator's behalf
  * @param givenUp the last slots that were given up, the latest first
  * @param givenUpCount how often a slot was given up
- * @param waits whether the run in progress waits for a connection
+ * @param waits whether the run in progress waits for its turn
+ * @param pieces the position of the run in progress, and the pieces that slots have lost
  */
-public record Unfinished(List<Extra> extras, List<GivenUp> givenUp, long givenUpCount, Wait waits) {
-    public static final Unfinished NONE = new Unfinished(List.of(), List.of(), 0, Wait.NONE);
+public record Unfinished(List<Extra> extras, List<GivenUp> givenUp, long givenUpCount, Wait waits, PieceNotes pieces) {
+    public static final Unfinished NONE = new Unfinished(List.of(), List.of(), 0, Wait.NONE, PieceNotes.NONE);
 
     /** The limit of the slots that are kept as given up, and of those that operators have asked to retry. */
     public static final int SLOTS_MAX = 10;
 
-    /** Whether a run waits for its turn at the connection pool. */
+    /** Whether a run waits for its turn at the connection pool, or among the partitions of its instance. */
     public enum Wait {
         NONE,
         /** The work has not begun, and will not begin until this mark is removed from the store. */
@@ -64,13 +65,18 @@ public record Unfinished(List<Extra> extras, List<GivenUp> givenUp, long givenUp
                         .filter(it -> it.requested != requested || !it.slot.equals(slot))
                         .toList(),
                 givenUpCount,
-                waits);
+                waits,
+                pieces);
     }
 
     public Unfinished with(Extra extra) {
         Unfinished rest = without(extra.repeat.slot(), extra.requested);
         return new Unfinished(
-                Stream.concat(rest.extras.stream(), Stream.of(extra)).toList(), rest.givenUp, givenUpCount, waits);
+                Stream.concat(rest.extras.stream(), Stream.of(extra)).toList(),
+                rest.givenUp,
+                givenUpCount,
+                waits,
+                pieces);
     }
 
     public Unfinished with(GivenUp slot) {
@@ -78,10 +84,19 @@ public record Unfinished(List<Extra> extras, List<GivenUp> givenUp, long givenUp
         List<GivenUp> latest = Stream.concat(Stream.of(slot), rest.givenUp.stream())
                 .limit(SLOTS_MAX)
                 .toList();
-        return new Unfinished(rest.extras, latest, givenUpCount + 1, waits);
+        return new Unfinished(rest.extras, latest, givenUpCount + 1, waits, pieces);
     }
 
     public Unfinished with(Wait changed) {
-        return new Unfinished(extras, givenUp, givenUpCount, changed);
+        return new Unfinished(extras, givenUp, givenUpCount, changed, pieces);
+    }
+
+    public Unfinished with(PieceNotes changed) {
+        return new Unfinished(extras, givenUp, givenUpCount, waits, changed);
+    }
+
+    /** Returns a copy without what the run in progress has noted. */
+    public Unfinished withoutRun() {
+        return with(Wait.NONE).with(pieces.at(Optional.empty()));
     }
 }

@@ -72,7 +72,8 @@ final class Script {
         JobPolicy policy = new JobPolicy(
                 schedule, missedRuns, FailedRuns.NEXT_SLOT, tolerance, tolerance, 3, false, Duration.ofDays(7));
         return on(new JobsEvent.Opened(
-                new JobSpec(job, job, job + "/slot", policy, Duration.ofSeconds(1), true, false, false), isReady));
+                new JobSpec(job, job, job + "/slot", policy, Duration.ofSeconds(1), true, false, false, false),
+                isReady));
     }
 
     /** Opens jobs, and lets them wait for their first slot in a term. */
@@ -193,6 +194,7 @@ final class Script {
                 run,
                 refusal.isPresent() ? new StoreException("refused") : null,
                 true,
+                false,
                 false,
                 termIsOver,
                 refusal));

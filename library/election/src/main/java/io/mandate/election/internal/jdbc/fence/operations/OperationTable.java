@@ -78,6 +78,17 @@ public record OperationTable(FenceTable fence, String name) {
         return found.get(0);
     }
 
+    /** Replaces the result of a recorded operation by one that is not empty. */
+    public void setResult(String operationId, String result) throws SQLException {
+        Sql.of(
+                        "UPDATE " + name + " SET result = ? WHERE " + dialect().resource()
+                                + " = ? AND operation_id = ?",
+                        result,
+                        resource(),
+                        operationId)
+                .write(connection(), Sql.UNTIMED);
+    }
+
     Sql inserting(String operationId, long number, long token, long recordedMillis, String result) {
         return Sql.of("INSERT INTO " + name + " (" + dialect().resource())
                 .plus(", operation_id, operation_number, token, recorded_millis, result)")

@@ -16,6 +16,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,10 +151,28 @@ public final class GuardedTransaction {
         return find(operationId).result() != null;
     }
 
+    /**
+     * Changes the result of a recorded operation, and returns whether it has.
+     *
+     * @param expected tests the present result
+     */
+    public boolean changeResult(String operationId, Predicate<String> expected, String result) throws SQLException {
+        String present = find(operationId).result();
+        boolean changes = present != null && expected.test(present);
+        if (changes) {
+            operations().setResult(operationId, result);
+        }
+        return changes;
+    }
+
     private OperationTable.Found find(String operationId) throws SQLException {
+        return operations().find(operationId);
+    }
+
+    private OperationTable operations() throws SQLException {
         Connection connection = fenced().connection;
         FenceTable table = FenceTable.of(connection, resource.schema, resource.options);
-        return new OperationTable(table, resource.schema.table(connection, OperationTable.NAME)).find(operationId);
+        return new OperationTable(table, resource.schema.table(connection, OperationTable.NAME));
     }
 
     /** Notes that the fence was undone by a rollback to a savepoint that was set before the fence. */

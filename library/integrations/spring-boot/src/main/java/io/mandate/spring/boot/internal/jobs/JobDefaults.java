@@ -85,6 +85,9 @@ public final class JobDefaults implements ApplicationListener<ApplicationReadyEv
         Binder.get(context.getEnvironment())
                 .bind("mandate.jobs.failure-messages-kept", Duration.class)
                 .ifBound(job::failureMessagesKept);
+        Binder.get(context.getEnvironment())
+                .bind("mandate.jobs.partitions-at-once", Integer.class)
+                .ifBound(job::partitionsAtOnce);
         return properties.waitForReady() ? job.notBefore(ready) : job;
     }
 }

@@ -1,4 +1,4 @@
-package io.mandate.election.internal.jobs.driver;
+package io.mandate.election.internal.jobs.admin;
 
 import io.mandate.election.internal.elections.origin.Origins;
 import io.mandate.election.internal.elections.queue.ElectionQueue;
@@ -6,8 +6,8 @@ import io.mandate.election.internal.jobs.rules.JobFamily;
 import io.mandate.election.internal.jobs.rules.PartitionRecords;
 import io.mandate.election.internal.jobs.stored.Control;
 import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.store.RefusedRequestException;
 import io.mandate.election.store.RequestLimits;
-import io.mandate.election.store.StoreException;
 import io.mandate.election.store.StoreGuarantees;
 import java.util.List;
 import java.util.Optional;
@@ -26,13 +26,21 @@ record DeployedCount(JobAdmin admin, BiConsumer<Long, Runnable> delays) {
     private static final long PROBE_POLL_NANOS = 100_000_000;
     private static final int PROBE_POLLS_MAX = 30;
 
+    /** A job, and its count that runs or may be resumed. */
+    record Found(JobFamily family, int count) {
+        PartitionRecords partitions() {
+            return family.of(count);
+        }
+    }
+
     /**
-     * Returns the records of the partition count to which a request applies. Unless exactly one count may run, the
-     * stage fails with a {@link StoreException} that says what to do.
+     * Returns the job and the partition count to which a request applies. Unless exactly one count may run, the stage
+     * fails with a {@link RefusedRequestException} that says what to do.
      */
-    CompletionStage<PartitionRecords> among(JobFamily family) {
-        if (!family.shown().isPaused()) {
-            return CompletableFuture.completedFuture(family.shown());
+    CompletionStage<Found> among(JobFamily family) {
+        if (!family.shown().isPaused() || !family.hasPartitions()) {
+            return CompletableFuture.completedFuture(
+                    new Found(family, family.shown().count()));
         }
         // Finding the instances can take a TTL, so the records are read again.
         return onlyCount(family)
@@ -40,32 +48,40 @@ record DeployedCount(JobAdmin admin, BiConsumer<Long, Runnable> delays) {
                         .thenCompose(answered -> admin.wholeFamily(family.name()))
                         .thenApply(again -> {
                             again.obstacleToRun(count).ifPresent(why -> {
-                                throw new StoreException(why);
+                                throw new RefusedRequestException(why);
                             });
-                            return again.of(count);
+                            return new Found(again, count);
                         }));
     }
 
-    private CompletionStage<Integer> onlyCount(JobFamily family) {
+    /** Returns the counts of the job's live instances. */
+    CompletionStage<List<Integer>> alive(JobFamily family) {
         return RequestLimits.oneByOne(
                         List.copyOf(family.counts().keySet()),
                         count -> hasInstance(family, count)
                                 .thenApply(has -> Optional.of(count).filter(same -> has)))
-                .thenApply(found -> {
-                    List<Integer> alive =
-                            found.stream().flatMap(Optional::stream).toList();
-                    if (alive.size() > 1) {
-                        throw new StoreException("job '" + family.name() + "' has instances with "
-                                + alive.stream().map(JobFamily::words).collect(Collectors.joining(" and with "))
-                                + ": finish the deployment or its rollback first");
-                    }
-                    return alive.stream().findFirst().orElseThrow(() -> noInstance(family));
-                });
+                .thenApply(found -> found.stream().flatMap(Optional::stream).toList());
     }
 
-    private static StoreException noInstance(JobFamily family) {
-        return new StoreException("no instance of job '" + family.name() + "' answers, so its count of partitions is"
-                + " unknown: start an instance first, or try again in some seconds");
+    static String instancesWith(JobFamily family, List<Integer> counts) {
+        return "job '" + family.name() + "' has instances with "
+                + counts.stream().map(JobFamily::words).collect(Collectors.joining(" and with "));
+    }
+
+    private CompletionStage<Integer> onlyCount(JobFamily family) {
+        return alive(family).thenApply(alive -> {
+            if (alive.size() > 1) {
+                throw new RefusedRequestException(
+                        instancesWith(family, alive) + ": finish the deployment or its rollback first");
+            }
+            return alive.stream().findFirst().orElseThrow(() -> noInstance(family));
+        });
+    }
+
+    private static RefusedRequestException noInstance(JobFamily family) {
+        return new RefusedRequestException(
+                "no instance of job '" + family.name() + "' answers, so its count of partitions is"
+                        + " unknown: start an instance first, or try again in some seconds");
     }
 
     /**

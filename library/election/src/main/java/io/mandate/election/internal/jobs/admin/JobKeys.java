@@ -1,4 +1,4 @@
-package io.mandate.election.internal.jobs.driver;
+package io.mandate.election.internal.jobs.admin;
 
 import io.mandate.election.internal.elections.history.TermHistory;
 import io.mandate.election.spi.retry.LogText;
@@ -75,7 +75,7 @@ public record JobKeys(String election, String name) {
     }
 
     /** Returns the name of the election that an instance joins if it runs the job with this partition count. */
-    String membersElection(int count) {
+    public String membersElection(int count) {
         return spreadElection() + "~of" + count;
     }
 
@@ -85,7 +85,7 @@ public record JobKeys(String election, String name) {
     }
 
     /** Strips the job's suffix from the name of a spread job's election. Returns any other name unchanged. */
-    static String withoutSpreading(String election, String job) {
+    public static String withoutSpreading(String election, String job) {
         return isSpread(election, job) ? election.substring(0, election.length() - (SPREAD + job).length()) : election;
     }
 
@@ -100,12 +100,12 @@ public record JobKeys(String election, String name) {
     }
 
     /** Returns the job's name from a key below the listings' prefix; empty if the key is not a listing. */
-    static Optional<String> nameOfListing(String election, String key) {
+    public static Optional<String> nameOfListing(String election, String key) {
         return Optional.of(key.substring(listings(election).length())).filter(name -> name.indexOf('/') < 0);
     }
 
     /** Returns the {@code key=value} fields that name the job in log lines. */
-    String logFields() {
+    public String logFields() {
         return "election=" + LogText.word(election) + (name.isEmpty() ? "" : " schedule=" + LogText.word(name));
     }
 }

@@ -1,21 +1,26 @@
-package io.mandate.election.internal.jobs.driver;
+package io.mandate.election.internal.jobs.admin;
 
 import io.mandate.election.JobStatus;
 import io.mandate.election.NumberedRun;
 import io.mandate.election.UnfinishedSlots;
 import io.mandate.election.internal.PartitionName;
 import io.mandate.election.internal.elections.queue.Names;
+import io.mandate.election.internal.jobs.rules.BegunSlots;
 import io.mandate.election.internal.jobs.rules.JobFamily;
 import io.mandate.election.internal.jobs.stored.Control;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.JobRecordText;
+import io.mandate.election.internal.jobs.stored.SlotRecord;
 import io.mandate.election.internal.jobs.stored.Unfinished;
 import io.mandate.election.internal.stores.requests.CheckedStore;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.RefusedRequestException;
+import io.mandate.election.store.RequestLimits;
 import io.mandate.election.store.StoreException;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -24,13 +29,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Lists, pauses, resumes and triggers the jobs of an election by reading and updating their records in the store. Here
- * each partition is a job; {@link WholeJobs} puts them together. The caller need not be the leader. Thread-safe.
+ * Reads and changes the records of the jobs of an election in the store. Here each partition is a job;
+ * {@link WholeJobs} puts them together. The caller need not be the leader. Thread-safe.
  */
 public final class JobAdmin {
     /**
@@ -53,11 +59,11 @@ public final class JobAdmin {
         this.clock = clock;
     }
 
-    LeaseStore store() {
+    public LeaseStore store() {
         return store;
     }
 
-    Instant now() {
+    public Instant now() {
         return clock.get();
     }
 
@@ -90,8 +96,20 @@ public final class JobAdmin {
                 .toCompletableFuture();
     }
 
-    /** As {@link #family}, but fails if the job's own record is missing or unreadable. */
-    CompletableFuture<JobFamily> wholeFamily(String job) {
+    /**
+     * Reads a job, and its partitions if they may run. It fails if the job's own record is missing or unreadable. The
+     * name of a partition gives that partition as a job of its own.
+     */
+    CompletableFuture<JobFamily> family(String job) {
+        return record(job)
+                .thenCompose(own -> own.control().paused()
+                        ? withPartitions(job, own)
+                        : CompletableFuture.completedFuture(Objects.requireNonNull(
+                                JobFamily.group(Map.of(job, own)).get(job))));
+    }
+
+    /** As {@link #family(String)}, but always reads the partitions. */
+    public CompletableFuture<JobFamily> wholeFamily(String job) {
         return existing(keys(job)).thenCompose(own -> withPartitions(job, parse(own)));
     }
 
@@ -104,6 +122,19 @@ public final class JobAdmin {
                     records.put(job, own);
                     return Objects.requireNonNull(JobFamily.group(records).get(job));
                 });
+    }
+
+    /** Reads the slot records of a job and of its partitions. */
+    CompletionStage<BegunSlots> begunSlots(JobFamily family) {
+        Map<String, Instant> claims = new ConcurrentHashMap<>();
+        return RequestLimits.oneByOne(
+                        family.names(),
+                        name -> store.read(keys(name).slot()).thenApply(found -> {
+                            found.ifPresent(entry -> claims.put(
+                                    name, SlotRecord.parse(entry.value()).slot()));
+                            return name;
+                        }))
+                .thenApply(read -> new BegunSlots(family, claims));
     }
 
     private static Optional<JobRecord> parseIfRecord(Entry entry) {
@@ -176,20 +207,8 @@ public final class JobAdmin {
         return JobRecordText.read(record).unfinishedSlots();
     }
 
-    public CompletableFuture<UnfinishedSlots> unfinished(String job) {
-        return existing(keys(job)).thenApply(entry -> parse(entry).unfinishedSlots());
-    }
-
     CompletableFuture<JobRecord> record(String job) {
         return existing(keys(job)).thenApply(JobAdmin::parse);
-    }
-
-    public CompletableFuture<JobStatus> status(String job) {
-        return existing(keys(job)).thenApply(entry -> parse(entry).status(job));
-    }
-
-    public CompletableFuture<List<NumberedRun>> history(String job) {
-        return existing(keys(job)).thenApply(entry -> parse(entry).totals().history());
     }
 
     private CompletableFuture<Entry> existing(JobKeys keys) {
@@ -210,19 +229,6 @@ public final class JobAdmin {
                                         .distinct()
                                         .limit(NAMES_SHOWN_MAX)
                                         .toList()))));
-    }
-
-    public CompletableFuture<JobStatus> runNow(String job) {
-        Instant now = clock.get();
-        return change(keys(job), control -> control.request(now));
-    }
-
-    public CompletableFuture<JobStatus> pause(String job) {
-        return change(keys(job), control -> control.pause(clock.get()));
-    }
-
-    public CompletableFuture<JobStatus> resume(String job) {
-        return change(keys(job), control -> control.resume(clock.get()));
     }
 
     public CompletableFuture<JobStatus> retry(String job, Instant slot) {
@@ -252,21 +258,28 @@ public final class JobAdmin {
         long open =
                 slots.stream().filter(each -> each.nextAttempt().isPresent()).count();
         if (found.nextAttempt().isEmpty() && open >= Unfinished.SLOTS_MAX) {
-            throw new StoreException("job '" + job + "' has " + open + " slots that wait for an attempt, and may have "
-                    + Unfinished.SLOTS_MAX + ": try again when one of them has ended");
+            throw new RefusedRequestException(
+                    "job '" + job + "' has " + open + " slots that wait for an attempt, and may have "
+                            + Unfinished.SLOTS_MAX + ": try again when one of them has ended");
         }
+    }
+
+    /** Changes the records of several jobs or partitions at once, each as {@link #steer} does. */
+    CompletionStage<?> steerAll(Collection<String> names, BiFunction<String, JobRecord, JobRecord> change) {
+        return RequestLimits.oneByOne(List.copyOf(names), name -> steer(keys(name), job -> change.apply(name, job)));
     }
 
     CompletableFuture<JobStatus> change(JobKeys keys, UnaryOperator<Control> change) {
         return steer(keys, job -> job.with(change.apply(job.control())));
     }
 
-    private CompletableFuture<JobStatus> steer(JobKeys keys, UnaryOperator<JobRecord> change) {
+    /** Changes a job's record, and notifies its leader. */
+    CompletableFuture<JobStatus> steer(JobKeys keys, UnaryOperator<JobRecord> change) {
         return write(keys, change).thenCompose(job -> tellLeader(keys).thenApply(told -> job.status(keys.name())));
     }
 
     /** Changes a job's record by compare-and-set, and returns the new record. The leader is not notified. */
-    CompletableFuture<JobRecord> write(JobKeys keys, UnaryOperator<JobRecord> change) {
+    public CompletableFuture<JobRecord> write(JobKeys keys, UnaryOperator<JobRecord> change) {
         return write(keys, change, TRIES_MAX);
     }
 

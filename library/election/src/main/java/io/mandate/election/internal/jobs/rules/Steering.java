@@ -1,0 +1,138 @@
+package io.mandate.election.internal.jobs.rules;
+
+import io.mandate.election.JobRun;
+import io.mandate.election.internal.jobs.stored.Control;
+import io.mandate.election.internal.jobs.stored.Control.Pause;
+import io.mandate.election.internal.jobs.stored.Control.SharedRequest;
+import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.internal.jobs.stored.JobRecord.Progress;
+import io.mandate.election.internal.jobs.stored.JobRecord.Stretch;
+import io.mandate.election.internal.jobs.stored.PieceNotes;
+import io.mandate.election.internal.jobs.stored.Times;
+import io.mandate.election.internal.jobs.stored.Unfinished;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The changes that an operator's request makes to the record of one job or partition. Pure. */
+public final class Steering {
+    private Steering() {}
+
+    /**
+     * Returns the record with a requested slot due, unless the slot has succeeded here. The change can be repeated.
+     *
+     * @param mayBeNew whether the request may not have reached this record yet
+     */
+    public static JobRecord requested(JobRecord job, Instant slot, boolean mayBeNew, Instant now) {
+        if (isUnfinished(job, slot) || runs(job, slot)) {
+            return job.with(job.control().retry(slot, now));
+        }
+        boolean hasRun =
+                job.runs().anyMatch(run -> run.requested() && run.slot().equals(slot));
+        return mayBeNew && !hasRun ? job.with(job.control().request(slot)) : job;
+    }
+
+    /**
+     * Gives a request that has come during a requested run the slot of that run. Work that counts exactly once then
+     * skips what that run has committed, so a double click has one effect.
+     */
+    public static JobRecord joined(JobRecord job, JobRun run, Instant end) {
+        return job.control().requested().filter(asked -> !asked.isAfter(end)).isPresent()
+                ? job.with(job.control().withoutRequest().request(run.slot()))
+                : job;
+    }
+
+    public static boolean isUnfinished(JobRecord job, Instant slot) {
+        return job.unfinishedSlots().slots().stream()
+                .anyMatch(open -> open.slot().equals(slot));
+    }
+
+    public static boolean runs(JobRecord job, Instant slot) {
+        return job.progress().running().filter(run -> run.slot().equals(slot)).isPresent();
+    }
+
+    /** Returns the record without a slot's further attempts and losses; unchanged while the slot runs. */
+    public static JobRecord dismissed(JobRecord job, Instant slot) {
+        if (runs(job, slot)) {
+            return job;
+        }
+        Progress progress = job.progress();
+        Control control = job.control().withoutRequestsOf(slot);
+        return job.with(control.shared()
+                        .filter(it -> it.slot().equals(slot))
+                        .map(it -> control.with(delivered(it)))
+                        .orElse(control))
+                .with(progress.withRepeat(
+                        progress.repeat().filter(next -> !next.slot().equals(slot))))
+                .with(job.unfinished().without(slot, true).without(slot, false))
+                .with(job.unfinished().pieces().withLost(slot, 0));
+    }
+
+    public static SharedRequest delivered(SharedRequest request) {
+        return new SharedRequest(request.slot(), request.count(), true);
+    }
+
+    /**
+     * Returns a paused record that owes nothing. The pause is moved back over the slots that have not begun, so a
+     * leader counts them as skipped.
+     */
+    public static JobRecord dismissedAll(JobRecord job) {
+        if (!job.control().paused()) {
+            return job;
+        }
+        Optional<JobRun> running = job.progress().running();
+        Instant through = running.filter(run -> !run.requested())
+                .map(run -> Times.later(run.slot(), job.progress().through()))
+                .orElse(job.progress().through());
+        Control control = job.control();
+        Instant from = Times.earlier(control.pauses().get(0).from(), through);
+        return new JobRecord(
+                job.holder(),
+                new Control(
+                        List.of(new Pause(from, Optional.empty())),
+                        Optional.empty(),
+                        List.of(),
+                        control.shared().map(Steering::delivered)),
+                job.progress()
+                        .from(through, job.progress().idleSince())
+                        .withRunning(Optional.empty())
+                        .withRepeat(Optional.empty()),
+                running.map(run -> job.totals()
+                                .plus(JobRuns.ended(
+                                        run, Optional.empty(), JobRun.Result.CUT_OFF, "an operator has dismissed it")))
+                        .orElse(job.totals()),
+                new Unfinished(
+                        List.of(), List.of(), job.unfinished().givenUpCount(), Unfinished.Wait.NONE, PieceNotes.NONE));
+    }
+
+    /**
+     * Returns a paused record resumed, with all slots after {@code last} due, even if a leader has counted them as
+     * skipped. The slots of the pause up to then stay skipped.
+     */
+    public static JobRecord caughtUp(JobRecord job, Instant last, Instant now) {
+        String schedule = job.holder().schedule();
+        if (!job.control().paused() || ScheduleText.isDelay(schedule)) {
+            return job.with(job.control().resume(now));
+        }
+        List<Pause> pauses = job.control().pauses().stream()
+                .filter(pause -> pause.from().isBefore(last))
+                .map(pause -> new Pause(
+                        pause.from(), Optional.of(Times.earlier(pause.until().orElse(last), last))))
+                .toList();
+        List<Stretch> stretches = job.progress().stretches().stream()
+                .map(each -> new Stretch(each.schedule(), Times.earlier(each.until(), last)))
+                .toList();
+        Progress progress = job.progress()
+                .from(
+                        Times.earlier(job.progress().through(), last),
+                        job.progress().idleSince())
+                .withStretches(stretches);
+        // The next slot tells that this count owes slots, if it is paused again before a leader has seen the change.
+        Optional<Instant> next = Stream.concat(
+                        progress.next().stream(),
+                        ScheduleText.slotsOf(schedule).map(slots -> slots.apply(last)).stream())
+                .min(Instant::compareTo);
+        return job.with(job.control().withPauses(pauses)).with(progress.withNext(next));
+    }
+}

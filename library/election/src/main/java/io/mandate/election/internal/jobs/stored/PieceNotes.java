@@ -1,0 +1,50 @@
+package io.mandate.election.internal.jobs.stored;
+
+import io.mandate.election.JobProgress;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The part of a {@link JobRecord} about the pieces of a guarded job. It informs operators, and decides nothing.
+ *
+ * @param position how far the run in progress has got; empty until that run has noted it
+ * @param lost the last slots that have lost pieces and were not dismissed, the latest first
+ */
+public record PieceNotes(Optional<Position> position, List<JobProgress.Lost> lost) {
+    public static final PieceNotes NONE = new PieceNotes(Optional.empty(), List.of());
+
+    /**
+     * The position of a run among its pieces.
+     *
+     * @param done the pieces that the run has finished or skipped
+     * @param piece the name of the piece that it is in; empty between pieces, and if the job keeps no such texts
+     * @param since when that piece began; empty between pieces
+     */
+    public record Position(int done, String piece, Optional<Instant> since) {}
+
+    public PieceNotes {
+        lost = List.copyOf(lost);
+    }
+
+    public PieceNotes at(Optional<Position> changed) {
+        return new PieceNotes(changed, lost);
+    }
+
+    /** Returns how many pieces a slot has lost. */
+    public int lostIn(Instant slot) {
+        return lost.stream()
+                .filter(it -> it.slot().equals(slot))
+                .mapToInt(JobProgress.Lost::pieces)
+                .sum();
+    }
+
+    /** Sets how many pieces a slot has lost. A count of zero removes the slot. */
+    public PieceNotes withLost(Instant slot, int pieces) {
+        Stream<JobProgress.Lost> all = Stream.concat(
+                Stream.of(new JobProgress.Lost(slot, pieces)).filter(it -> pieces > 0),
+                lost.stream().filter(it -> !it.slot().equals(slot)));
+        return new PieceNotes(position, all.limit(Unfinished.SLOTS_MAX).toList());
+    }
+}
