@@ -117,6 +117,26 @@ class JobSteeringTest {
     }
 
     @Test
+    void aRunThatTakesFarLongerThanEarlierOnesIsShownAndLoggedAsSlow() {
+        leader.schedule(HOURLY)
+                .name("mail")
+                .start((term, slot) -> fleet.slowWork("mail", Duration.ofSeconds(fleet.runs.isEmpty() ? 100 : 500))
+                        .run(term, slot));
+        List<CompletableFuture<JobProgress>> seen = new ArrayList<>();
+        fleet.at(
+                7_200 + 355,
+                () -> assertThat(fleet.log.of("scheduled-run-slow")).isEmpty());
+        fleet.at(7_200 + 365, () -> seen.add(jobs.progress("mail")));
+        fleet.runUntil(8_000);
+
+        JobProgress.Running run = seen.get(0).join().runs().get(0);
+        assertThat(List.of(run.isSlowAt(START.plusSeconds(7_555)), run.isSlowAt(START.plusSeconds(7_565))))
+                .containsExactly(false, true);
+        assertThat(seen.get(0).join().unfinishedSince()).contains(START.plusSeconds(7_200));
+        assertThat(fleet.log.of("scheduled-run-slow")).hasSize(1);
+    }
+
+    @Test
     void aForgottenJobIsUnknownAndTheRefusalNamesTheOthers() {
         fleet.start(leader, "mail", HOURLY);
         LeaderSchedule old = fleet.start(leader, "old", HOURLY);

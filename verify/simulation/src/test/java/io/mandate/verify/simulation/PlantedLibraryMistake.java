@@ -112,6 +112,12 @@ public enum PlantedLibraryMistake {
     /** A pause reaches some partitions before a slot, and the others within it. */
     PAUSE_SPLITS_A_SLOT(
             ShareSimulation.class, "internal.jobs.rules.PartitionRecords", "lastCommonSlot", Empty.class, "Partial"),
+    /** A second request adds a slot although the first is open in a partition. */
+    REQUEST_IGNORES_OPEN_SLOT(
+            ShareSimulation.class, "internal.jobs.rules.JobFamily", "openRequest", Empty.class, "Twice"),
+    /** A partition whose record was deleted writes a new one. */
+    FORGOTTEN_PARTITION_GOES_ON(
+            ShareSimulation.class, "internal.jobs.machine.Records", "isForgotten", Mistakes.AlwaysFalse.class, "J9"),
     /** The share of the pool is a lock. */
     NO_EXTRA_TURN(TurnSimulation.class, "internal.jdbc.turns.Turns", "hasRoom", Mistakes.AlwaysFalse.class, "For ever"),
     EXTRA_TURNS_FILL_THE_POOL(

@@ -2,6 +2,7 @@ package io.mandate.verify.simulation.schedule;
 
 import io.mandate.election.Election;
 import io.mandate.election.FailedRuns;
+import io.mandate.election.JobStatus;
 import io.mandate.election.Jobs;
 import io.mandate.election.MissedRuns;
 import io.mandate.election.Run;
@@ -26,18 +27,22 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Simulates a guarded job whose partitions bill tenants. Instances crash, freeze, come and go, and the store fails. An
  * operator changes the count by the documented steps, breaks deployments off, and starts instances with another count
- * without any step. {@link TenantBills} judges.
+ * without any step. A {@link NightOperator} requests runs, in which a tenant may fail, and retries them. In every
+ * second seed, that operator also pauses, resumes, dismisses and forgets at any moment, so slots may be lost until the
+ * calm begins. {@link TenantBills} and {@link RequestedSlots} judge.
  */
 public final class ShareSimulation {
     private static final long SECOND = 1_000 * World.MILLI;
     private static final Duration PERIOD = Duration.ofSeconds(20);
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final List<Integer> COUNTS = List.of(1, 2, 3, 5);
+    private static final Pattern GIVEN_UP = Pattern.compile(" slot=(\\S+)");
     private static final int INSTANCES_MAX = 4;
     private static final long TROUBLE_SECONDS = 300;
     private static final long CALM_SECONDS = 260;
@@ -54,6 +59,9 @@ public final class ShareSimulation {
     private final Map<String, Long> counts = new TreeMap<>();
     private final Instance operator;
     private final Jobs jobs;
+    private final RequestedSlots requested = new RequestedSlots();
+    private final NightOperator night;
+    private final boolean isMeddledWith;
 
     /** The count of the instances that should run. */
     private int deployed;
@@ -70,12 +78,14 @@ public final class ShareSimulation {
     public ShareSimulation(long seed, Consumer<String> trace) {
         this.random = new SplittableRandom(seed);
         this.trace = new Trace(time, trace);
-        this.violations = new Violations(this.trace);
+        this.violations = new Violations(this.trace, this::logged);
         this.store = new SimulatedStore(time, random.nextLong());
         this.bills = new TenantBills(violations);
         this.operator = join(0);
         this.jobs = operator.election.jobs();
         this.deployed = anyCount();
+        this.isMeddledWith = seed % 2 == 0;
+        this.night = new NightOperator(jobs, requested, time, this::now, random.split(), this.trace, this::count);
     }
 
     /** The result of a run. */
@@ -98,14 +108,28 @@ public final class ShareSimulation {
             instances.add(start(deployed));
         }
         time.after(10 * SECOND, this::disturb);
+        if (isMeddledWith) {
+            time.after(15 * SECOND, this::meddle);
+        }
         time.runUntil((TROUBLE_SECONDS + CALM_SECONDS) * SECOND);
         if (isDeploying) {
             violations.add("Progress: the deployment to " + deployed + " partitions has not ended");
         }
-        bills.checkSlots(first, now().minus(PERIOD), PERIOD);
+        requested.check(violations);
+        Instant last = now().minus(PERIOD);
+        bills.checkSlots(
+                isMeddledWith ? Schedule.fixedRate(PERIOD).next(last.minusSeconds(60), now()) : first, last, PERIOD);
         bills.checkShares(
                 deployed,
                 instances.stream().map(each -> each.process.toString()).toList());
+    }
+
+    private void logged(String format, Supplier<String> line) {
+        if (format.startsWith("schedule-slot-given-up")) {
+            GIVEN_UP.matcher(line.get())
+                    .results()
+                    .forEach(slot -> requested.close(Instant.parse(slot.group(1)), now()));
+        }
     }
 
     private Instance join(int count) {
@@ -136,19 +160,67 @@ public final class ShareSimulation {
     private void work(Instance instance, Run run) {
         trace.event(instance.process, "RUNS %s for %s, attempt %d", run.job(), run.slot(), run.attempt());
         bills.began(run);
+        RunSignals signals = RunSignals.of(run).orElseThrow();
+        signals.countsOnce();
+        boolean hasFailed = false;
         for (int tenant = 0; tenant < TenantBills.TENANTS; tenant++) {
             if (JobPartition.of(run).owns(tenant)) {
-                if (RunSignals.of(run).orElseThrow().yields()) {
+                if (signals.yields()) {
                     count("runs that moved between pieces");
                     throw new IllegalStateException("the partition moves");
                 }
                 run.term().requireValid(Duration.ZERO);
                 instance.process.stallHere(random.nextLong(150 * World.MILLI));
-                if (!instance.process.isStopped()) {
-                    bills.bill(run, tenant);
+                if (tenant == 0 && run.requested() && random.nextBoolean()) {
+                    hasFailed = true;
+                } else if (!instance.process.isStopped()) {
+                    bill(run, tenant);
                 }
             }
         }
+        if (hasFailed) {
+            throw new IllegalStateException("a tenant has failed");
+        }
+    }
+
+    private void bill(Run run, int tenant) {
+        bills.bill(run, tenant);
+        if (run.requested()) {
+            requested.bill(run.slot(), tenant, now());
+        }
+    }
+
+    /** When the trouble is over, a last deployment puts the job in order. */
+    private void meddle() {
+        if (time.nanos() >= TROUBLE_SECONDS * SECOND && !isDeploying) {
+            new Deployment().pause();
+            return;
+        } else if (time.nanos() < TROUBLE_SECONDS * SECOND) {
+            if (!isDeploying && random.nextInt(12) == 0) {
+                forgetAndStartAnew();
+            } else {
+                night.meddle(random.nextBoolean() ? deployed : anyCount());
+            }
+        }
+        time.after(random.nextLong(12 * SECOND), this::meddle);
+    }
+
+    /** Stops all instances or all but one, which may be frozen, forgets the job, and starts it with any count. */
+    private void forgetAndStartAnew() {
+        isDeploying = true;
+        if (random.nextBoolean()) {
+            trace.event(instances.get(0).process, "FAULT: freezes");
+            instances.get(0).process.pause(random.nextLong(60 * SECOND));
+        }
+        List.copyOf(instances.subList(random.nextInt(2), instances.size())).forEach(this::stop);
+        time.after(
+                random.nextLong(25 * SECOND),
+                () -> night.forget("bill")
+                        .whenComplete((done, failure) -> time.after(0, () -> {
+                            deployed = anyCount();
+                            instances.add(start(deployed));
+                            isDeploying = false;
+                        })));
     }
 
     /** Most events come just when a slot is due. */
@@ -156,8 +228,8 @@ public final class ShareSimulation {
         if (time.nanos() >= TROUBLE_SECONDS * SECOND) {
             return;
         }
-        Instance any = instances.get(random.nextInt(instances.size()));
-        switch (random.nextInt(8)) {
+        Instance any = instances.isEmpty() ? operator : instances.get(random.nextInt(instances.size()));
+        switch (instances.isEmpty() ? 4 : random.nextInt(9)) {
             case 0 -> crash(any);
             case 1 -> {
                 trace.event(any.process, "FAULT: freezes");
@@ -169,7 +241,8 @@ public final class ShareSimulation {
                 store.goAway(Duration.ofMillis(random.nextInt(15_000)));
             }
             case 3 -> scale(any);
-            case 4 -> jobs.runNow("bill");
+            case 4 -> night.runNow();
+            case 6 -> night.retry();
             case 5 -> intrude();
             default -> {
                 if (!isDeploying) {
@@ -224,6 +297,7 @@ public final class ShareSimulation {
     private final class Deployment {
         private final Instant began = now();
         private final int former = deployed;
+        private final boolean catchesUp = random.nextBoolean();
         private int refusals;
 
         void pause() {
@@ -241,17 +315,16 @@ public final class ShareSimulation {
                 resume();
                 return;
             }
-            jobs.checkPartitions("bill", deployed)
-                    .whenComplete((admitted, failure) -> time.after(0, () -> {
-                        if (failure == null) {
-                            instances.add(start(deployed));
-                            time.after(random.nextLong(3 * SECOND), this::stopOne);
-                        } else {
-                            count("refused starts");
-                            deployed = ++refusals > 2 ? former : deployed;
-                            time.after(2 * SECOND, this::replaceNext);
-                        }
-                    }));
+            check().whenComplete((admitted, failure) -> time.after(0, () -> {
+                if (failure == null) {
+                    instances.add(start(deployed));
+                    time.after(random.nextLong(3 * SECOND), this::stopOne);
+                } else {
+                    count("refused starts");
+                    deployed = ++refusals > 2 ? former : deployed;
+                    time.after(2 * SECOND, this::replaceNext);
+                }
+            }));
         }
 
         private void stopOne() {
@@ -275,13 +348,39 @@ public final class ShareSimulation {
                 return;
             }
             trace.event("operator", "resumes");
-            Supplier<CompletableFuture<?>> request =
-                    () -> jobs.checkPartitions("bill", deployed).thenCompose(admitted -> jobs.resume("bill"));
-            repeat(request, now(), () -> {
-                bills.paused(began, now());
+            repeat(this::requestResume, now(), () -> {
+                if (!catchesUp) {
+                    bills.paused(began, now());
+                }
                 count(deployed == former ? "deployments without a change" : "changes of the count");
                 isDeploying = false;
             });
+        }
+
+        /** A meddler may have resumed another count, which the way back from a faulty release undoes. */
+        private CompletableFuture<?> check() {
+            CompletableFuture<?> ready = isMeddledWith
+                    ? jobs.pause("bill").thenCompose(paused -> night.dismissAll())
+                    : CompletableFuture.completedFuture(true);
+            // A job that was forgotten cannot be paused.
+            return ready.handle((rests, failure) -> true)
+                    .thenCompose(tried -> jobs.checkPartitions("bill", deployed))
+                    .whenComplete((admitted, failure) -> {
+                        if (isMeddledWith && String.valueOf(failure).contains("forget the job")) {
+                            night.forget("bill");
+                        }
+                    });
+        }
+
+        private CompletableFuture<?> requestResume() {
+            return check().thenCompose(admitted -> catchesUp ? catchUp() : jobs.resume("bill"));
+        }
+
+        /** An earlier request that has failed may have resumed all partitions. */
+        private CompletableFuture<JobStatus> catchUp() {
+            return jobs.progress("bill")
+                    .thenCompose(progress ->
+                            progress.pausedPartitions() == 0 ? jobs.status("bill") : jobs.resumeAndCatchUp("bill"));
         }
 
         private void repeat(Supplier<CompletableFuture<?>> request, Instant since, Runnable then) {

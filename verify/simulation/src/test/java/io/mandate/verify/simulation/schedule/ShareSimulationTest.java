@@ -25,7 +25,18 @@ class ShareSimulationTest {
             outcome.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
         });
         // Too few events would test too little.
-        assertThat(List.of("changes of the count", "crashes", "freezes", "intruders", "refused starts", "rollbacks"))
+        assertThat(List.of(
+                        "catch up",
+                        "changes of the count",
+                        "crashes",
+                        "dismiss all",
+                        "forget",
+                        "freezes",
+                        "intruders",
+                        "refused starts",
+                        "retry",
+                        "rollbacks",
+                        "run now"))
                 .allSatisfy(what ->
                         assertThat(counts.getOrDefault(what, 0L)).as(what).isGreaterThan(SEEDS / 5));
     }

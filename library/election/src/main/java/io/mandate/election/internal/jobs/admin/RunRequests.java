@@ -43,8 +43,7 @@ record RunRequests(JobAdmin admin) {
     private CompletionStage<?> deliver(Found job, SharedRequest request) {
         Instant now = admin.now();
         return admin.steerAll(
-                        job.partitions().records().keySet(),
-                        (name, stored) -> Steering.requested(stored, request.slot(), !request.isDelivered(), now))
+                        job.partitions().records().keySet(), (name, stored) -> Steering.requested(stored, request, now))
                 .thenCompose(sent -> request.isDelivered()
                         ? CompletableFuture.completedFuture(job.family().own())
                         : markDelivered(job, request));

@@ -43,6 +43,7 @@ final class PartitionedSchedule implements StartedSchedule {
     private @Nullable JobMembers members;
     private Scheduler.@Nullable Timer timer;
     private boolean closing;
+    private boolean hasMetOtherCount;
     private volatile String waitsFor;
 
     /**
@@ -104,7 +105,10 @@ final class PartitionedSchedule implements StartedSchedule {
                         obstacle.ifPresentOrElse(this::refused, this::join);
                     }
                     if (members == null && !closing) {
-                        timer = loop.schedule(RETRY_NANOS, () -> create(started));
+                        // The slots since a refusal belong to another count, even if the job is forgotten later.
+                        timer = loop.schedule(
+                                RETRY_NANOS,
+                                () -> create(hasMetOtherCount ? loop.now().wallTime() : started));
                     }
                 }));
     }
@@ -114,6 +118,7 @@ final class PartitionedSchedule implements StartedSchedule {
             reports.hasOtherPartitions(why);
         }
         waitsFor = "an operator: " + why;
+        hasMetOtherCount = true;
     }
 
     private void join() {
@@ -159,6 +164,7 @@ final class PartitionedSchedule implements StartedSchedule {
         JobMembers former = members;
         if (former != null && !closing) {
             members = null;
+            hasMetOtherCount = true;
             share = List.of();
             followShare();
             former.closeAsync()

@@ -5,10 +5,13 @@ import io.mandate.election.internal.jobs.admin.JobKeys;
 import io.mandate.election.internal.jobs.rules.JobFamily;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.JobRecordText;
+import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.RequestLimits;
+import io.mandate.election.store.StoreException;
 import java.time.Instant;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,7 +32,12 @@ record PartitionsCreation(JobAdmin admin, ScheduleSettings settings, Instant sta
     CompletionStage<Optional<String>> run() {
         return create(settings.keys(), JobFamily.placeholder(settings.partitions(), started))
                 .thenCompose(exists -> admin.wholeFamily(settings.name()))
-                .thenCompose(this::complete);
+                .thenCompose(this::complete)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        Causes.unwrap(failure) instanceof NoSuchElementException
+                                ? new StoreException(
+                                        "job '" + settings.name() + "' was forgotten while it started", failure)
+                                : failure));
     }
 
     private CompletionStage<Optional<String>> complete(JobFamily family) {

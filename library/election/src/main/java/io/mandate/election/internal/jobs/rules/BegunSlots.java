@@ -1,7 +1,6 @@
 package io.mandate.election.internal.jobs.rules;
 
 import io.mandate.election.JobRun;
-import io.mandate.election.internal.jobs.stored.Control;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.Times;
 import java.time.Instant;
@@ -30,8 +29,8 @@ public record BegunSlots(JobFamily family, Map<String, Instant> claims) {
         Stream<Instant> ofOthers = family.counts().values().stream()
                 .filter(other -> other.count() != count)
                 .flatMap(this::of);
-        return Stream.concat(ofOthers, of(partition, record))
-                .reduce(pauseBegan().orElse(now), Times::later);
+        Instant paused = record.control().pausedSince().or(family::pausedSince).orElse(now);
+        return Stream.concat(ofOthers, of(partition, record)).reduce(paused, Times::later);
     }
 
     /** Says why the job must not catch up with this record's schedule; empty if it may. */
@@ -43,16 +42,6 @@ public record BegunSlots(JobFamily family, Map<String, Instant> claims) {
                 .map(slot -> "job '" + family.name() + "' cannot catch up, because its last slot " + slot
                         + " is none of the schedule '" + schedule
                         + "', which may have a slot of its own for the same work: resume it without catching up");
-    }
-
-    /** A placeholder and a record of 0.0.3 do not tell when their pause began. */
-    private Optional<Instant> pauseBegan() {
-        return family.counts().values().stream()
-                .flatMap(count -> count.records().values().stream())
-                .flatMap(record -> record.control().pauses().stream())
-                .filter(pause -> pause.until().isEmpty() && pause.from().isAfter(Instant.EPOCH))
-                .map(Control.Pause::from)
-                .min(Instant::compareTo);
     }
 
     private Stream<Instant> of(PartitionRecords count) {

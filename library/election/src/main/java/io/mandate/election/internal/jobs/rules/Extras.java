@@ -37,7 +37,7 @@ record Extras(Attempts attempts) {
      */
     private static JobStep requested(JobRecord job, Instant asked, Instant now) {
         return job.unfinished().extras().stream()
-                .filter(Extra::requested)
+                .filter(extra -> extra.requested() && !job.control().isRequestShared())
                 .findFirst()
                 .<JobStep>map(open -> JobStep.Note.of(retried(
                         job.with(job.control().withoutRequest()),

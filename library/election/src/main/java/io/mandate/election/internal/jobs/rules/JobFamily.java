@@ -157,8 +157,7 @@ public record JobFamily(String name, SortedMap<Integer, PartitionRecords> counts
     /** Says why this count must not begin to run slots, and what to do; empty if the count may run. */
     public Optional<String> obstacleToRun(int count) {
         Optional<String> starting = IntStream.rangeClosed(2, PartitionName.COUNT_MAX)
-                .filter(other ->
-                        other != count && beganWith(other) && !of(other).isComplete())
+                .filter(other -> other != count && isFirst(other) && !of(other).isComplete())
                 .mapToObj(other -> "an instance with " + other + " has not finished its first start. Start one with "
                         + other + ", or stop all those instances and forget the job")
                 .findFirst();
@@ -188,14 +187,27 @@ public record JobFamily(String name, SortedMap<Integer, PartitionRecords> counts
         return count == 1 ? "no partitions" : textOf(count);
     }
 
-    private boolean beganWith(int count) {
-        return own().holder().schedule().equals(textOf(count));
+    /** Whether the job has begun with this count, and has had no other. */
+    private boolean isFirst(int count) {
+        return own().holder().schedule().equals(textOf(count))
+                && counts.keySet().stream().allMatch(each -> each == 1 || each == count);
     }
 
-    /** Returns the record with which the missing partitions of a count begin. */
+    /** Returns when the job's latest pause began. Counts that rest have been paused for longer. */
+    Optional<Instant> pausedSince() {
+        return counts.values().stream()
+                .flatMap(count -> count.records().values().stream())
+                .flatMap(each -> each.control().pausedSince().stream())
+                .max(Instant::compareTo);
+    }
+
+    /**
+     * Returns the record with which the missing partitions of a count begin. They share the job's pause, so that they
+     * can catch up on it.
+     */
     public JobRecord newPartition(int count, JobPolicy policy, Instant now) {
         PartitionRecords present = of(count);
-        boolean isFirst = beganWith(count) && counts.keySet().stream().allMatch(each -> each == 1 || each == count);
+        boolean isFirst = isFirst(count);
         boolean hasRun = present.records().values().stream()
                 .anyMatch(each -> each.holder().token() != 0);
         // All partitions of a new job must have the same first slot, whichever instance creates them.
@@ -203,6 +215,6 @@ public record JobFamily(String name, SortedMap<Integer, PartitionRecords> counts
         JobRules rules = new JobRules(policy);
         JobRecord created = rules.withNext(rules.current(Optional.empty(), Optional.empty(), since, now));
         boolean isPaused = present.records().isEmpty() ? !isFirst : present.isPaused();
-        return isPaused ? created.with(Control.NONE.pause(since)) : created;
+        return isPaused ? created.with(Control.NONE.pause(pausedSince().orElse(since))) : created;
     }
 }

@@ -20,17 +20,22 @@ public final class Steering {
     private Steering() {}
 
     /**
-     * Returns the record with a requested slot due, unless the slot has succeeded here. The change can be repeated.
-     *
-     * @param mayBeNew whether the request may not have reached this record yet
+     * Returns a partition's record with a requested slot due, unless the slot has succeeded here. The change can be
+     * repeated.
      */
-    public static JobRecord requested(JobRecord job, Instant slot, boolean mayBeNew, Instant now) {
+    public static JobRecord requested(JobRecord job, SharedRequest request, Instant now) {
+        Instant slot = request.slot();
+        Control control = job.control();
         if (isUnfinished(job, slot) || runs(job, slot)) {
-            return job.with(job.control().retry(slot, now));
+            return job.with(control.retry(slot, now));
         }
-        boolean hasRun =
-                job.runs().anyMatch(run -> run.requested() && run.slot().equals(slot));
-        return mayBeNew && !hasRun ? job.with(job.control().request(slot)) : job;
+        // A leader of 0.0.6 drops the shared request from the record, and leaves only the run.
+        boolean hasArrived = request.isDelivered()
+                || control.shared().filter(last -> last.slot().equals(slot)).isPresent()
+                || job.runs().anyMatch(run -> run.requested() && run.slot().equals(slot));
+        return hasArrived
+                ? job
+                : job.with(control.withoutRequest().request(slot).with(delivered(request)));
     }
 
     /**
@@ -38,7 +43,10 @@ public final class Steering {
      * skips what that run has committed, so a double click has one effect.
      */
     public static JobRecord joined(JobRecord job, JobRun run, Instant end) {
-        return job.control().requested().filter(asked -> !asked.isAfter(end)).isPresent()
+        return job.control()
+                        .requested()
+                        .filter(asked -> !asked.isAfter(end) && !job.control().isRequestShared())
+                        .isPresent()
                 ? job.with(job.control().withoutRequest().request(run.slot()))
                 : job;
     }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * @param pauses the pauses whose skipped slots no leader has counted yet, in order. Only the last may be open-ended
  * @param requested when an operator requested a run that has not begun yet; empty if no request is pending
  * @param retries the requests to retry a slot that no leader has processed
- * @param shared the latest request for all partitions; only the own record of a job with partitions has one
+ * @param shared the latest request for all partitions; in a partition's record, the latest that has reached it
  */
 public record Control(
         List<Pause> pauses, Optional<Instant> requested, List<Retry> retries, Optional<SharedRequest> shared) {
@@ -111,6 +111,16 @@ public record Control(
 
     public Control withoutFirstRetry() {
         return new Control(pauses, requested, retries.subList(1, retries.size()), shared);
+    }
+
+    /** Whether the pending request is for all partitions, so that it must keep its slot. */
+    public boolean isRequestShared() {
+        return requested.isPresent() && requested.equals(shared.map(SharedRequest::slot));
+    }
+
+    /** Returns when the present pause began; empty if the job is not paused, or the record does not tell. */
+    public Optional<Instant> pausedSince() {
+        return paused() ? Optional.of(last().from).filter(Instant.EPOCH::isBefore) : Optional.empty();
     }
 
     /** Removes the pending requests to run or retry a slot. */
