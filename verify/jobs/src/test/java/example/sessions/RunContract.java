@@ -9,10 +9,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import example.jobs.Database;
 import io.mandate.election.Run;
+import io.mandate.election.RunWork;
 import io.mandate.election.guard.GuardedAction;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.JdbcJob;
+import io.mandate.election.job.NothingSentException;
 import io.mandate.election.job.Unguarded;
 import io.mandate.election.job.UnguardedWriteException;
 import io.mandate.election.spi.Frameworks;
@@ -534,5 +536,29 @@ abstract class RunContract {
         });
         assertThat(rig.authors()).containsExactly("a;b", "c");
         assertThat(run(pool, "SELECT name FROM pg_cursors WHERE name <> ''")).isEmpty();
+    }
+
+    @Test
+    void aMailThatWasNotSentIsSentOnceByALaterTerm() throws Exception {
+        List<Integer> sent = new ArrayList<>();
+        RunWork job = JdbcJob.guardedInPieces(
+                "mail",
+                pool,
+                (pieces, slot) -> pieces.atMostOnce("ada", key -> {
+                    sent.add(sent.size() + 1);
+                    if (sent.size() < 3) {
+                        throw new NothingSentException("connection refused");
+                    }
+                }));
+        for (int attempt = 1; attempt <= 4; attempt++) {
+            Run run = new Run(Rig.term(attempt), "mail", Instant.EPOCH, attempt, false);
+            if (attempt < 3) {
+                assertThatThrownBy(() -> job.run(run)).isInstanceOf(NothingSentException.class);
+            } else {
+                job.run(run);
+            }
+        }
+
+        assertThat(sent).containsExactly(1, 2, 3);
     }
 }
