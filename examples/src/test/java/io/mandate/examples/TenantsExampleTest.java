@@ -11,6 +11,11 @@ import io.mandate.fixtures.MySqlProcess;
 import io.mandate.postgres.Postgres;
 import io.mandate.testkit.StoreProcess;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -31,11 +36,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Three processes of the example with tenants, for which an hour takes two seconds. */
+/** Processes of the example with tenants. In the tests with faults, an hour takes two seconds. */
 @Timeout(1_800)
 class TenantsExampleTest {
     private static final long HOUR_MILLIS = 2_000;
     private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration YEAR = Duration.ofDays(365);
+    private static final String FAILED_SLOT = "mandate_client_job_failed_slots{election=\"tenants\",name=\"bill\"} 1.0";
     private static final Pattern NAMED =
             Pattern.compile("piece-(?:may-be-lost|not-repeated) .* slot=(\\S+) piece=mail/(\\w+)");
 
@@ -67,6 +74,71 @@ class TenantsExampleTest {
         run(MySqlProcess.startMySql(), 1_000, 20, true);
     }
 
+    @Test
+    @Tag("servers")
+    void aBadTenantStopsNoOtherAndMailsThatWereRefusedAreSentLater() throws Exception {
+        try (EmbeddedPostgres postgres = Postgres.start(builder -> builder.setServerConfig("fsync", "off"))) {
+            String url = postgres.getJdbcUrl("postgres", "postgres");
+            setUp(url, 48);
+            try (Connection connection = DriverManager.getConnection(url);
+                    Statement statement = connection.createStatement()) {
+                statement.execute("UPDATE tenant SET hour = " + System.currentTimeMillis() / YEAR.toMillis() % 24);
+                statement.execute("DROP TABLE tenant_0.invoice");
+            }
+            int port = StoreProcess.freePort();
+            String deadServer = "jdbc:postgresql://127.0.0.1:" + StoreProcess.freePort() + "/mail";
+            StoreProcess refused = startYearly(url, deadServer, port);
+            try (LeaseStore store =
+                    Stores.open(url, Duration.ofSeconds(30), getClass().getClassLoader())) {
+                Jobs.of(store, "tenants").runNow("bill").get();
+            }
+            awaitAllButOne(url, "charge");
+            URL metrics = URI.create("http://127.0.0.1:" + port + "/actuator/prometheus")
+                    .toURL();
+            eventually("the slot shows as failed", PATIENCE, () -> read(metrics), page -> page.contains(FAILED_SLOT));
+            refused.stop();
+
+            startYearly(url, url, 0);
+            awaitAllButOne(url, "mail");
+        }
+    }
+
+    /** Starts an instance whose hour is so long that only a requested slot runs. */
+    private StoreProcess startYearly(String url, String mailServer, int port) throws Exception {
+        StoreProcess instance = Example.start(
+                "tenants",
+                "com.example.tenants.TenantsApplication",
+                "--billing.hour=" + YEAR,
+                "--billing.mail-server=" + mailServer,
+                "--server.port=" + port,
+                "--spring.datasource.url=" + url);
+        instances.add(instance);
+        Example.awaitOutput(instance, "term-began election=tenants/jobs/bill~");
+        Example.awaitOutput(instance, "Started TenantsApplication");
+        return instance;
+    }
+
+    private static void awaitAllButOne(String url, String table) {
+        List<String> effects = eventually(
+                "each sound tenant has its " + table,
+                PATIENCE,
+                () -> effects(url, List.of("SELECT tenant, day FROM " + table)),
+                found -> found.size() >= 47);
+        assertThat(effects).doesNotHaveDuplicates().noneMatch(effect -> effect.startsWith("tenant_0/"));
+    }
+
+    private static String read(URL page) throws IOException {
+        try (InputStream body = page.openStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private static void setUp(String url, int tenants) throws Exception {
+        try (StoreProcess setUp = Example.start("tenants", "com.example.tenants.SetUp", url, "" + tenants)) {
+            Example.awaitOutput(setUp, "are set up");
+        }
+    }
+
     private void onPostgres(int tenants, int faults, boolean deploys) throws Exception {
         try (EmbeddedPostgres postgres = Postgres.start(builder -> builder.setServerConfig("fsync", "off"))) {
             run(postgres.getJdbcUrl("postgres", "postgres"), tenants, faults, deploys);
@@ -74,9 +146,7 @@ class TenantsExampleTest {
     }
 
     private void run(String url, int tenants, int faults, boolean deploys) throws Exception {
-        try (StoreProcess setUp = Example.start("tenants", "com.example.tenants.SetUp", url, "" + tenants)) {
-            Example.awaitOutput(setUp, "are set up");
-        }
+        setUp(url, tenants);
         for (int i = 0; i < 3; i++) {
             instances.add(Example.start(
                     "tenants",

@@ -39,7 +39,8 @@ class Billing {
                 try {
                     bill(tenant, hours / 24, pieces);
                 } catch (RuntimeException failure) {
-                    LOG.warn("The other tenants go on, and a retry makes up for {}: {}", tenant, failure.toString());
+                    // Catching hides nothing: a failed piece fails the run at its end, and a lost mail is counted.
+                    LOG.warn("Tenant {} has failed in slot {}, and the others go on", tenant, slot, failure);
                 }
             }
         }

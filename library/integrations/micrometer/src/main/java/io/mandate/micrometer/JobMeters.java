@@ -1,6 +1,7 @@
 package io.mandate.micrometer;
 
 import io.mandate.election.ElectionMonitor.Job;
+import io.mandate.election.JobProgress;
 import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.SkippedSlots;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * share its meters, and each has four gauges of its own on the instance that runs the partition.
  */
 final class JobMeters {
-    private static final String PREFIX = RuntimeMeters.PREFIX + "job.";
+    static final String PREFIX = RuntimeMeters.PREFIX + "job.";
 
     /** The limit of jobs with their own meters. Further jobs share the meters named {@code other}, without gauges. */
     private static final int JOBS_MAX = 1_000;
@@ -54,6 +55,8 @@ final class JobMeters {
         final Map<SkippedSlots.Reason, Counter> skips = new EnumMap<>(SkippedSlots.Reason.class);
         final Counter failures;
         final Counter givenUp;
+        final Counter lostPieces;
+        final ProgressGauges progress;
         final Timer lateness;
         final Timer waits;
         final List<Gauge> gauges = new CopyOnWriteArrayList<>();
@@ -84,11 +87,14 @@ final class JobMeters {
             failures = counter("failures", "Runs that have failed, timed out or were cut off", tags);
             givenUp =
                     counter("given.up", "Slots that have begun, have not succeeded, and have no further attempt", tags);
+            lostPieces = counter("pieces.lost", "Pieces that run at most once, and have thrown or were cut off", tags);
+            progress = new ProgressGauges(registry, tags);
             waits = timer("waits", "How long runs have waited for the jobs' share of the connection pool", tags);
             lateness = timer("lateness", "From a slot until its first run began", tags);
         }
 
         void addGauges() {
+            gauges.addAll(progress.register());
             gauge(
                     "overdue",
                     "seconds",
@@ -185,6 +191,7 @@ final class JobMeters {
         /** Removes the gauges of a closed partition, and the job's own gauges if it was the last partition. */
         void closed(String name) {
             statuses.remove(name);
+            progress.closed(name);
             Objects.requireNonNullElse(partitionGauges.remove(name), List.<Gauge>of())
                     .forEach(registry::remove);
             if (statuses.isEmpty()) {
@@ -242,6 +249,17 @@ final class JobMeters {
         if (partition.count() > 1) {
             meters.partitionGauges.computeIfAbsent(job.name(), first -> meters.gaugesOf(partition));
         }
+    }
+
+    void progressed(Job job, JobProgress progress) {
+        OfJob meters = of(job);
+        if (jobs.containsKey(whole(job))) {
+            meters.progress.progressed(job.name(), progress);
+        }
+    }
+
+    void pieceLost(Job job) {
+        of(job).lostPieces.increment();
     }
 
     void began(Job job, JobRun run) {

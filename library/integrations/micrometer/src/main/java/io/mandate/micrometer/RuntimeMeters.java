@@ -1,6 +1,7 @@
 package io.mandate.micrometer;
 
 import io.mandate.election.ElectionMonitor;
+import io.mandate.election.JobProgress;
 import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.SkippedSlots;
@@ -160,6 +161,16 @@ final class RuntimeMeters implements ElectionMonitor {
     @Override
     public void jobChanged(Job job, JobStatus status) {
         jobs.changed(job, status);
+    }
+
+    @Override
+    public void jobProgressed(Job job, JobProgress progress) {
+        jobs.progressed(job, progress);
+    }
+
+    @Override
+    public void pieceLost(Job job) {
+        jobs.pieceLost(job);
     }
 
     @Override

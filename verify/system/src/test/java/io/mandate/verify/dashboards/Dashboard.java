@@ -3,6 +3,7 @@ package io.mandate.verify.dashboards;
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -19,6 +20,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.yaml.snakeyaml.Yaml;
 
 /**
  * The queries of a dashboard of Grafana, those of its variables included. In them {@code $job} is the tested job,
@@ -31,8 +33,6 @@ record Dashboard(List<String> queries) {
     private static final Pattern NO_METRIC = Pattern.compile("\"[^\"]*\"|\\{[^}]*}|\\[[^]]*]"
             + "|\\b(by|without|on|ignoring|group_left|group_right)\\s*\\([^)]*\\)"
             + "|\\w+\\b(?=\\s*(\\(|by\\b|without\\b))|\\b(and|or|unless|bool|offset|group_left|group_right|up)\\b");
-
-    private static final Pattern ALERT = Pattern.compile("expr: (.+) (?:>|<|==) \\d+");
 
     private static final Pattern NAME = Pattern.compile("\\b[a-zA-Z_][\\w:]*");
 
@@ -47,15 +47,17 @@ record Dashboard(List<String> queries) {
                         .toList());
     }
 
-    /** The left sides of the comparisons in a group of alert rules, which have a value also while no alert fires. */
+    /** The expressions of a group of alert rules, changed so that they have a value also while no alert fires. */
     static Dashboard ofAlerts(String group) throws IOException {
-        String rules = Stream.of(Files.readString(Path.of("../../deploy/grafana/alerts.yaml"))
-                        .split("- name: ", -1))
-                .filter(part -> part.startsWith(group))
-                .findFirst()
-                .orElseThrow();
-        return new Dashboard(
-                ALERT.matcher(rules).results().map(rule -> rule.group(1)).toList());
+        Object rules = new Yaml().load(Files.readString(Path.of("../../deploy/grafana/alerts.yaml")));
+        return new Dashboard(new Gson()
+                .toJsonTree(rules).getAsJsonObject().getAsJsonArray("groups").asList().stream()
+                        .filter(each ->
+                                each.getAsJsonObject().get("name").getAsString().equals(group))
+                        .flatMap(each -> queriesIn("", each))
+                        .map(query ->
+                                query.replaceAll(" (>|<|==) ", " $1 bool ").replace(" unless ", " or "))
+                        .toList());
     }
 
     private static Stream<String> queriesIn(String name, JsonElement value) {

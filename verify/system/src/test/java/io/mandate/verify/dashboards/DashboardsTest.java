@@ -92,6 +92,7 @@ class DashboardsTest {
                     .join()
                     .schedule(Schedule.fixedRate(Schedule.PERIOD_MIN))
                     .name("tick")
+                    .partitions(2)
                     .start((term, slot) -> {});
             Dashboard.ofAlerts("mandate-applications").assertAnsweredBy(prometheus, () -> {});
             Dashboard.read("clients.json")
