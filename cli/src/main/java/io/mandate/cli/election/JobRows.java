@@ -2,15 +2,17 @@ package io.mandate.cli.election;
 
 import io.mandate.cli.output.Fields;
 import io.mandate.cli.output.Table;
+import io.mandate.console.view.JobConcerns;
+import io.mandate.election.JobProgress;
 import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
-import io.mandate.election.UnfinishedSlots;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The tables and the JSON in which {@code mandate jobs} prints jobs and partitions. */
 final class JobRows {
@@ -20,12 +22,26 @@ final class JobRows {
      * The data of one row: a job or a partition.
      *
      * @param partitions empty for a job without partitions
+     * @param now the time at which a run is judged as slow
      */
-    record Shown(JobStatus job, String state, UnfinishedSlots unfinished, List<JobStatus> partitions) {}
+    record Shown(JobConcerns concerns, String state, List<JobStatus> partitions, Instant now) {
+        JobStatus job() {
+            return concerns.status();
+        }
+
+        /** Returns the runs in progress. The position of a run that was cut off is no progress. */
+        List<JobProgress.Running> runs() {
+            return partitions.isEmpty() && state.equals("cut_off") ? List.of() : concerns.runsByUrgency();
+        }
+
+        boolean isSlow() {
+            return runs().stream().anyMatch(run -> run.isSlowAt(now));
+        }
+    }
 
     private JobRows() {}
 
-    /** Returns the table of jobs, followed by the failures of their last runs and by their unfinished slots. */
+    /** Returns the table of jobs, followed by the {@link JobRemarks} on each. */
     static List<String> lines(List<Shown> jobs) {
         List<String> lines = Table.lines(
                 List.of("JOB", "STATE", "NEXT SLOT", "LAST RUN", "RESULT", "TOOK", "LAST SUCCESS", "SKIPS"),
@@ -37,10 +53,10 @@ final class JobRows {
     static List<String> partitionLines(List<Shown> partitions) {
         List<List<String>> rows = partitions.stream()
                 .map(shown -> {
-                    Optional<JobRun> run = shown.job.running().or(shown.job::lastRun);
+                    Optional<JobRun> run = shown.job().running().or(shown.job()::lastRun);
                     return List.of(
-                            Fields.printable(shown.job.name()),
-                            shown.state,
+                            Fields.printable(shown.job().name()),
+                            stateForPeople(shown),
                             run.map(each -> Fields.printable(each.candidate())).orElse(NONE),
                             time(run.map(JobRun::slot)),
                             run.map(RunRows::result).orElse(NONE),
@@ -53,39 +69,34 @@ final class JobRows {
 
     private static List<String> withRemarks(List<String> table, List<Shown> jobs) {
         List<String> lines = new ArrayList<>(table);
-        for (Shown shown : jobs) {
-            if (!shown.partitions.isEmpty()) {
-                long paused =
-                        shown.partitions.stream().filter(JobStatus::paused).count();
-                lines.add(row(shown).get(0) + ": " + shown.partitions.size() + " partitions, which --partitions prints"
-                        + (paused == 0 || shown.job.paused() ? "" : "; paused among them: " + paused));
-            }
-            shown.job
-                    .lastRun()
-                    .map(JobRun::failure)
-                    .filter(failure -> !failure.isEmpty())
-                    .ifPresent(failure -> lines.add(row(shown).get(0) + ": " + Fields.printable(failure)));
-            if (shown.unfinished.waitsForConnection()) {
-                lines.add(row(shown).get(0) + ": its run waits for the jobs' share of the connection pool");
-            }
-            shown.unfinished.slots().forEach(each -> lines.add(row(shown).get(0) + ": " + text(each)));
-        }
+        jobs.forEach(shown -> JobRemarks.of(shown).forEach(remark -> lines.add(about(shown.job(), remark))));
         return lines;
     }
 
-    private static String text(UnfinishedSlots.Slot slot) {
-        return "slot " + slot.slot()
-                + (slot.nextAttempt().isPresent()
-                        ? " has attempt " + (slot.attempts() + 1) + " from " + time(slot.nextAttempt())
-                        : " was given up after attempt " + slot.attempts());
+    /** Returns a line below the table. */
+    static String about(JobStatus job, String remark) {
+        return nameOf(job) + ": " + remark;
+    }
+
+    private static String nameOf(JobStatus job) {
+        return job.name().isEmpty() ? "\"\"" : Fields.printable(job.name());
+    }
+
+    /** Returns the state with all that keeps the job from being healthy. It has no blanks, so it stays one column. */
+    private static String stateForPeople(Shown shown) {
+        return shown.state
+                + (shown.isSlow() ? ",slow" : "")
+                + (shown.concerns.owesSlot() ? ",unfinished" : "")
+                + (shown.concerns.progress().lost().isEmpty() ? "" : ",lost_pieces")
+                + (shown.concerns.isPartlyPaused() ? ",partly_paused" : "");
     }
 
     private static List<String> row(Shown shown) {
-        JobStatus job = shown.job;
+        JobStatus job = shown.job();
         Optional<JobRun> last = job.lastRun();
         return List.of(
-                job.name().isEmpty() ? "\"\"" : Fields.printable(job.name()),
-                shown.state,
+                nameOf(job),
+                stateForPeople(shown),
                 time(job.nextSlot().filter(slot -> !job.paused())),
                 time(last.map(JobRun::began)),
                 last.map(RunRows::result).orElse(NONE),
@@ -94,12 +105,47 @@ final class JobRows {
                 Long.toString(job.skips()));
     }
 
-    private static String time(Optional<Instant> time) {
+    static String time(Optional<Instant> time) {
         return time.map(at -> at.truncatedTo(ChronoUnit.SECONDS).toString()).orElse(NONE);
     }
 
     static Fields fields(Shown shown) {
-        JobStatus job = shown.job;
+        JobProgress progress = shown.concerns.progress();
+        Optional<JobProgress.Running> first = shown.runs().stream().findFirst();
+        return statusFields(shown)
+                .with("pausedPartitions", progress.pausedPartitions())
+                .with("unfinishedSince", exact(progress.unfinishedSince()))
+                .with("openRequest", exact(progress.openRequest()))
+                .with(
+                        "lostPieces",
+                        progress.lost().stream()
+                                .mapToInt(JobProgress.Lost::pieces)
+                                .sum())
+                .with(
+                        "lostSlot",
+                        exact(progress.lost().stream()
+                                .map(JobProgress.Lost::slot)
+                                .findFirst()))
+                .with("slow", shown.isSlow())
+                .with("usualMillis", progress.usual().map(Duration::toMillis).orElse(null))
+                .with("waitsForTurn", shown.runs().stream().anyMatch(JobProgress.Running::waits))
+                .with(
+                        "piecesDone",
+                        first.map(run -> shown.concerns.piecesDone()).orElse(null))
+                .with(
+                        "piece",
+                        first.map(JobProgress.Running::piece)
+                                .filter(name -> !name.isEmpty())
+                                .orElse(null))
+                .with("pieceBegan", exact(first.flatMap(JobProgress.Running::pieceBegan)));
+    }
+
+    private static @Nullable String exact(Optional<Instant> time) {
+        return time.map(Instant::toString).orElse(null);
+    }
+
+    private static Fields statusFields(Shown shown) {
+        JobStatus job = shown.job();
         Optional<JobRun> last = job.lastRun();
         return new Fields()
                 .with("job", job.name())
@@ -130,10 +176,10 @@ final class JobRows {
                 .with("failures", job.failures())
                 .with("skips", job.skips())
                 .with("partitions", Math.max(1, shown.partitions.size()))
-                .with("givenUp", shown.unfinished.givenUp())
+                .with("givenUp", shown.concerns.unfinished().givenUp())
                 .with(
                         "unfinishedSlot",
-                        shown.unfinished.slots().stream()
+                        shown.concerns.unfinished().slots().stream()
                                 .findFirst()
                                 .map(latest -> latest.slot().toString())
                                 .orElse(null));

@@ -8,7 +8,6 @@ import io.mandate.console.view.RunState;
 import io.mandate.election.JobStatus;
 import io.mandate.election.Jobs;
 import io.mandate.election.NumberedRun;
-import io.mandate.election.UnfinishedSlots;
 import io.mandate.election.spi.KeyLayout;
 import io.mandate.election.store.LeaseStore;
 import java.time.Instant;
@@ -82,7 +81,11 @@ public final class JobsCommand implements Callable<Integer> {
             description = "Print the job's partitions, each with its instance, slot and result.")
     private @Nullable String partitions;
 
-    @Option(names = "--run", paramLabel = "JOB", description = "Have the leader run the job once, now.")
+    @Option(
+            names = "--run",
+            paramLabel = "JOB",
+            description =
+                    "Run an extra slot now, which does all work again. An open requested slot is continued instead.")
     private @Nullable String run;
 
     @Option(
@@ -92,10 +95,22 @@ public final class JobsCommand implements Callable<Integer> {
     private @Nullable String retry;
 
     @Option(
+            names = "--dismiss",
+            paramLabel = "JOB",
+            description = "Leave the latest unfinished slot undone, or else accept the latest lost pieces.")
+    private @Nullable String dismiss;
+
+    @Option(
+            names = "--dismiss-all",
+            paramLabel = "JOB",
+            description = "Leave undone all that a paused job has not finished.")
+    private @Nullable String dismissAll;
+
+    @Option(
             names = "--slot",
             paramLabel = "TIME",
             converter = SlotTime.class,
-            description = "With --retry: another slot, as the list names it.")
+            description = "With --retry or --dismiss: another slot, as the list names it.")
     private @Nullable Instant slot;
 
     @Option(names = "--pause", paramLabel = "JOB", description = "Skip the slots of the job until it is resumed.")
@@ -104,20 +119,25 @@ public final class JobsCommand implements Callable<Integer> {
     @Option(names = "--resume", paramLabel = "JOB", description = "Let a paused job go on with its next slot.")
     private @Nullable String resume;
 
+    @Option(names = "--catch-up", description = "With --resume: the slots of the pause are due, as missed slots.")
+    private boolean catchUp;
+
     @Option(names = "--forget", paramLabel = "JOB", description = "Delete the status of a job that no instance has.")
     private @Nullable String forget;
 
     @Override
     public Integer call() throws Exception {
-        if (Stream.of(history, partitions, run, retry, pause, resume, forget)
+        if (Stream.of(history, partitions, run, retry, dismiss, dismissAll, pause, resume, forget)
                         .filter(Objects::nonNull)
                         .count()
                 > 1) {
             throw new SettingException(
-                    "--history, --partitions, --run, --retry, --pause, --resume and --forget exclude each other:"
-                            + " give one");
-        } else if (slot != null && retry == null) {
-            throw new SettingException("--slot says which slot to retry: add --retry JOB");
+                    "--history, --partitions, --run, --retry, --dismiss, --dismiss-all, --pause, --resume and --forget"
+                            + " exclude each other: give one");
+        } else if (slot != null && retry == null && dismiss == null) {
+            throw new SettingException("--slot says which slot to retry or dismiss: add --retry JOB or --dismiss JOB");
+        } else if (catchUp && resume == null) {
+            throw new SettingException("--catch-up says how to resume: add --resume JOB");
         }
         try (OpenStore open = store.open(name)) {
             return show(open);
@@ -131,6 +151,11 @@ public final class JobsCommand implements Callable<Integer> {
                 return ExitCode.OK;
             }
             Jobs all = Jobs.of(open.store(), name);
+            Optional<JobSteps.Done> done = steer(all);
+            if (done.isPresent()) {
+                print(open, all, done.get());
+                return ExitCode.OK;
+            }
             Map<JobStatus, List<JobStatus>> jobs = ask(all).get();
             if (jobs.isEmpty() && partitions != null) {
                 return no(open, "job '" + partitions + "' has no partitions");
@@ -139,13 +164,7 @@ public final class JobsCommand implements Callable<Integer> {
             }
             List<JobRows.Shown> shown = new ArrayList<>();
             for (Map.Entry<JobStatus, List<JobStatus>> each : jobs.entrySet()) {
-                JobStatus job = each.getKey();
-                UnfinishedSlots unfinished =
-                        job.failures() == 0 && job.running().isEmpty()
-                                ? new UnfinishedSlots(List.of(), 0, false)
-                                : all.unfinished(job.name()).get();
-                shown.add(
-                        new JobRows.Shown(job, state(open.store(), job, each.getValue()), unfinished, each.getValue()));
+                shown.add(shown(open, all, each.getKey(), each.getValue()));
             }
             output.print(
                     shown.stream().map(JobRows::fields).toList(),
@@ -182,7 +201,7 @@ public final class JobsCommand implements Callable<Integer> {
         return ExitCode.NO;
     }
 
-    /** Carries out the action that the options request, if any, and returns the jobs to print with their partitions. */
+    /** Returns the jobs to print with their partitions. A job that is forgotten leaves none. */
     private CompletableFuture<Map<JobStatus, List<JobStatus>>> ask(Jobs jobs) {
         if (partitions != null) {
             return jobs.partitions(partitions).thenApply(all -> {
@@ -190,35 +209,44 @@ public final class JobsCommand implements Callable<Integer> {
                 all.forEach(partition -> rows.put(partition, List.of()));
                 return rows;
             });
-        } else if (run != null) {
-            return withPartitions(jobs, jobs.runNow(run));
-        } else if (retry != null) {
-            return withPartitions(jobs, retry(jobs, retry));
-        } else if (pause != null) {
-            return withPartitions(jobs, jobs.pause(pause));
-        } else if (resume != null) {
-            return withPartitions(jobs, jobs.resume(resume));
         }
         return forget == null ? jobs.listWithPartitions() : jobs.forget(forget).thenApply(gone -> Map.of());
     }
 
-    private static CompletableFuture<Map<JobStatus, List<JobStatus>>> withPartitions(
-            Jobs jobs, CompletableFuture<JobStatus> steered) {
-        return steered.thenCompose(job -> jobs.partitions(job.name()).thenApply(all -> Map.of(job, all)));
+    /** Carries out the request that the options make to one job, if any. */
+    private Optional<JobSteps.Done> steer(Jobs jobs) throws ExecutionException, InterruptedException {
+        JobSteps steps = new JobSteps(jobs);
+        if (run != null) {
+            return Optional.of(steps.run(run));
+        } else if (retry != null) {
+            return Optional.of(steps.retry(retry, slot));
+        } else if (dismiss != null) {
+            return Optional.of(steps.dismiss(dismiss, slot));
+        } else if (dismissAll != null) {
+            return Optional.of(JobSteps.Done.of(jobs.dismissAll(dismissAll)));
+        } else if (pause != null) {
+            return Optional.of(JobSteps.Done.of(jobs.pause(pause)));
+        } else if (resume != null) {
+            return Optional.of(JobSteps.Done.of(catchUp ? jobs.resumeAndCatchUp(resume) : jobs.resume(resume)));
+        }
+        return Optional.empty();
     }
 
-    private CompletableFuture<JobStatus> retry(Jobs jobs, String job) {
-        if (slot != null) {
-            return jobs.retry(job, slot);
-        }
-        return jobs.unfinished(job)
-                .thenCompose(unfinished -> jobs.retry(
-                        job,
-                        unfinished.slots().stream()
-                                .findFirst()
-                                .orElseThrow(
-                                        () -> new NoSuchElementException("job '" + job + "' has no unfinished slot"))
-                                .slot()));
+    private void print(OpenStore open, Jobs jobs, JobSteps.Done done) throws ExecutionException, InterruptedException {
+        JobStatus job = done.job();
+        JobRows.Shown shown = shown(open, jobs, job, jobs.partitions(job.name()).get());
+        List<String> lines = new ArrayList<>(JobRows.lines(List.of(shown)));
+        done.remarks().forEach(remark -> lines.add(JobRows.about(job, remark)));
+        output.print(List.of(done.fields().apply(JobRows.fields(shown))), () -> lines);
+    }
+
+    private JobRows.Shown shown(OpenStore open, Jobs jobs, JobStatus job, List<JobStatus> itsPartitions)
+            throws ExecutionException, InterruptedException {
+        return new JobRows.Shown(
+                new JobSteps(jobs).concernsOf(job),
+                state(open.store(), job, itsPartitions),
+                itsPartitions,
+                Instant.now());
     }
 
     private String state(LeaseStore opened, JobStatus job, List<JobStatus> itsPartitions) {

@@ -44,7 +44,11 @@ final class RunRows {
     }
 
     static String took(JobRun run) {
-        return run.duration().map(took -> took.toMillis() / 1000.0 + "s").orElse("-");
+        return run.duration().map(RunRows::seconds).orElse("-");
+    }
+
+    static String seconds(Duration time) {
+        return time.toMillis() / 1000.0 + "s";
     }
 
     static String result(JobRun run) {

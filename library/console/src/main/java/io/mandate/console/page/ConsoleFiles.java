@@ -35,6 +35,8 @@ public final class ConsoleFiles {
             "history.js",
             "jobs.js",
             "runs.js",
+            "progress.js",
+            "steering.js",
             "application.js",
             "map.js");
     private static final Map<String, String> TYPES =

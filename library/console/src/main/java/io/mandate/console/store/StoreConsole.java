@@ -10,6 +10,7 @@ import io.mandate.console.view.Viewer;
 import io.mandate.console.view.Views;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.RefusedRequestException;
 import io.mandate.election.store.StoreException;
 import java.util.List;
 import java.util.Map;
@@ -26,8 +27,7 @@ import java.util.function.Supplier;
 
 /**
  * The back end of a web console that runs outside a Mandate node. It returns JSON views of a store's elections,
- * partitions and jobs, and runs, pauses or resumes jobs. Methods block, and report errors as a {@link Refusal}.
- * Thread-safe.
+ * partitions and jobs, and steers jobs. Methods block, and report errors as a {@link Refusal}. Thread-safe.
  */
 public final class StoreConsole implements AutoCloseable {
     /** The maximum number of elections and workloads that are read by name. */
@@ -119,8 +119,8 @@ public final class StoreConsole implements AutoCloseable {
     }
 
     /**
-     * Runs, pauses, resumes or retries a job. The request is refused unless actions are allowed and the console shows
-     * the job's election.
+     * Steers a job as {@link JobView#steer} does. The request is refused unless actions are allowed and the console
+     * shows the job's election.
      */
     public void steer(int group, String election, String job, String action) {
         if (!viewer.steers) {
@@ -173,8 +173,8 @@ public final class StoreConsole implements AutoCloseable {
         if (failure instanceof NoSuchElementException) {
             return new Refusal(Refusal.NOT_FOUND, why);
         }
-        return new Refusal(
-                failure instanceof IllegalArgumentException ? Refusal.BAD_REQUEST : Refusal.STORE_UNAVAILABLE, why);
+        boolean isWrong = failure instanceof IllegalArgumentException || failure instanceof RefusedRequestException;
+        return new Refusal(isWrong ? Refusal.BAD_REQUEST : Refusal.STORE_UNAVAILABLE, why);
     }
 
     @Override

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /** Builds the console's view of scheduled jobs, and executes the user's requests to steer a job. */
@@ -118,6 +119,7 @@ public final class JobView {
         UnfinishedSlots unfinished = job.unfinished();
         unfinished.slots().stream().limit(Views.ROWS_MAX).forEach(slot -> row.add("unfinished", row(slot)));
         row.with("given_up", unfinished.givenUp()).with("waits_for_connection", unfinished.waitsForConnection());
+        ProgressView.addTo(row, new JobConcerns(job.status(), job.progress(), unfinished));
     }
 
     private static Fields withStatus(Fields row, JobStatus status) {
@@ -157,18 +159,18 @@ public final class JobView {
         return row;
     }
 
-    private static long millis(Optional<Instant> time) {
+    static long millis(Optional<Instant> time) {
         return time.map(Instant::toEpochMilli).orElse(0L);
     }
 
-    private static String shown(String text) {
+    static String shown(String text) {
         return ShownText.of(text.getBytes(StandardCharsets.UTF_8), TEXT_BYTES_MAX);
     }
 
     /**
      * Carries out an action; fails as {@link Jobs} does.
      *
-     * @param job the job's name; to retry a slot, {@code JOB/SLOT}
+     * @param job the job's name; to retry or dismiss a slot, {@code JOB/SLOT}
      * @throws IllegalArgumentException if the request has no action, or a name that nothing can have
      */
     public static CompletableFuture<JobStatus> steer(LeaseStore store, String election, String job, String action) {
@@ -177,19 +179,23 @@ public final class JobView {
             case "RUN" -> jobs.runNow(job);
             case "PAUSE" -> jobs.pause(job);
             case "RESUME" -> jobs.resume(job);
-            case "RETRY" -> retry(jobs, job);
+            case "RESUME_AND_CATCH_UP" -> jobs.resumeAndCatchUp(job);
+            case "RETRY" -> withSlot(job, jobs::retry);
+            case "DISMISS" -> withSlot(job, jobs::dismiss);
             default ->
-                throw new IllegalArgumentException("the request has no action: name RUN, PAUSE or RESUME, or RETRY");
+                throw new IllegalArgumentException(
+                        "the request has no action: name RUN, PAUSE, RESUME, RESUME_AND_CATCH_UP, RETRY or DISMISS");
         };
     }
 
-    private static CompletableFuture<JobStatus> retry(Jobs jobs, String name) {
+    private static CompletableFuture<JobStatus> withSlot(
+            String name, BiFunction<String, Instant, CompletableFuture<JobStatus>> request) {
         int slash = name.indexOf('/');
         try {
-            return jobs.retry(name.substring(0, Math.max(0, slash)), Instant.parse(name.substring(slash + 1)));
+            return request.apply(name.substring(0, Math.max(0, slash)), Instant.parse(name.substring(slash + 1)));
         } catch (DateTimeParseException noSlot) {
             throw new IllegalArgumentException(
-                    "'" + shown(name) + "' names no slot to retry: write it as bill/2026-03-01T03:00:00Z", noSlot);
+                    "'" + shown(name) + "' names no slot: write it as bill/2026-03-01T03:00:00Z", noSlot);
         }
     }
 }

@@ -1,16 +1,12 @@
 // The jobs of all elections, with their actions.
 
-import {
-  address, bad, count, duration, element, fill, find, good, link, literal, place, say, visible,
-} from './elements.js';
+import { address, bad, count, duration, element, fill, find, good, link, literal } from './elements.js';
+import { concerns, isHealthy, isSlow, onlyWaits, progressNotes } from './progress.js';
 import { outcome, showRuns, time, took, withNote } from './runs.js';
-import { call } from './stream.js';
+import { idOf, jobButtons, remember, slotButtons } from './steering.js';
 
 /** Clocks differ, and a leader takes a moment to claim a slot. */
 const OVERDUE_MILLIS = 10_000;
-const DONE = {
-  RUN: 'A run of % is requested.', PAUSE: '% is paused.', RESUME: '% is resumed.', RETRY: 'A retry of % is requested.',
-};
 
 /** A schedule has its periods in the form of ISO 8601, such as PT1H30M. */
 const readable = (schedule) => schedule.replace(/\bPT((?:[\d.]+[HMS])+)\b/g,
@@ -18,25 +14,36 @@ const readable = (schedule) => schedule.replace(/\bPT((?:[\d.]+[HMS])+)\b/g,
 
 const on = ({ candidate }) => candidate && element('span', {}, 'on ', literal(candidate));
 
-function state({ running, run_requested: requested, paused, next_slot_millis: next, waits_for_connection: waits }) {
+function runningWord(job) {
+  if (isSlow(job)) return bad('slow');
+  if (onlyWaits(job)) return 'waits for its turn';
+  return isHealthy(job) ? good('running') : 'running';
+}
+
+function state(job) {
+  const { running, run_requested: requested, paused, next_slot_millis: next } = job;
   const isOverdue = !paused && Date.now() - next > OVERDUE_MILLIS;
+  const undone = concerns(job);
   if (running?.result === 'RUNNING') {
-    return withNote(waits ? 'waits for a connection' : good('running'),
-      element('span', {}, 'since ', time(running.began_millis)), on(running), paused && 'then paused');
+    return withNote(runningWord(job), element('span', {}, 'since ', time(running.began_millis)), on(running),
+      ...progressNotes(job), paused && 'then paused', ...undone);
   }
   if (running) {
     const isCutOff = running.result === 'CUT_OFF';
     return withNote(bad(isCutOff ? 'cut off' : 'unconfirmed'),
       element('span', {}, 'began ', time(running.began_millis)), on(running), paused && 'paused',
-      isCutOff && isOverdue && bad('overdue'));
+      isCutOff && isOverdue && bad('overdue'), ...undone);
   }
-  if (paused) return withNote(element('strong', {}, 'paused'), requested && 'run requested');
-  if (isOverdue) return withNote(bad('overdue'), requested && 'run requested');
-  return requested ? 'run requested' : 'waiting';
+  if (paused) return withNote(element('strong', {}, 'paused'), requested && 'run requested', ...undone);
+  if (isOverdue) return withNote(bad('overdue'), requested && 'run requested', ...undone);
+  return withNote(requested ? 'run requested' : 'waiting', ...undone);
 }
 
-function result({ last_run: last, last_success_millis: success, last_failure_millis: failure }) {
-  if (last.result === 'SUCCEEDED') return outcome(last, failure && element('span', {}, 'last failure ', time(failure)));
+function result(job) {
+  const { last_run: last, last_success_millis: success, last_failure_millis: failure } = job;
+  if (last.result === 'SUCCEEDED') {
+    return outcome(last, failure && element('span', {}, 'last failure ', time(failure)), isHealthy(job));
+  }
   return outcome(last, success ? element('span', {}, 'last success ', time(success)) : 'no success yet');
 }
 
@@ -49,30 +56,10 @@ function nextRun({ paused, running, next_slot_millis: next, unfinished = [] }) {
   return withNote(time(next), left >= 0 ? `in ${duration(left)}` : `${duration(-left)} ago`);
 }
 
-function button({ election, name = '' }, action, label) {
-  const job = visible(name || election);
-  const onclick = async () => {
-    say('#failure', '');
-    try {
-      await call('mandate/job', { election, name, action }, place().group);
-      say('#news', DONE[action].replace('%', () => job));
-    } catch (failure) {
-      say('#failure', `${label} ${job}: ${failure.message}`);
-    }
-  };
-  return element('button', { onclick, ariaLabel: `${label} ${job}` }, label);
-}
-
-function actions(job) {
-  if (!job.may_steer) return 'read-only';
-  return element('div', {}, button(job, 'RUN', 'Run now'),
-    job.paused ? button(job, 'RESUME', 'Resume') : button(job, 'PAUSE', 'Pause'));
-}
-
 function row(job) {
   const { election, name = '', schedule, last_run: last, runs, failures, skips, given_up: givenUp, unreadable } = job;
   const owner = element('a', { href: address({ section: 'elections', key: '', name: election }) }, literal(election));
-  const id = JSON.stringify([election, name]);
+  const id = idOf(job);
   const title = withNote(link(`${election}/${name}`, name ? literal(name) : '(no name)'),
     element('span', {}, 'of ', owner), schedule && literal(readable(schedule)),
     job.partition_count && `${count(job.partition_count)} partitions`);
@@ -83,34 +70,41 @@ function row(job) {
     last ? result(job) : '', nextRun(job),
     withNote(count(runs), failures && `${count(failures)} failed`, skips && `${count(skips)} skipped`,
       givenUp && bad(`${count(givenUp)} given up`)),
-    actions(job),
+    jobButtons(job),
   ];
 }
 
-function unfinishedRow({ election, name = '', may_steer: maySteer }, each) {
-  const { slot, requested, attempts, next_attempt_millis: next } = each;
+function unfinishedRow(job, { slot, requested, attempts, next_attempt_millis: next }) {
+  const end = slot === job.open_request ? 'missing in some partitions' : 'given up';
   return [slot, withNote(time(Date.parse(slot)), requested && 'requested'), count(attempts),
-    next ? time(next) : bad('given up'),
-    maySteer ? button({ election, name: `${name}/${slot}` }, 'RETRY', 'Retry') : 'read-only'];
+    next ? time(next) : bad(end), slotButtons(job, slot, true)];
 }
+
+const lostRow = (job, { slot, pieces }) =>
+  [slot, time(Date.parse(slot)), bad(count(pieces)), slotButtons(job, slot, false)];
 
 /** Shows the run in progress, or else the last one. */
 function partitionRow(partition, index) {
   const { election, name, running, last_run: last } = partition;
   const { candidate, slot_millis: slot, duration_millis: millis } = running ?? last ?? {};
-  const isRunning = running?.result === 'RUNNING' && !partition.waits_for_connection;
+  const present = running?.result === 'RUNNING'
+    ? withNote(runningWord(partition), ...progressNotes(partition), ...concerns(partition)) : state(partition);
   return [
-    name, link(`${election}/${name}`, String(index)), isRunning ? good('running') : state(partition),
+    name, link(`${election}/${name}`, String(index)), present,
     candidate ? literal(candidate) : '', slot ? time(slot) : '', millis ? took(Number(millis)) : '',
-    last && !running ? outcome(last) : '',
+    last && !running ? outcome(last, '', isHealthy(partition)) : '',
   ];
 }
 
 export function showJobs({ jobs = [], job }) {
+  remember(job ? [...jobs, job] : jobs);
   fill('#job-rows', jobs.map(row));
   const unfinished = job?.unfinished ?? [];
   find('#unfinished-rows').hidden = !unfinished.length;
   fill('#unfinished-rows', unfinished.map((slot) => unfinishedRow(job, slot)));
+  const lost = job?.lost ?? [];
+  find('#lost-rows').hidden = !lost.length;
+  fill('#lost-rows', lost.map((slot) => lostRow(job, slot)));
   const partitions = job?.partitions ?? [];
   find('#job-partition-rows').hidden = !partitions.length;
   fill('#job-partition-rows', partitions.map(partitionRow));

@@ -18,8 +18,14 @@ const folded = (text) => element('span', { className: 'folded', tabIndex: 0, tit
 
 const word = (result) => result.toLowerCase().replace('_', ' ');
 
-export function outcome({ result, failure }, note) {
-  return withNote((result === 'SUCCEEDED' ? good : bad)(word(result)), failure && folded(failure), note);
+/** A successful run has a failure if its slot has lost pieces. */
+const isFlawless = ({ result, failure }) => result === 'SUCCEEDED' && !failure;
+
+/** A success is not green while its job is unhealthy. */
+export function outcome(run, note, isHealthy = true) {
+  const { result, failure } = run;
+  const success = isFlawless(run) && isHealthy ? good(word(result)) : word(result);
+  return withNote(result === 'SUCCEEDED' ? success : bad(word(result)), failure && folded(failure), note);
 }
 
 const lengthOf = ({ duration_millis: millis }) => (millis ? took(Number(millis)) : 'unknown');
@@ -32,7 +38,7 @@ function bar(run, longest) {
   const column = element('span', { className: run.duration_millis ? '' : 'open' });
   column.style.height = `${run.duration_millis ? (100 * run.duration_millis) / longest : 100}%`;
   const title = `Run ${run.number}, ${time(run.began_millis).textContent}: ${word(run.result)}, ${lengthOf(run)}`;
-  return element('div', { className: run.result === 'SUCCEEDED' ? 'good' : 'bad', title }, column);
+  return element('div', { className: isFlawless(run) ? 'good' : 'bad', title }, column);
 }
 
 /** The bars are in the order of the runs. On a time axis, a week-old failure would squeeze the rest into one line. */

@@ -5,6 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.mandate.console.view.JobView;
 import io.mandate.election.JobStatus;
 import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.store.RefusedRequestException;
 import io.mandate.election.store.StoreException;
 import io.mandate.etcdapi.console.JobRequest;
 import io.mandate.server.etcd.call.Requirement;
@@ -12,14 +13,11 @@ import java.util.NoSuchElementException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Handles the web console's requests to run, pause or resume a scheduled job, with the permissions of the console's
- * user.
- */
+/** Handles the web console's requests to steer a scheduled job, with the permissions of the console's user. */
 final class JobActions {
     private JobActions() {}
 
-    /** Runs, pauses or resumes a job, and completes with its status. A refusal fails the future with a gRPC status. */
+    /** Steers a job, and completes with its status. A refusal fails the future with a gRPC status. */
     static CompletableFuture<JobStatus> steer(CallerStore store, JobRequest request) {
         return store.caller()
                 .authorize(Requirement.ANY_USER)
@@ -44,6 +42,8 @@ final class JobActions {
             return refusal(Status.NOT_FOUND, failure.getMessage());
         } else if (failure instanceof IllegalArgumentException) {
             return refusal(Status.INVALID_ARGUMENT, failure.getMessage());
+        } else if (failure instanceof RefusedRequestException) {
+            return refusal(Status.FAILED_PRECONDITION, failure.getMessage());
         }
         return failure instanceof StoreException ? refusal(Status.ABORTED, failure.getMessage()) : failure;
     }

@@ -74,9 +74,9 @@ record Dismissals(JobAdmin admin, DeployedCount deployed) {
                     if (alive.stream()
                             .anyMatch(count ->
                                     isWhole || count == PartitionName.of(name).count())) {
-                        throw new RefusedRequestException(
-                                DeployedCount.instancesWith(job, alive)
-                                        + ", so it is not forgotten: stop them first. To change the count despite an unfinished slot, pause the job, and dismiss all");
+                        throw new RefusedRequestException(DeployedCount.instancesWith(job, alive)
+                                + ", so it is not forgotten: stop them first. To change the count despite an"
+                                + " unfinished slot, pause the job, and dismiss all");
                     }
                     return admin.begunSlots(job);
                 })

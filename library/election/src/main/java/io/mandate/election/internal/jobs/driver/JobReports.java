@@ -283,7 +283,8 @@ public final class JobReports implements JobLog {
                 "many-partitions-at-once {} runs={} remedy=\"{}\"",
                 fields,
                 RunPlaces.UNWARNED_MAX + 1,
-                "set mandate.jobs.partitions-at-once or ScheduleBuilder.partitionsAtOnce to what your services and heap can bear");
+                "set mandate.jobs.partitions-at-once or ScheduleBuilder.partitionsAtOnce"
+                        + " to what your services and heap can bear");
     }
 
     public void closed() {

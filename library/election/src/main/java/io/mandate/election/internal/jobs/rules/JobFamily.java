@@ -177,9 +177,10 @@ public record JobFamily(String name, SortedMap<Integer, PartitionRecords> counts
         return other.unfinishedWork()
                 .or(() -> undelivered(other.count())
                         .map(slot -> "the requested slot " + slot + " has not reached all partitions"))
-                .map(work -> work + ". With instances that have " + words(other.count())
-                        + ", let that finish, by a retry or by resuming the job meanwhile. If they cannot finish it, leave it undone by"
-                        + " mandate jobs --dismiss-all or Jobs.dismissAll");
+                .map(
+                        work -> work + ". With instances that have " + words(other.count())
+                                + ", let that finish, by a retry or by resuming the job meanwhile."
+                                + " If they cannot finish it, leave it undone by mandate jobs --dismiss-all or Jobs.dismissAll");
     }
 
     /** Returns a partition count in words for messages: "no partitions" or "16 partitions". */

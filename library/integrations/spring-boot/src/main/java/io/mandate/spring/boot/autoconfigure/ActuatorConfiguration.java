@@ -6,6 +6,7 @@ import io.mandate.spring.boot.ApplicationCandidates;
 import io.mandate.spring.boot.internal.EndpointAccess;
 import io.mandate.spring.boot.internal.sessions.GuardReports;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
@@ -36,6 +37,12 @@ class ActuatorConfiguration {
             boolean allowsActions =
                     Frameworks.behavesLike("0.0.4") || EndpointAccess.allowsActions("mandate", environment);
             return new MandateEndpoint(store, candidates, guards, !bootLimitsAccess && !allowsActions);
+        }
+
+        @Bean
+        @ConditionalOnBean(MandateEndpoint.class)
+        MandateWebExtension mandateWebExtension(MandateEndpoint endpoint) {
+            return new MandateWebExtension(endpoint);
         }
     }
 

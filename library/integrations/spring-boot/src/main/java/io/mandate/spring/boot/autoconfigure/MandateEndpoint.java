@@ -1,16 +1,19 @@
 package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.Election;
-import io.mandate.election.JobRun;
-import io.mandate.election.JobStatus;
+import io.mandate.election.JobProgress;
 import io.mandate.election.Jobs;
 import io.mandate.election.LeaderSchedule;
 import io.mandate.election.NumberedRun;
 import io.mandate.election.ScheduleHealth;
+import io.mandate.election.UnfinishedSlots;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.RefusedRequestException;
 import io.mandate.spring.boot.ApplicationCandidate;
 import io.mandate.spring.boot.ApplicationCandidates;
 import io.mandate.spring.boot.internal.sessions.GuardReports;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -20,6 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
@@ -29,8 +34,8 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 
 /**
- * The actuator endpoint {@code mandate}, which reports leaders and the status of jobs, requests hand-overs, and runs,
- * pauses or resumes jobs.
+ * The actuator endpoint {@code mandate}, which reports leaders and the status of jobs, requests hand-overs, and steers
+ * jobs.
  */
 @Endpoint(id = "mandate", defaultAccess = Access.READ_ONLY)
 public final class MandateEndpoint {
@@ -79,20 +84,21 @@ public final class MandateEndpoint {
         schedules.forEach(schedule -> jobs.put(schedule.name(), describe(schedule.health())));
         jobs.forEach((name, job) -> guards.describe(election.name(), name).ifPresent(guard -> job.put("guard", guard)));
         report.put("jobs", jobs);
-        CompletableFuture<Void> stored = election.jobs()
-                .listWithPartitions()
-                .thenAccept(all -> all.forEach((job, partitions) -> {
-                    Map<String, Object> shown =
-                            jobs.computeIfAbsent(job.name(), elsewhere -> new ConcurrentSkipListMap<>());
-                    shown.putAll(describe(job));
-                    if (!partitions.isEmpty()) {
-                        shown.put(
-                                "partitions",
-                                partitions.stream()
-                                        .map(MandateEndpoint::describe)
-                                        .toList());
-                    }
-                }));
+        CompletableFuture<Void> stored = election.jobs().listWithPartitions().thenCompose(all -> {
+            Map<String, Map<String, Object>> listed = new TreeMap<>();
+            all.forEach((job, partitions) -> {
+                Map<String, Object> shown =
+                        jobs.computeIfAbsent(job.name(), elsewhere -> new ConcurrentSkipListMap<>());
+                shown.putAll(JobDescriptions.describe(job));
+                if (!partitions.isEmpty()) {
+                    shown.put(
+                            "partitions",
+                            partitions.stream().map(JobDescriptions::describe).toList());
+                }
+                listed.put(job.name(), shown);
+            });
+            return JobDescriptions.addProgress(election.jobs(), listed);
+        });
         StoreHealth.await(
                 election.leader()
                         .thenAccept(first -> first.ifPresent(leader -> {
@@ -113,44 +119,6 @@ public final class MandateEndpoint {
     }
 
     /**
-     * Returns the report on a job's status. Times and durations are given as text, so that they do not depend on the
-     * application's JSON settings.
-     */
-    private static Map<String, Object> describe(JobStatus job) {
-        Map<String, Object> report = new TreeMap<>(Map.of(
-                "schedule", job.schedule(),
-                "paused", job.paused(),
-                "runRequested", job.runRequested(),
-                "runs", job.runs(),
-                "failures", job.failures(),
-                "skips", job.skips()));
-        job.nextSlot().ifPresent(slot -> report.put("nextSlot", slot.toString()));
-        job.lastSuccess().ifPresent(end -> report.put("lastSuccess", end.toString()));
-        job.running().ifPresent(run -> report.put("running", describe(run)));
-        job.lastRun().ifPresent(run -> report.put("lastRun", describe(run)));
-        return report;
-    }
-
-    private static Map<String, Object> describe(NumberedRun numbered) {
-        Map<String, Object> report = describe(numbered.run());
-        report.put("number", numbered.number());
-        report.put("requested", numbered.run().requested());
-        return report;
-    }
-
-    private static Map<String, Object> describe(JobRun run) {
-        Map<String, Object> report = new TreeMap<>(Map.of(
-                "slot", run.slot().toString(),
-                "attempt", run.attempt(),
-                "candidate", run.candidate(),
-                "began", run.began().toString(),
-                "result", run.result().name(),
-                "failure", run.failure()));
-        run.duration().ifPresent(duration -> report.put("duration", duration.toString()));
-        return report;
-    }
-
-    /**
      * Returns the {@linkplain Jobs#history history} of a job under the key {@code runs}, the latest run first.
      *
      * @param action {@code history}
@@ -159,10 +127,10 @@ public final class MandateEndpoint {
     @ReadOperation
     public Map<String, Object> history(@Selector String action, String election, String job) {
         if (!action.equals("history")) {
-            throw invalid("'" + action + "' cannot be read: GET history, or POST run, pause or resume");
+            throw invalid("'" + action + "' cannot be read: GET history, or POST an action such as run");
         }
         List<NumberedRun> runs = await(() -> candidate(election).jobs().history(job));
-        return Map.of("runs", runs.stream().map(MandateEndpoint::describe).toList());
+        return Map.of("runs", runs.stream().map(JobDescriptions::describe).toList());
     }
 
     /**
@@ -175,20 +143,54 @@ public final class MandateEndpoint {
     }
 
     /**
-     * Runs, pauses or resumes a job, whichever instance leads, and returns the job's status. Requires the same access
-     * as {@link #resign}.
+     * Steers a job, whichever instance leads, and returns the job's status. Requires the same access as
+     * {@link #resign}.
      *
-     * @param action {@code run}, {@code pause} or {@code resume}
+     * @param action {@code run}, {@code pause}, {@code resume}, {@code resume-and-catch-up}, {@code retry},
+     *     {@code dismiss} or {@code dismiss-all}. A retry takes the latest unfinished slot. So does {@code dismiss},
+     *     which otherwise takes the latest slot with lost pieces. Over HTTP, {@code slot} can name another one
      */
     @WriteOperation
     public Map<String, Object> steer(@Selector String action, String election, String job) {
+        return steerSlot(action, election, job, null);
+    }
+
+    Map<String, Object> steerSlot(String action, String election, String job, @Nullable String slot) {
         Jobs jobs = steered(election).jobs();
-        return describe(await(() -> switch (action) {
+        if (slot != null && !action.equals("retry") && !action.equals("dismiss")) {
+            throw invalid("only retry and dismiss take a slot: omit it for '" + action + "'");
+        }
+        return JobDescriptions.describe(await(() -> switch (action) {
             case "run" -> jobs.runNow(job);
             case "pause" -> jobs.pause(job);
             case "resume" -> jobs.resume(job);
-            default -> throw invalid("'" + action + "' is none of the actions run, pause and resume");
+            case "resume-and-catch-up" -> jobs.resumeAndCatchUp(job);
+            case "retry" -> jobs.retry(job, slot == null ? latestSlot(jobs, job, false) : parse(slot));
+            case "dismiss" -> jobs.dismiss(job, slot == null ? latestSlot(jobs, job, true) : parse(slot));
+            case "dismiss-all" -> jobs.dismissAll(job);
+            default ->
+                throw invalid("'" + action + "' is none of the actions run, pause and resume,"
+                        + " or resume-and-catch-up, retry, dismiss and dismiss-all");
         }));
+    }
+
+    private static Instant latestSlot(Jobs jobs, String job, boolean orWithLostPieces) {
+        List<JobProgress.Lost> lost =
+                orWithLostPieces ? jobs.progress(job).join().lost() : List.of();
+        return Stream.concat(
+                        jobs.unfinished(job).join().slots().stream().map(UnfinishedSlots.Slot::slot),
+                        lost.stream().map(JobProgress.Lost::slot))
+                .findFirst()
+                .orElseThrow(() -> invalid("job '" + job + "' has no slot that is unfinished"
+                        + (orWithLostPieces ? " or has lost pieces" : "")));
+    }
+
+    private static Instant parse(String slot) {
+        try {
+            return Instant.parse(slot);
+        } catch (DateTimeParseException noTime) {
+            throw invalid("'" + slot + "' is no slot: write it as the report does, such as 2026-03-01T03:00:00Z");
+        }
     }
 
     private static <T> T await(Supplier<CompletableFuture<T>> request) {
@@ -197,8 +199,9 @@ public final class MandateEndpoint {
         } catch (IllegalArgumentException refused) {
             throw invalid(String.valueOf(refused.getMessage()));
         } catch (CompletionException failed) {
-            throw failed.getCause() instanceof NoSuchElementException unknown
-                    ? invalid(String.valueOf(unknown.getMessage()))
+            Throwable cause = failed.getCause();
+            throw cause instanceof NoSuchElementException || cause instanceof RefusedRequestException
+                    ? invalid(String.valueOf(cause.getMessage()))
                     : failed;
         }
     }
