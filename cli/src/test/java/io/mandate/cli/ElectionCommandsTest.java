@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -354,6 +355,38 @@ class ElectionCommandsTest {
         assertThat(mandate("jobs", "mill", "--retry", "bill").err()).contains("has no unfinished slot");
         assertThat(mandate("jobs", "mill", "--slot", "2026-03-01T03:00:00Z").exitCode())
                 .isEqualTo(ExitCode.USAGE);
+    }
+
+    @Test
+    void aSecondRequestContinuesTheFirstUntilThatIsDismissed() {
+        try (LeaseStore connection = Stores.open("etcd://" + url.replace("http://", ""));
+                Election shop = Election.on(connection).name("kiosk").join()) {
+            shop.schedule(Schedule.fixedRate(Duration.ofDays(3_000)))
+                    .name("bill")
+                    .partitions(2)
+                    .start((term, slot) -> {});
+            eventually(
+                    "it is listed",
+                    () -> mandate("jobs", "kiosk", "--partitions", "bill").out().size() == 3);
+        }
+        assertThat(kiosk("--run", "bill")).contains("added an extra slot");
+        assertThat(kiosk("--run", "bill", "--json")).contains("\"request\":\"continued\"");
+        assertThat(kiosk("--dismiss-all", "bill")).contains("pause");
+        assertThat(kiosk("--resume", "bill", "--catch-up")).contains("not paused");
+        assertThat(kiosk("--catch-up")).contains("add --resume JOB");
+
+        kiosk("--pause", "bill~0of2");
+        assertThat(kiosk()).contains(",partly_paused");
+        kiosk("--pause", "bill");
+        assertThat(kiosk("--dismiss-all", "bill", "--json")).contains("\"state\":\"paused\"").doesNotContain("openRequest");
+        assertThat(kiosk("--dismiss", "bill")).contains("neither an unfinished slot nor lost pieces");
+    }
+
+    /** Returns all that {@code mandate jobs kiosk} prints. */
+    private static String kiosk(String... options) {
+        Outcome outcome = mandate(
+                "jobs", Stream.concat(Stream.of("kiosk"), Stream.of(options)).toArray(String[]::new));
+        return outcome.out() + outcome.err();
     }
 
     @Test

@@ -99,6 +99,7 @@ class SpringConsoleTest {
         browser.find("[aria-label='Pause nightly']").click();
         browser.await("#job-rows", "paused .* Resume");
         browser.find("[aria-label='Run now nightly']").click();
+        browser.find("#agree").click();
         browser.await("#run-rows", "requested host-3 .* succeeded");
         browser.follow("Elections");
         browser.await("#election-rows", "billing host-3");

@@ -2,9 +2,11 @@ package io.mandate.verify.clients;
 
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.mandate.election.Election;
 import io.mandate.election.Schedule;
+import io.mandate.election.job.JdbcJob;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.Stores;
 import io.mandate.postgres.Postgres;
@@ -22,7 +24,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 
-/** {@code mandate console} on PostgreSQL, beside two instances of the Spring example, in a real browser. */
+/** {@code mandate console} on PostgreSQL, beside the Spring example and other jobs, in a real browser. */
 @Tag("long")
 @Timeout(900)
 class StoreConsoleTest {
@@ -95,12 +102,94 @@ class StoreConsoleTest {
         browser.await("#term-rows", "host-2 .* unknown lease expired host-1");
     }
 
+    @Test
+    void showsAMailThatHangsAndMailsThatAreLost() throws Exception {
+        Path token = Files.writeString(directory.resolve("token"), TOKEN);
+        AtomicReference<Callable<?>> mailServer = new AtomicReference<>(() -> "sent");
+        CountDownLatch answers = new CountDownLatch(1);
+        try (LeaseStore store =
+                        Stores.open(url, Duration.ofSeconds(20), getClass().getClassLoader());
+                Election shop =
+                        Election.on(store).name("shop").candidate("host-1").join()) {
+            mailTenants(shop, mailServer);
+            browser.driver.get(console(url, "--allow-actions", "--token-file=" + token) + "#section=jobs");
+            logIn(TOKEN);
+            browser.await("#job-rows", "bill .* 4 partitions");
+            browser.follow("bill");
+            agreeTo("Run now bill", "All work is done again");
+            browser.await("#job-partition-rows", "(succeeded.*){4}");
+
+            mailServer.set(() -> answers.await(5, TimeUnit.MINUTES));
+            agreeTo("Run now bill", "extra slot");
+            browser.await("#job-rows", "slow .* pieces done in mail/tenant-30 since");
+            assertThat(browser.driver.findElements(By.cssSelector("#job-rows .good")))
+                    .isEmpty();
+            assertThat(jobs("is in 'mail/tenant-30' since")).contains(",slow");
+            browser.screenshot("job-hung");
+            click("Run now bill");
+            browser.await("#question", "no slot is added");
+            browser.find("#decline").click();
+            answers.countDown();
+            browser.await("#job-partition-rows", "(succeeded.*){4}");
+            assertThat(shop.jobs().status("bill").get().runs()).isEqualTo(2 * 4);
+
+            mailServer.set(() -> {
+                throw new IOException("the mail server has not answered");
+            });
+            browser.await("#job-rows", "waiting");
+            agreeTo("Run now bill", "extra slot");
+            dismissesLostMails(shop);
+        }
+    }
+
+    /** Only the mails of the last ten tenants go through the given server. */
+    private void mailTenants(Election shop, AtomicReference<Callable<?>> mailServer) {
+        Schedule rare = Schedule.fixedRate(Duration.ofDays(365));
+        JdbcJob.startPartitioned(shop, "bill", rare, 4, postgres.getPostgresDatabase(), (partition, pieces, slot) -> {
+            for (int tenant = 0; tenant < 40; tenant++) {
+                Callable<?> server = tenant < 30 ? () -> "sent" : mailServer.get();
+                if (tenant / 10 == partition.index()) {
+                    catchThrowable(sender(pieces, "mail/tenant-" + tenant, server));
+                }
+            }
+        });
+    }
+
+    private static ThrowingCallable sender(JdbcJob.JdbcPieces pieces, String name, Callable<?> server) {
+        return () -> pieces.atMostOnce(name, key -> server.call());
+    }
+
+    private void dismissesLostMails(Election shop) throws Exception {
+        browser.await("#job-rows", "waiting 10 pieces lost");
+        browser.await("#lost-rows", " 10 Dismiss");
+        assertThat(browser.driver.findElements(By.cssSelector("#job-rows .good")))
+                .isEmpty();
+        assertThat(jobs("has lost 10 pieces")).contains(",lost_pieces");
+        assertThat(browser.unnamed()).isEmpty();
+        browser.screenshot("job-lost");
+
+        agreeTo(
+                "Dismiss bill/"
+                        + shop.jobs().progress("bill").get().lost().get(0).slot(),
+                "are not run again");
+        eventually(
+                "they are dismissed",
+                () -> shop.jobs().progress("bill").get().lost().isEmpty());
+        assertThat(browser.errors()).isEmpty();
+    }
+
+    /** Returns what {@code mandate jobs shop} has printed up to the given remark. */
+    private String jobs(String remark) throws IOException {
+        StoreProcess command = mandate(List.of("jobs", "shop", "--store=" + url));
+        return eventually("it has printed", () -> Files.readString(command.log()), text -> text.contains(remark));
+    }
+
     private void steersJobs() throws Exception {
         browser.follow("Jobs");
         browser.await("#job-rows", "nightly of billing .* succeeded");
         click("Pause nightly");
         browser.await("#job-rows", "paused .* Resume");
-        click("Run now nightly");
+        agreeTo("Run now nightly", "extra slot");
         eventually(
                 "the requested run has billed",
                 () -> !sql("SELECT count(*) FROM billing_run" + " WHERE slot <> date_trunc('second', slot)")
@@ -120,7 +209,7 @@ class StoreConsoleTest {
             browser.await("#job-rows", "clean-up .* succeeded .* export");
             click("Pause clean-up");
             browser.await("#job-rows", "clean-up .* paused");
-            click("Run now export");
+            agreeTo("Run now export", "extra slot");
             browser.await("#job-rows", "failed .*<h1>Bad Gateway</h1>");
             assertThat(browser.unnamed()).isEmpty();
             assertThat(browser.errors()).isEmpty();
@@ -173,7 +262,14 @@ class StoreConsoleTest {
     }
 
     private void click(String label) {
+        browser.await("[aria-label='" + label + "']:enabled", ".");
         browser.find("[aria-label='" + label + "']").click();
+    }
+
+    private void agreeTo(String label, String question) {
+        click(label);
+        browser.await("#question", question);
+        browser.find("#agree").click();
     }
 
     private void logIn(String token) {
@@ -183,14 +279,19 @@ class StoreConsoleTest {
 
     /** Returns the address of its page. */
     private String console(String store, String... options) throws IOException {
-        List<String> command = new ArrayList<>(TestedServer.mandate().command());
-        command.remove("server");
-        command.addAll(List.of("console", "--listen=127.0.0.1:0", "--store=" + store));
-        command.addAll(List.of(options));
-        StoreProcess console = start(command);
+        List<String> arguments = new ArrayList<>(List.of("console", "--listen=127.0.0.1:0", "--store=" + store));
+        arguments.addAll(List.of(options));
+        StoreProcess console = mandate(arguments);
         Pattern address = Pattern.compile("http://\\S+/console");
         String output = eventually("it listens", () -> Files.readString(console.log()), address.asPredicate());
         return address.matcher(output).results().findFirst().orElseThrow().group();
+    }
+
+    private StoreProcess mandate(List<String> arguments) throws IOException {
+        List<String> command = new ArrayList<>(TestedServer.mandate().command());
+        command.remove("server");
+        command.addAll(arguments);
+        return start(command);
     }
 
     private StoreProcess instance(String name) throws IOException {

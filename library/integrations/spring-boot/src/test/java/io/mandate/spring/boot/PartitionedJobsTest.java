@@ -4,6 +4,7 @@ import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.election.JobProgress;
 import io.mandate.election.JobRun;
 import io.mandate.election.Jobs;
 import io.mandate.election.job.JobPartition;
@@ -11,7 +12,10 @@ import io.mandate.election.job.Pieces;
 import io.mandate.spring.boot.autoconfigure.MandateEndpoint;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
@@ -134,6 +138,48 @@ class PartitionedJobsTest {
         next.forEach(ConfigurableApplicationContext::close);
         resume();
         assertThat(runOnce()).containsExactly("back");
+    }
+
+    static class Waiting {
+        final CountDownLatch mayEnd = new CountDownLatch(1);
+        final Set<Integer> begun = ConcurrentHashMap.newKeySet();
+
+        @GuardedJob(name = "bill", fixedRate = "1000d", partitions = 4)
+        void bill(JobPartition partition, Pieces pieces) throws InterruptedException {
+            begun.add(partition.index());
+            mayEnd.await();
+        }
+    }
+
+    @Test
+    void thePropertyBoundsThePartitionsThatRunAtOnce() {
+        Waiting job = instances
+                .start(
+                        "url=" + url + " mandate.jobs.partitions-at-once=1",
+                        ChangedJobsTest.Database.class,
+                        Waiting.class)
+                .getBean(Waiting.class);
+        eventually(
+                "the request is stored",
+                () -> jobs.runNow("bill")
+                        .handle((status, failure) -> failure == null)
+                        .get());
+        eventually(
+                "one runs and three wait",
+                () -> jobs.progress("bill").get().runs().stream()
+                                        .filter(JobProgress.Running::waits)
+                                        .count()
+                                == 3
+                        && !job.begun.isEmpty());
+
+        assertThat(job.begun).hasSize(1);
+        job.mayEnd.countDown();
+        eventually("all have run", () -> job.begun.size() == 4);
+        assertThatThrownBy(() -> instances.start(
+                        "url=" + url + " mandate.jobs.partitions-at-once=0",
+                        ChangedJobsTest.Database.class,
+                        Waiting.class))
+                .hasStackTraceContaining("with 0 partitions at once");
     }
 
     record Blind() {

@@ -77,7 +77,9 @@ class ApplicationConsoleTest {
         }
 
         @LeaderScheduled(name = "bill", cron = "0 0 0 29 2 *")
-        void bill() {}
+        void bill() {
+            throw new IllegalStateException("no paper");
+        }
     }
 
     /** Puts a JSON converter first that claims every type, and that expects an envelope around each request. */
@@ -161,6 +163,38 @@ class ApplicationConsoleTest {
                 .status("bill")
                 .join()
                 .paused();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"servlet", "reactive"})
+    void theEndpointBesideTheConsoleRetriesAndDismissesAndSaysWhyItRefuses(String stack) throws Exception {
+        try (ConfigurableApplicationContext context = start(
+                stack, "/actuator/mandate", EXPOSED + ",mandate", "management.endpoint.mandate.access=unrestricted")) {
+            Jobs jobs = Jobs.of(context.getBean(LeaseStore.class), "shop");
+            eventually("the job exists", () -> !jobs.list().get().isEmpty());
+
+            assertThat(steer("resume-and-catch-up", "")).startsWith("400").contains("is not paused");
+            assertThat(steer("retry", "")).startsWith("400").contains("has no slot that is unfinished");
+            assertThat(steer("retry", ",\"slot\":\"today\"")).startsWith("400").contains("'today' is no slot");
+            assertThat(steer("run", "")).startsWith("200");
+            eventually("it is given up", () -> jobs.unfinished("bill").get().givenUp() == 1);
+            assertThat(send(request(""))).contains("'unfinished':[{'attempts':1", "'unfinishedSince'");
+            assertThat(steer("retry", "")).startsWith("200");
+            eventually("it is given up again", () -> jobs.status("bill").get().failures() == 2);
+            assertThat(steer("dismiss", "")).startsWith("200");
+            assertThat(send(request(""))).contains("'unfinished':[]");
+        }
+    }
+
+    private String steer(String action, String moreFields) throws Exception {
+        String body = "{\"election\":\"shop\",\"job\":\"bill\"" + moreFields + "}";
+        String token = send(request("console?ask=csrf")).replaceFirst(".*'token':'(.*)'.*", "$1");
+        return send(
+                request("/" + action).POST(HttpRequest.BodyPublishers.ofString(body)),
+                "Content-Type",
+                "application/json",
+                "X-CSRF-TOKEN",
+                token);
     }
 
     @ParameterizedTest
