@@ -70,6 +70,7 @@ class NamesTest {
         DOTTED_NAMES.addAll(List.of(
                 "mandate.jobs.guarded",
                 "mandate.jobs.transactions-max",
+                "mandate.jobs.partitions-at-once",
                 "mandate.jobs.failure-messages-kept",
                 "mandate.jobs.unguarded-data-sources"));
         Set<String> library = Meters.ofTheLibrary();

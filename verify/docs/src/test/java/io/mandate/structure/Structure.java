@@ -24,7 +24,7 @@ final class Structure {
     private static final String ELECTION_TYPES = "election.types";
 
     private static final String DRIVERS =
-            "io\\.mandate\\.(election\\.internal\\.(jobs\\.driver|moves|elections\\.(lock|candidate|loop))"
+            "io\\.mandate\\.(election\\.internal\\.(jobs\\.(driver|admin)|moves|elections\\.(lock|candidate|loop))"
                     + "|spring\\.boot\\.internal\\.(annotations|calls|jobs))";
 
     private final Dependencies modules = new Dependencies();
