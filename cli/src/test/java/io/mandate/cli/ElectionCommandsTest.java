@@ -378,7 +378,9 @@ class ElectionCommandsTest {
         kiosk("--pause", "bill~0of2");
         assertThat(kiosk()).contains(",partly_paused");
         kiosk("--pause", "bill");
-        assertThat(kiosk("--dismiss-all", "bill", "--json")).contains("\"state\":\"paused\"").doesNotContain("openRequest");
+        assertThat(kiosk("--dismiss-all", "bill", "--json"))
+                .contains("\"state\":\"paused\"")
+                .doesNotContain("openRequest");
         assertThat(kiosk("--dismiss", "bill")).contains("neither an unfinished slot nor lost pieces");
     }
 

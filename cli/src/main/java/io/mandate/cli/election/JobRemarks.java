@@ -39,6 +39,7 @@ final class JobRemarks {
                 .filter(text -> !text.isEmpty())
                 .forEach(remarks::add);
         job.unfinished().slots().forEach(slot -> remarks.add("slot " + slot.slot() + text(job, slot)));
+        job.progress().behind().forEach(slot -> remarks.add(text(slot)));
         job.progress()
                 .lost()
                 .forEach(lost -> remarks.add("slot " + lost.slot() + " has lost " + pieces(lost.pieces())));
@@ -77,6 +78,10 @@ final class JobRemarks {
         return job.isGivenUp(slot)
                 ? " was given up after attempt " + slot.attempts()
                 : " is missing in some partitions, which --retry repairs";
+    }
+
+    private static String text(JobProgress.Behind behind) {
+        return "slot " + behind.slot() + " has not begun in " + behind.partitions() + " of the partitions";
     }
 
     private static String pieces(int count) {

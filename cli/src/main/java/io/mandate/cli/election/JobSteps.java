@@ -15,6 +15,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The requests of {@code mandate jobs} that must read a job first, to choose a slot or to say what they have done. */
@@ -76,21 +78,47 @@ record JobSteps(Jobs jobs) {
     }
 
     Done dismiss(String job, @Nullable Instant chosen) throws ExecutionException, InterruptedException {
-        Instant slot = chosen != null ? chosen : latestUndone(job);
+        Instant slot = chosen != null ? chosen : onlyUndone(job);
         return new Done(
                 jobs.dismiss(job, slot).get(),
                 List.of("dismissed the slot " + slot),
                 fields -> fields.with("dismissedSlot", slot.toString()));
     }
 
-    private Instant latestUndone(String job) throws ExecutionException, InterruptedException {
-        Optional<Instant> lost = jobs.progress(job).get().lost().stream()
-                .map(JobProgress.Lost::slot)
-                .findFirst();
-        return latestUnfinished(job)
-                .or(() -> lost)
-                .orElseThrow(() ->
-                        new NoSuchElementException("job '" + job + "' has neither an unfinished slot nor lost pieces"));
+    /** Names what the request has dropped, because the store no longer has it. */
+    Done dismissAll(String job) throws ExecutionException, InterruptedException {
+        JobConcerns before = concernsOf(jobs.status(job).get());
+        List<Instant> slots = Stream.of(
+                        before.unfinished().slots().stream().map(UnfinishedSlots.Slot::slot),
+                        before.progress().behind().stream().map(JobProgress.Behind::slot),
+                        before.status().running().map(JobRun::slot).stream())
+                .flatMap(some -> some)
+                .distinct()
+                .sorted()
+                .toList();
+        return new Done(
+                jobs.dismissAll(job).get(),
+                slots.stream()
+                        .map(slot -> "left the slot " + slot + " incomplete")
+                        .toList(),
+                fields -> fields.with(
+                        "dismissedSlots", slots.stream().map(Instant::toString).collect(Collectors.joining(" "))));
+    }
+
+    /** Does not choose among several slots, because a repeated command would then dismiss the next one. */
+    private Instant onlyUndone(String job) throws ExecutionException, InterruptedException {
+        List<Instant> slots = Stream.concat(
+                        jobs.unfinished(job).get().slots().stream().map(UnfinishedSlots.Slot::slot),
+                        jobs.progress(job).get().lost().stream().map(JobProgress.Lost::slot))
+                .distinct()
+                .toList();
+        if (slots.size() != 1) {
+            throw new NoSuchElementException("job '" + job
+                    + (slots.isEmpty()
+                            ? "' has neither an unfinished slot nor lost pieces"
+                            : "' has several slots to dismiss: add --slot with one of " + slots));
+        }
+        return slots.get(0);
     }
 
     private Optional<Instant> latestUnfinished(String job) throws ExecutionException, InterruptedException {

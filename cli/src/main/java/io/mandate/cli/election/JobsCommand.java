@@ -97,7 +97,7 @@ public final class JobsCommand implements Callable<Integer> {
     @Option(
             names = "--dismiss",
             paramLabel = "JOB",
-            description = "Leave the latest unfinished slot undone, or else accept the latest lost pieces.")
+            description = "Leave an unfinished slot undone, or accept its lost pieces. Of several, name one by --slot.")
     private @Nullable String dismiss;
 
     @Option(
@@ -223,7 +223,7 @@ public final class JobsCommand implements Callable<Integer> {
         } else if (dismiss != null) {
             return Optional.of(steps.dismiss(dismiss, slot));
         } else if (dismissAll != null) {
-            return Optional.of(JobSteps.Done.of(jobs.dismissAll(dismissAll)));
+            return Optional.of(steps.dismissAll(dismissAll));
         } else if (pause != null) {
             return Optional.of(JobSteps.Done.of(jobs.pause(pause)));
         } else if (resume != null) {

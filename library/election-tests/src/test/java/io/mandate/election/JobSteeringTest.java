@@ -137,6 +137,21 @@ class JobSteeringTest {
     }
 
     @Test
+    void neitherALateRunNorOneNightsHangRaisesTheTimeAfterWhichARunIsSlow() {
+        long day = 86_400;
+        leader.schedule(Schedule.fixedRate(Duration.ofDays(1)))
+                .name("mail")
+                .missedRuns(MissedRuns.CATCH_UP)
+                .start((term, slot) -> fleet.slowWork("mail", Duration.ofSeconds(fleet.runs.size() % 2 == 1 ? 900 : 10))
+                        .run(term, slot));
+        fleet.at(10, () -> jobs.pause("mail"));
+        fleet.at(day + 20_000, () -> jobs.resumeAndCatchUp("mail"));
+        fleet.runUntil(4 * day + 1_000);
+
+        assertThat(fleet.log.of("scheduled-run-slow")).hasSize(2);
+    }
+
+    @Test
     void aForgottenJobIsUnknownAndTheRefusalNamesTheOthers() {
         fleet.start(leader, "mail", HOURLY);
         LeaderSchedule old = fleet.start(leader, "old", HOURLY);

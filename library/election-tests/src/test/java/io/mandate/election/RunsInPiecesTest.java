@@ -43,6 +43,7 @@ class RunsInPiecesTest {
 
     private final JdbcConnectionPool pool = JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID(), "", "");
     private final List<String> mails = new CopyOnWriteArrayList<>();
+    private final List<String> attempts = new CopyOnWriteArrayList<>();
     private final List<Election> elections = new ArrayList<>();
     private final InMemoryStore store = SimulatedStore.inMemory();
     private final Jobs jobs = Jobs.of(store, "shop");
@@ -63,7 +64,11 @@ class RunsInPiecesTest {
                 .drainTimeout(Duration.ofSeconds(8))
                 .join();
         elections.add(election);
-        settings.apply(election.schedule(NEVER).name("bill")).startRuns(JdbcJob.guardedPartitioned("bill", pool, work));
+        RunWork guarded = JdbcJob.guardedPartitioned("bill", pool, work);
+        settings.apply(election.schedule(NEVER).name("bill")).startRuns(run -> {
+            attempts.add(run.job() + "#" + run.attempt());
+            guarded.run(run);
+        });
         return election;
     }
 
@@ -156,6 +161,36 @@ class RunsInPiecesTest {
         assertThat(mails).hasSize(300 * partitions).doesNotHaveDuplicates();
         assertThat(caught).isEmpty();
         assertThat(done.failures()).isZero();
+        assertThat(attempts).hasSize(2 * partitions).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aRunStopsEarlyIfItsPiecesAreLongAndKeepsAllItsAttempts() throws Exception {
+        CountDownLatch hasClosed = new CountDownLatch(1);
+        JdbcJob.PartitionWork work = (partition, pieces, slot) -> {
+            for (int mail = 0; mail < 9; mail++) {
+                pieces.atMostOnce("mail/" + mail, key -> {
+                    hasClosed.await(2_900, TimeUnit.MILLISECONDS);
+                    mails.add(key);
+                });
+            }
+            if (attempts.size() == 2) {
+                throw new IOException("no paper");
+            }
+        };
+        UnaryOperator<ScheduleBuilder> settings =
+                job -> job.failedRuns(FailedRuns.RETRY).attemptsMax(2);
+        Election old = start(settings, work);
+        request(1);
+        eventually("the job mails", () -> !mails.isEmpty());
+        old.close();
+        hasClosed.countDown();
+        assertThat(jobs.progress("bill").get().failedSlots()).isZero();
+        start(settings, work);
+        awaitSuccess();
+
+        assertThat(mails).hasSize(9);
+        assertThat(attempts).containsExactly("bill#1", "bill#2", "bill#3");
     }
 
     @Test

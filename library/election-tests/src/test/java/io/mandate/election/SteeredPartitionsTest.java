@@ -10,6 +10,7 @@ import io.mandate.election.job.JobPartition;
 import io.mandate.election.store.RefusedRequestException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -31,6 +32,7 @@ class SteeredPartitionsTest {
 
     private final Jobs jobs = fleet.join("operator").jobs();
     private final Set<Integer> failing = new HashSet<>();
+    private final List<String> attempts = new ArrayList<>();
 
     private Election deploy(String instance, Schedule schedule, int count) {
         Election election = fleet.join(instance);
@@ -93,19 +95,75 @@ class SteeredPartitionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 10", "false, 12"})
-    void aRequestDuringARequestedRunHasItsSlotIfTheWorkCountsOnce(boolean countsOnce, long second) {
+    @CsvSource({"true, 10/2", "false, 12/1"})
+    void aRequestDuringARequestedRunHasItsSlotIfTheWorkCountsOnce(boolean countsOnce, String second) {
         fleet.join("a").schedule(HOURLY).name("bill").startRuns(run -> {
             if (countsOnce) {
                 RunSignals.of(run).orElseThrow().countsOnce();
             }
+            attempts.add(Duration.between(START, run.slot()).toSeconds() + "/" + run.attempt());
             fleet.slowWork("bill", Duration.ofSeconds(5)).run(run.term(), run.slot());
         });
         fleet.at(10, () -> jobs.runNow("bill"));
         fleet.at(12, () -> jobs.runNow("bill"));
         fleet.runUntil(30);
 
-        assertThat(fleet.slotsOf("bill")).containsExactly(10L, second);
+        assertThat(attempts).containsExactly("10/1", second);
+    }
+
+    @Test
+    void aRequestDuringARunThatIsThenKilledRetriesItsSlotEvenAtTheLimitOfAttempts() {
+        for (String instance : List.of("a", "b")) {
+            fleet.join(instance).schedule(HOURLY).name("bill").attemptsMax(1).startRuns(run -> {
+                attempts.add(Duration.between(START, run.slot()).toSeconds() + "/" + run.attempt());
+                fleet.slowWork("bill", Duration.ofSeconds(5)).run(run.term(), run.slot());
+            });
+        }
+        fleet.at(10, () -> jobs.runNow("bill"));
+        fleet.at(12, () -> jobs.runNow("bill"));
+        fleet.at(13, () -> fleet.process(fleet.runs.get(0).candidate()).kill());
+        fleet.runUntil(100);
+
+        assertThat(attempts).containsExactly("10/1", "10/2");
+    }
+
+    @Test
+    void theSlotsThatALaggingPartitionHasNotReachedAreShown() {
+        deploy("a", MINUTELY, 3);
+        fleet.runUntil(70);
+        fleet.soon(jobs.pause("bill~0of3"));
+        fleet.runUntil(125);
+
+        assertThat(fleet.soon(jobs.progress("bill")).behind())
+                .containsExactly(new JobProgress.Behind(START.plusSeconds(120), 1));
+    }
+
+    @Test
+    void dismissingAllIsRefusedWhileARunLivesAndNotAfterItsInstanceHasDied() {
+        fleet.join("a")
+                .schedule(MINUTELY)
+                .name("bill")
+                .partitions(2)
+                .start(fleet.slowWork("bill", Duration.ofSeconds(100)));
+        List<CompletableFuture<?>> refused = new ArrayList<>();
+        fleet.at(70, () -> jobs.pause("bill"));
+        fleet.at(75, () -> refused.add(jobs.dismissAll("bill")));
+        fleet.at(80, () -> fleet.process("a").kill());
+        fleet.runUntil(300);
+
+        assertRefused(refused.get(0), "has a run of the slot");
+        assertThat(fleet.soon(jobs.dismissAll("bill")).running()).isEmpty();
+    }
+
+    @Test
+    void aResumeSeesAnInstanceWithoutPartitionsThatOnlyFollows() {
+        deploy("old", MINUTELY, 2).schedule(HOURLY).name("other").start((term, slot) -> {});
+        fleet.runUntil(70);
+        fleet.soon(jobs.pause("bill"));
+        deploy("new", MINUTELY, 1);
+        fleet.runUntil(80);
+
+        assertRefused(jobs.resume("bill"), "finish the deployment");
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param unfinishedSince the oldest slot that has begun and has not succeeded. A slot that was given up counts until it
  *     is {@linkplain Jobs#dismiss dismissed}, or, if it had only one attempt, until a later run succeeds
  * @param failedSlots how many of these unfinished slots have had an attempt without success
+ * @param behind the recent slots that some partitions have begun and others have not reached, the latest first
  * @param lost the last slots that have lost pieces and were not dismissed, the latest first
  * @param openRequest the requested slot that runs or waits, if there is one
  * @param pausedPartitions how many partitions are paused; 1 for a paused job without partitions
@@ -24,6 +25,7 @@ public record JobProgress(
         Optional<Duration> usual,
         Optional<Instant> unfinishedSince,
         int failedSlots,
+        List<Behind> behind,
         List<Lost> lost,
         Optional<Instant> openRequest,
         int pausedPartitions) {
@@ -37,8 +39,8 @@ public record JobProgress(
      * @param piece the name of the piece that the run is in; empty if it is in none, or if the job
      *     {@linkplain ScheduleBuilder#failureMessagesKept keeps no messages}
      * @param pieceBegan when that piece began; empty if the run is in none
-     * @param slowAt from when the run counts as slow: after three times the {@linkplain JobProgress#usual usual} time
-     *     and a minute, or without a usual time, after five minutes in one piece
+     * @param slowAt from when the run counts as slow: after three times as long as the job's longer runs and a minute,
+     *     or, if no slot has succeeded in its first attempt, after five minutes in one piece
      */
     public record Running(
             String name,
@@ -60,9 +62,13 @@ public record JobProgress(
      */
     public record Lost(Instant slot, int pieces) {}
 
+    /** A slot, and how many partitions have not reached it, as when they still retry an earlier one. */
+    public record Behind(Instant slot, int partitions) {}
+
     /** Copies the lists. */
     public JobProgress {
         runs = List.copyOf(runs);
+        behind = List.copyOf(behind);
         lost = List.copyOf(lost);
     }
 }

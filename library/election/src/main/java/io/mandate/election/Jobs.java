@@ -171,11 +171,13 @@ public final class Jobs {
     }
 
     /**
-     * {@linkplain #dismiss Dismisses} all that a paused job has not finished, including pending requests, runs that
-     * were left without an end, and slots from before the pause that have not begun. The job stays paused, and can then
-     * be deployed with another count of partitions. This is the way back from a release that cannot finish its slots.
+     * {@linkplain #dismiss Dismisses} all that a paused job has not finished, including pending requests, and runs
+     * whose instance is gone. Earlier slots that have not begun become part of the pause, so only
+     * {@link #resumeAndCatchUp} runs them. The job stays paused, and can then be deployed with another count of
+     * partitions. This is the way back from a release that cannot finish its slots.
      *
-     * @return a future that fails with a {@link RefusedRequestException} unless the job is paused
+     * @return a future that fails with a {@link RefusedRequestException} unless the job is paused, and while an
+     *     instance runs it
      * @since 0.1
      */
     public CompletableFuture<JobStatus> dismissAll(String job) {
@@ -184,7 +186,8 @@ public final class Jobs {
 
     /**
      * Pauses a job: its slots are skipped from now on, whichever candidate leads. After the future has completed, no
-     * further run begins, except by {@link #runNow} and {@link #retry}. A run that is in progress continues.
+     * further run begins, except by {@link #runNow} and {@link #retry}. A run that is in progress continues, even if it
+     * still waits for its turn.
      */
     public CompletableFuture<JobStatus> pause(String job) {
         return admin.pause(job);

@@ -70,11 +70,6 @@ public abstract class RunSignals {
      */
     public abstract boolean isResumed();
 
-    /** Whether an earlier run has begun this slot. After a hand-over, that holds even in the first attempt. */
-    public boolean isRepeated() {
-        return false;
-    }
-
     /** Reports that the work skips what its slot has committed. */
     public void countsOnce() {}
 

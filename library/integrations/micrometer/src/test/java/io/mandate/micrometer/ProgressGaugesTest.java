@@ -23,8 +23,8 @@ class ProgressGaugesTest {
     private static final Job SECOND = new Job("shop", "bill~1of2");
     private static final List<String> GAUGES =
             List.of("unfinished", "usual", "slow", "failed.slots", "pieces.undismissed", "paused.partitions");
-    private static final JobProgress IDLE =
-            new JobProgress(List.of(), Optional.empty(), Optional.empty(), 0, List.of(), Optional.empty(), 0);
+    private static final JobProgress IDLE = new JobProgress(
+            List.of(), Optional.empty(), Optional.empty(), 0, List.of(), List.of(), Optional.empty(), 0);
 
     private final MockClock clock = new MockClock();
     private final Instant start = Instant.ofEpochMilli(clock.wallTime());
@@ -122,13 +122,14 @@ class ProgressGaugesTest {
         JobProgress.Running running =
                 new JobProgress.Running(FIRST.name(), run, false, 0, "mail", Optional.of(start), Optional.of(slowAt));
         return new JobProgress(
-                List.of(running), Optional.of(usual), Optional.of(start), 0, List.of(), Optional.empty(), 0);
+                List.of(running), Optional.of(usual), Optional.of(start), 0, List.of(), List.of(), Optional.empty(), 0);
     }
 
     /** Returns the progress of a paused partition with an unfinished slot. */
     private static JobProgress undone(Instant slot, int failedSlots, int lostPieces) {
         List<JobProgress.Lost> lost = List.of(new JobProgress.Lost(slot, lostPieces));
-        return new JobProgress(List.of(), Optional.empty(), Optional.of(slot), failedSlots, lost, Optional.empty(), 1);
+        return new JobProgress(
+                List.of(), Optional.empty(), Optional.of(slot), failedSlots, List.of(), lost, Optional.empty(), 1);
     }
 
     private double gauge(String name) {

@@ -2,7 +2,6 @@ package io.mandate.election.internal.jdbc.runs;
 
 import io.mandate.election.Run;
 import io.mandate.election.guard.GuardException;
-import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.jdbc.turns.RunTurn;
 import org.jspecify.annotations.Nullable;
 
@@ -127,7 +126,6 @@ final class RunFence {
 
     /** Whether an earlier run has begun this run's slot. */
     boolean isRepeated() {
-        return run.attempt() > 1
-                || RunSignals.of(run).filter(RunSignals::isRepeated).isPresent();
+        return run.attempt() > 1;
     }
 }

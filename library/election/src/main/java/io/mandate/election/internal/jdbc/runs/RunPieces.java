@@ -43,9 +43,7 @@ public final class RunPieces {
     private static final GuardedAction<Connection> NOTHING = connection -> {};
 
     // The results of the first record of a piece that runs at most once, other than the initial empty one. The record
-    // is
-    // changed in place, because a new record for each attempt would push the slot's earlier ones out of the guard's
-    // table.
+    // is changed in place, because a new record for each attempt would push the slot's earlier ones out of the table.
     private static final String NOT_SENT = "not-sent-1";
     private static final String SENT_AGAIN = "sent-again-1";
 
@@ -188,12 +186,12 @@ public final class RunPieces {
             unfinished.add(name);
             requireAllowed(name, itsRecords);
             fence.failures.requireNoRefusal();
-            if (Thread.interrupted()) {
-                // Check for an interruption before each piece. JDBC ignores it, so a hand-over would otherwise wait for
-                // all pieces.
-                throw new InterruptedException();
-            } else if (RunSignals.of(run).filter(RunSignals::yields).isPresent()) {
+            // JDBC ignores an interruption, so a hand-over would otherwise wait for all pieces.
+            boolean isInterrupted = Thread.interrupted();
+            if (RunSignals.of(run).filter(RunSignals::yields).isPresent()) {
                 throw new HandOver(run.job());
+            } else if (isInterrupted) {
+                throw new InterruptedException();
             }
             follow(name, steps);
             unfinished.remove(name);

@@ -71,8 +71,9 @@ record DeployedCount(JobAdmin admin, BiConsumer<Long, Runnable> delays) {
     private CompletionStage<Integer> onlyCount(JobFamily family) {
         return alive(family).thenApply(alive -> {
             if (alive.size() > 1) {
-                throw new RefusedRequestException(
-                        instancesWith(family, alive) + ": finish the deployment or its rollback first");
+                throw new RefusedRequestException(instancesWith(family, alive)
+                        + ": finish the deployment or its rollback first."
+                        + " If one has just died, try again in some seconds");
             }
             return alive.stream().findFirst().orElseThrow(() -> noInstance(family));
         });
@@ -85,16 +86,19 @@ record DeployedCount(JobAdmin admin, BiConsumer<Long, Runnable> delays) {
     }
 
     /**
-     * Whether a live instance runs the job with this partition count. An instance without partitions is detected by its
-     * ownership of the job's record, which it takes even while the job is paused.
+     * Whether a live instance has the job with this partition count. An instance without partitions joins the members
+     * only if it finds the job paused, and never before 0.1, so its ownership of the job's record counts too.
      */
     private CompletionStage<Boolean> hasInstance(JobFamily family, int count) {
-        if (count > 1) {
-            return ElectionQueue.livingLeader(
-                            admin.store(), admin.keys(family.name()).membersElection(count))
-                    .thenApply(Optional::isPresent);
-        }
-        JobRecord.Holder holder = family.own().holder();
+        return ElectionQueue.livingLeader(
+                        admin.store(), admin.keys(family.name()).membersElection(count))
+                .thenCompose(member -> member.isEmpty() && count == 1
+                        ? isAlive(family.own().holder())
+                        : CompletableFuture.completedFuture(member.isPresent()));
+    }
+
+    /** Whether the term that owns a record still leads. */
+    CompletionStage<Boolean> isAlive(JobRecord.Holder holder) {
         if (holder.token() == 0) {
             return CompletableFuture.completedFuture(false);
         }

@@ -1,6 +1,7 @@
 package io.mandate.election.internal.jobs.admin;
 
 import io.mandate.election.JobProgress;
+import io.mandate.election.JobRun;
 import io.mandate.election.UnfinishedSlots;
 import io.mandate.election.internal.PartitionName;
 import io.mandate.election.internal.jobs.rules.BegunSlots;
@@ -50,7 +51,24 @@ record Dismissals(JobAdmin admin, DeployedCount deployed) {
             throw new RefusedRequestException(
                     "job '" + job.name() + "' is not paused: pause it first, or dismiss a single slot");
         }
-        return admin.steerAll(job.names(), (name, stored) -> Steering.dismissedAll(stored));
+        List<JobRecord> running = job.shown().records().values().stream()
+                .filter(record -> record.progress().running().isPresent())
+                .toList();
+        return RequestLimits.oneByOne(running, record -> requireAbandoned(job, record))
+                .thenCompose(gone -> admin.steerAll(job.names(), (name, stored) -> Steering.dismissedAll(stored)));
+    }
+
+    /** A change of the record does not stop a run, so a dismissal would only hide it. */
+    private CompletionStage<Boolean> requireAbandoned(JobFamily job, JobRecord record) {
+        JobRun run = record.progress().running().orElseThrow();
+        return deployed.isAlive(record.holder()).thenApply(isAlive -> {
+            if (isAlive) {
+                throw new RefusedRequestException(
+                        "job '" + job.name() + "' has a run of the slot " + run.slot() + " on " + run.candidate()
+                                + ": wait until it has ended, or stop that instance and wait for its TTL");
+            }
+            return true;
+        });
     }
 
     private static List<String> namesOf(JobFamily job, Predicate<JobRecord> wanted) {

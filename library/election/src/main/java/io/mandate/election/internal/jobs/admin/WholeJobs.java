@@ -75,6 +75,10 @@ public final class WholeJobs {
                 .thenApply(shown -> shown.count() == 1 ? List.of() : shown.statuses());
     }
 
+    public CompletableFuture<Boolean> hasHadPartitions(String job) {
+        return admin.family(job).thenApply(JobFamily::hasPartitions);
+    }
+
     public CompletableFuture<List<NumberedRun>> history(String job) {
         return admin.family(job).thenApply(family -> family.shown().history());
     }

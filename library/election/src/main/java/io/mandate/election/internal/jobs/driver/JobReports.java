@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +38,9 @@ public final class JobReports implements JobLog {
     static final String NEVER_READY = "nothing: what it had to wait for has failed, so it is closed";
 
     private final ElectionMonitor.Job job;
+    /** Completes on the loop when the job is first found paused. */
+    final CompletableFuture<Void> foundPaused = new CompletableFuture<>();
+
     private final String fields;
     private final Consumer<Consumer<ElectionMonitor>> monitors;
     private final Seldom handOverWarnings = new Seldom();
@@ -115,6 +119,9 @@ public final class JobReports implements JobLog {
             monitors.accept(monitor -> monitor.jobProgressed(job, progress));
         }
         lastFound = record;
+        if (status.paused()) {
+            foundPaused.complete(null);
+        }
     }
 
     /** Returns the record that was reported last. When a run begins, that is the record with this run. */

@@ -4,6 +4,7 @@ import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.jobs.stored.JobRecordText;
 import io.mandate.election.internal.jobs.stored.PieceNotes;
 import io.mandate.election.internal.jobs.stored.PieceNotes.Position;
+import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
 import java.time.Instant;
 import java.util.Optional;
@@ -27,6 +28,8 @@ final class PieceTally implements RunSignals.PieceLog {
     private final Instant slot;
     private final AtomicInteger lost;
     private volatile Position position = new Position(0, "", Optional.empty());
+    private volatile long longestNanos;
+    private volatile Moment pieceBegan;
     private PieceNotes noted;
     private Scheduler.@Nullable Timer timer;
     private boolean hasEnded;
@@ -38,13 +41,15 @@ final class PieceTally implements RunSignals.PieceLog {
         this.slot = slot;
         this.lost =
                 new AtomicInteger(job.reports.lastFound().unfinished().pieces().lostIn(slot));
+        this.pieceBegan = loop.now();
         this.noted = present();
     }
 
     @Override
     public void begins(String piece) {
         boolean isFirst = position.done() == 0;
-        position = new Position(position.done(), piece, Optional.of(loop.now().wallTime()));
+        pieceBegan = loop.now();
+        position = new Position(position.done(), piece, Optional.of(pieceBegan.wallTime()));
         if (isFirst) {
             loop.execute(() -> {
                 if (timer == null) {
@@ -56,6 +61,7 @@ final class PieceTally implements RunSignals.PieceLog {
 
     @Override
     public void ends(boolean isDone) {
+        longestNanos = Math.max(longestNanos, loop.now().nanosSince(pieceBegan));
         position = new Position(position.done() + (isDone ? 1 : 0), "", Optional.empty());
     }
 
@@ -63,6 +69,11 @@ final class PieceTally implements RunSignals.PieceLog {
     public void lost() {
         lost.incrementAndGet();
         loop.execute(job.reports::pieceLost);
+    }
+
+    /** Returns how long the longest piece of this run has taken. */
+    long longestNanos() {
+        return longestNanos;
     }
 
     Position position() {

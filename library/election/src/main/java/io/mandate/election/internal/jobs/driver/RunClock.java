@@ -1,12 +1,14 @@
 package io.mandate.election.internal.jobs.driver;
 
 import io.mandate.election.JobRun;
+import io.mandate.election.MissedRuns;
 import io.mandate.election.internal.RunSignals;
 import io.mandate.election.internal.elections.candidate.ElectionDriver;
 import io.mandate.election.internal.jobs.admin.JobAdmin;
 import io.mandate.election.internal.jobs.admin.JobKeys;
 import io.mandate.election.internal.jobs.machine.JobsEffect;
 import io.mandate.election.internal.jobs.rules.Attempts;
+import io.mandate.election.internal.jobs.rules.JobPolicy;
 import io.mandate.election.internal.jobs.rules.JobRuns;
 import io.mandate.election.internal.jobs.rules.JobStep;
 import io.mandate.election.internal.jobs.rules.Steering;
@@ -37,16 +39,19 @@ final class RunClock extends RunSignals {
         WITHDRAWN
     }
 
+    /** The time until a run is interrupted for a hand-over. */
+    private record Drain(Moment began, long timeoutNanos) {}
+
     private final OpenSchedule job;
     private final Scheduler loop;
     private final RunNotes notes;
     private final Runnable atTimeLimit;
     private final PieceTally pieces;
     private final boolean isResumed;
-    private final boolean isRepeated;
+
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.WORKING);
     private volatile boolean hasAdvanced;
-    private volatile boolean mustYield;
+    private volatile @Nullable Drain drain;
     private volatile boolean hasYielded;
     private volatile boolean countsOnce;
     private boolean hasEnded;
@@ -75,7 +80,7 @@ final class RunClock extends RunSignals {
                 run,
                 record -> loop.execute(() -> noted(record)));
         this.pieces = new PieceTally(job, loop, notes, run.slot());
-        this.isRepeated = job.reports.lastFound().repeatOf(run).isPresent();
+
         this.atTimeLimit = atTimeLimit;
         this.isResumed = start.isExtra() && run.attempt() > 1;
         this.since = loop.now();
@@ -199,22 +204,32 @@ final class RunClock extends RunSignals {
         }
     }
 
+    /**
+     * A partition that moves stops at once if its job is written for any number of repetitions. Any other run goes on
+     * for as long as it can expect to finish its next piece without an interruption, which could lose that piece.
+     */
     @Override
     public boolean yields() {
-        if (mustYield || job.isHandedOver()) {
+        JobPolicy policy = job.settings.policy();
+        boolean repeatsAnyway = policy.missedRuns() == MissedRuns.CATCH_UP && policy.attemptsMax() == Integer.MAX_VALUE;
+        if ((job.isHandedOver() && repeatsAnyway) || isNearInterruption()) {
             hasYielded = true;
         }
         return hasYielded;
     }
 
-    /** Makes the run stop before its next piece. */
-    void stopBetweenPieces() {
-        mustYield = true;
+    private boolean isNearInterruption() {
+        Drain now = drain;
+        return now != null
+                && now.timeoutNanos - loop.now().nanosSince(now.began)
+                        <= Math.max(now.timeoutNanos / 4, 2 * pieces.longestNanos());
     }
 
-    @Override
-    public boolean isRepeated() {
-        return isRepeated;
+    /** Notes that the run will be interrupted after the given time, unless an earlier call has done so. */
+    void drainsWithin(Duration timeout) {
+        if (drain == null) {
+            drain = new Drain(loop.now(), timeout.toNanos());
+        }
     }
 
     @Override
@@ -256,14 +271,17 @@ final class RunClock extends RunSignals {
         return phase.compareAndSet(Phase.BEFORE_WORK, Phase.WITHDRAWN);
     }
 
-    /** Stops the clock. Completes when the job's record has what the run had yet to note, or the store has failed. */
-    CompletableFuture<Boolean> end() {
-        hasEnded = true;
+    void stop() {
         cancelTimer();
         endWait();
+    }
+
+    /** Completes when the job's record has what the run had yet to note, or the store has failed. */
+    CompletableFuture<Boolean> end(JobRun ended) {
+        hasEnded = true;
         Instant now = loop.now().wallTime();
         CompletableFuture<Boolean> losses = pieces.end();
-        return run.requested() && countsOnce ? notes.write(stored -> Steering.joined(stored, run, now)) : losses;
+        return run.requested() && countsOnce ? notes.write(stored -> Steering.joined(stored, ended, now)) : losses;
     }
 
     private void cancelTimer() {

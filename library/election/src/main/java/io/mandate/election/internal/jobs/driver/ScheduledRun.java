@@ -48,7 +48,7 @@ final class ScheduledRun {
     private boolean timedOut;
     private boolean drained;
     private boolean stuck;
-    private boolean isLeaving;
+
     private boolean hasReturned;
 
     ScheduledRun(
@@ -130,8 +130,7 @@ final class ScheduledRun {
 
     /**
      * Prepares for a hand-over. A run that still waits for its turn ends, so that the next leader begins it instead. A
-     * run in pieces stops between two of them in the last quarter of the drain timeout, because an interruption could
-     * lose a piece that runs at most once.
+     * run in pieces {@linkplain RunClock#yields stops} between two of them before the drain timeout has passed.
      *
      * @param drains whether the run will be interrupted at the drain timeout
      */
@@ -139,9 +138,8 @@ final class ScheduledRun {
         if (signals.withdraw()) {
             thread.interrupt();
             leaveQueue();
-        } else if (drains && !isLeaving && !hasReturned) {
-            isLeaving = true;
-            after(drainTimeout.toNanos() / 4 * 3, signals::stopBetweenPieces);
+        } else if (drains) {
+            signals.drainsWithin(drainTimeout);
         }
     }
 
@@ -185,8 +183,9 @@ final class ScheduledRun {
         slowness.stop();
         places.ifPresent(limited -> limited.leave(atPlace));
         boolean hasBegun = begun && signals.hasBegunWork();
-        CompletableFuture<Boolean> noted = signals.end();
+        signals.stop();
         JobRun ended = resultOf(signals.run(), hasBegun, thrown);
+        CompletableFuture<Boolean> noted = signals.end(ended);
         // A partition that has not begun goes on too, because others have done their part of the slot.
         boolean continues =
                 ended.result() == JobRun.Result.CUT_OFF && (hasBegun ? signals.hasYielded() : places.isPresent());

@@ -135,14 +135,41 @@ public final class Schedules {
         if (settings.partitions() > 1) {
             started = startPartitioned(settings, work);
         } else if (settings.spread()) {
-            started =
-                    startSpread(settings, work, rendezvousWeight(settings.keys().spreadElection()));
+            started = counted(
+                    startSpread(settings, work, rendezvousWeight(settings.keys().spreadElection())));
         } else {
-            started = campaign().start(settings, work, () -> release(name));
+            started = counted(campaign().start(settings, work, () -> release(name)));
             election.willCampaign();
         }
         names.add(name);
         return started;
+    }
+
+    /**
+     * Lets a resume count this instance if its job has had partitions. Otherwise only the leader's job would be seen,
+     * and a resume in the middle of the deployment would go on with the former count.
+     */
+    private OpenSchedule counted(OpenSchedule job) {
+        job.reports
+                .foundPaused
+                .thenCompose(paused -> admin().hasHadPartitions(job.name()))
+                .thenAcceptAsync(
+                        has -> {
+                            if (has) {
+                                joinMembers(job);
+                            }
+                        },
+                        election.loop().scheduler()::execute);
+        return job;
+    }
+
+    private synchronized void joinMembers(OpenSchedule job) {
+        if (!election.isClosed()) {
+            ElectionDriver own = election.openForJob(job.settings.keys().membersElection(1), 0);
+            spread.add(own);
+            of(own).runInEveryTerm(term -> {});
+            job.whenClosed().thenCompose(closed -> own.closeAsync()).thenRun(() -> forget(own));
+        }
     }
 
     private PartitionedSchedule startPartitioned(ScheduleSettings settings, RunWork work) {

@@ -286,7 +286,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
                 .orElse(run);
         records.report(log -> log.returned(ended, thrown));
         boolean isExtra = stored().isExtra(run);
-        if (!isExtra && (refusal.isPresent() || rules.attempts().mayRetry(run))) {
+        if (!isExtra && (refusal.isPresent() || rules.attempts().mayRetry(stored(), run))) {
             // If the term ends before this is stored, the next term must not treat the slot as done.
             records.ownRun.undone();
         } else if (!isExtra) {
@@ -323,7 +323,13 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
     private JobStep.Note noteOf(RecordingCutOff cut) {
         return cut.hasBegun() && !cut.continues()
                 ? rules.attempts().drained(stored(), cut.run(), cut.end())
-                : rules.attempts().withdrawn(stored(), cut.run(), cut.end(), cut.continues());
+                : madeWay(cut.run(), cut.hasBegun(), cut.continues(), cut.end());
+    }
+
+    private JobStep.Note madeWay(JobRun run, boolean hasBegun, boolean continues, Instant end) {
+        return hasBegun
+                ? rules.attempts().handedOver(stored(), run, end)
+                : rules.attempts().withdrawn(stored(), run, end, continues);
     }
 
     private JobState writeCutOff(RecordingCutOff state) {
@@ -337,7 +343,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
     void returnedLate(JobsEvent.Returned work) {
         uncounted(work, "its term is over");
         if (!work.hasBegun() || work.continues()) {
-            records.offer(rules.attempts().withdrawn(stored(), work.run(), now(), work.continues()));
+            records.offer(madeWay(work.run(), work.hasBegun(), work.continues(), now()));
         } else if (work.thrown() != null && work.refusal().isPresent()) {
             String why = work.refusal().get().text();
             records.report(log -> log.refused(why));

@@ -62,10 +62,10 @@ public final class Attempts {
     }
 
     /** Whether a run has failed, and the policy allows another attempt. */
-    public boolean mayRetry(JobRun run) {
+    public boolean mayRetry(JobRecord job, JobRun run) {
         return policy.failedRuns() == FailedRuns.RETRY
                 && run.result() != JobRun.Result.SUCCEEDED
-                && run.attempt() < policy.attemptsMax();
+                && job.chargedAttempts(run.slot(), run.attempt()) < policy.attemptsMax();
     }
 
     /**
@@ -78,12 +78,12 @@ public final class Attempts {
         if (job.progress().running().isEmpty()) {
             return JobStep.Note.of(job);
         } else if (run.result() == JobRun.Result.SUCCEEDED) {
-            return JobStep.Note.of(over(job, run, end));
+            return JobStep.Note.of(withHandOvers(over(job, run, end), run, 0));
         } else if (obstacle == Obstacle.REFUSAL && catchesUp) {
             return then(job, run, end, Optional.of(Retries.afterRefusal(job, run, end)));
         }
         return then(
-                job, run, end, retries.afterFailure(job, run, obstacle, jitter).filter(next -> mayRetry(run)));
+                job, run, end, retries.afterFailure(job, run, obstacle, jitter).filter(next -> mayRetry(job, run)));
     }
 
     /**
@@ -100,9 +100,10 @@ public final class Attempts {
 
     /** Records the run that an earlier term has left without an end. */
     JobStep.Note abandoned(JobRecord job, JobRun run, Instant now) {
+        JobRun cut = JobRuns.ended(run, Optional.empty(), JobRun.Result.CUT_OFF, "");
         return job.unfinished().waits() == Wait.BEFORE_WORK
                 ? withdrawn(job, run, now, false)
-                : cutOff(job, JobRuns.ended(run, Optional.empty(), JobRun.Result.CUT_OFF, ""), now, false);
+                : cutOff(Steering.joined(job, cut, now), cut, now, false);
     }
 
     /** Records a run that was interrupted at the drain timeout. */
@@ -111,14 +112,27 @@ public final class Attempts {
     }
 
     /**
-     * Keeps a slot due if its work has not begun, or has stopped between two pieces. The slot is charged neither a run
-     * nor an attempt.
+     * Keeps a slot due if its work has not begun. The slot is charged neither a run nor an attempt.
      *
-     * @param continues whether the slot goes on however late, because a part of its work is done
+     * @param continues whether the slot goes on however late, because other partitions have done their part of it
      */
     public JobStep.Note withdrawn(JobRecord job, JobRun run, Instant now, boolean continues) {
         return JobStep.Note.of(planned(
                 job, over(job, run, now).with(job.totals()), run, retries.afterWithdrawal(job, run, now, continues)));
+    }
+
+    /**
+     * Keeps a slot due whose work has stopped between two pieces. The slot is charged neither a run nor an attempt. Its
+     * next attempt has the next number all the same, because work may prepare a slot in the first attempt alone.
+     */
+    public JobStep.Note handedOver(JobRecord job, JobRun run, Instant now) {
+        int count = job.unfinished().pieces().handOversOf(run.slot()) + 1;
+        JobRecord stopped = withHandOvers(over(job, run, now).with(job.totals()), run, count);
+        return JobStep.Note.of(planned(job, stopped, run, Retries.afterHandOver(job, run, now)));
+    }
+
+    private static JobRecord withHandOvers(JobRecord job, JobRun run, int count) {
+        return job.with(job.unfinished().pieces().withHandOvers(run.slot(), count));
     }
 
     private JobStep.Note cutOff(JobRecord job, JobRun cut, Instant now, boolean drained) {

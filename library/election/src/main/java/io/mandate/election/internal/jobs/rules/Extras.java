@@ -1,5 +1,6 @@
 package io.mandate.election.internal.jobs.rules;
 
+import io.mandate.election.JobRun;
 import io.mandate.election.UnfinishedSlots;
 import io.mandate.election.internal.jobs.stored.Control;
 import io.mandate.election.internal.jobs.stored.Control.Retry;
@@ -43,7 +44,16 @@ record Extras(Attempts attempts) {
                         job.with(job.control().withoutRequest()),
                         new Retry(open.repeat().slot(), asked),
                         now)))
-                .orElse(new JobStep.Begin(asked, 1, true));
+                .orElse(new JobStep.Begin(asked, attemptsOf(job, asked) + 1, true));
+    }
+
+    /** A request that has {@linkplain Steering#joined joined} a run has a slot with earlier attempts. */
+    private static int attemptsOf(JobRecord job, Instant slot) {
+        return job.totals()
+                .last()
+                .filter(run -> run.requested() && run.slot().equals(slot))
+                .map(JobRun::attempt)
+                .orElse(0);
     }
 
     /**

@@ -127,6 +127,7 @@ public record JobFamily(String name, SortedMap<Integer, PartitionRecords> counts
                 its.usual(),
                 its.unfinishedSince(),
                 its.failedSlots(),
+                shown.behind(),
                 its.lost(),
                 openRequest(shown.count()),
                 its.pausedPartitions());
@@ -177,10 +178,10 @@ public record JobFamily(String name, SortedMap<Integer, PartitionRecords> counts
         return other.unfinishedWork()
                 .or(() -> undelivered(other.count())
                         .map(slot -> "the requested slot " + slot + " has not reached all partitions"))
-                .map(
-                        work -> work + ". With instances that have " + words(other.count())
-                                + ", let that finish, by a retry or by resuming the job meanwhile."
-                                + " If they cannot finish it, leave it undone by mandate jobs --dismiss-all or Jobs.dismissAll");
+                .map(work -> work + ". With instances that have " + words(other.count())
+                        + ", let that finish, by a retry or by resuming the job meanwhile."
+                        + " If their release is faulty, deploy a sound one with that count. To leave the work"
+                        + " undone instead, use mandate jobs --dismiss-all or Jobs.dismissAll");
     }
 
     /** Returns a partition count in words for messages: "no partitions" or "16 partitions". */

@@ -261,10 +261,10 @@ public final class JobRules {
                 .map(extra -> control.isPausedAfter(extra.asked()))
                 .orElse(!control.pauses().isEmpty() && !run.requested());
         boolean isDismissed = job.repeatOf(run).isEmpty()
-                && (run.attempt() > 1
-                        || (run.requested()
-                                ? !control.requested().equals(Optional.of(run.slot()))
-                                : !run.slot().isAfter(job.progress().through())));
+                && (run.requested()
+                        ? !control.requested().equals(Optional.of(run.slot()))
+                        : run.attempt() > 1
+                                || !run.slot().isAfter(job.progress().through()));
         if (job.progress().running().isPresent() || isPaused || isDismissed) {
             return job;
         }

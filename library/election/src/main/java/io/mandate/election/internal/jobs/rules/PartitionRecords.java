@@ -1,10 +1,12 @@
 package io.mandate.election.internal.jobs.rules;
 
+import io.mandate.election.JobProgress;
 import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.NumberedRun;
 import io.mandate.election.UnfinishedSlots;
 import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.internal.jobs.stored.Times;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -72,6 +74,28 @@ public record PartitionRecords(String job, int count, Map<String, JobRecord> rec
         return runs().filter(run -> !run.requested() && !hasDelay)
                 .map(JobRun::slot)
                 .max(Instant::compareTo);
+    }
+
+    /** Returns the slots in the partitions' histories that other partitions have neither begun nor skipped. */
+    List<JobProgress.Behind> behind() {
+        List<Instant> reached = records.values().stream()
+                .map(each -> each.progress()
+                        .running()
+                        .filter(run -> !run.requested())
+                        .map(run -> Times.later(run.slot(), each.progress().through()))
+                        .orElse(each.progress().through()))
+                .toList();
+        return records.values().stream()
+                .filter(each -> !ScheduleText.isDelay(each.holder().schedule()))
+                .flatMap(JobRecord::runs)
+                .filter(run -> !run.requested())
+                .map(JobRun::slot)
+                .distinct()
+                .sorted(Comparator.reverseOrder())
+                .map(slot -> new JobProgress.Behind(
+                        slot, (int) reached.stream().filter(slot::isAfter).count()))
+                .filter(slot -> count > 1 && slot.partitions() > 0)
+                .toList();
     }
 
     private Stream<JobRun> runs() {

@@ -244,7 +244,8 @@ final class Retries {
             next = Optional.of(new Repeat(cut.slot(), cut.attempt() + 1, now, until, tally))
                     .filter(repeat -> !repeat.hasLapsed(now));
         }
-        boolean repeats = cut.attempt() < policy.attemptsMax() && tally.setbacks() <= CUT_OFFS_MAX;
+        boolean repeats = job.chargedAttempts(cut.slot(), cut.attempt()) < policy.attemptsMax()
+                && tally.setbacks() <= CUT_OFFS_MAX;
         return next.filter(repeat -> repeats);
     }
 
@@ -256,6 +257,11 @@ final class Retries {
         Instant late = later(following(now), now.plus(policy.lateTolerance()));
         return new Repeat(
                 run.slot(), run.attempt(), now, isUnlimited ? Optional.empty() : Optional.of(late), tallyOf(job, run));
+    }
+
+    /** Returns the attempt that continues a run which has stopped between two pieces. It may begin however late. */
+    static Repeat afterHandOver(JobRecord job, JobRun run, Instant now) {
+        return new Repeat(run.slot(), run.attempt() + 1, now, Optional.empty(), tallyOf(job, run));
     }
 
     static Tally excused(Tally tally, JobRun run) {

@@ -41,14 +41,20 @@ public final class Steering {
     /**
      * Gives a request that has come during a requested run the slot of that run. Work that counts exactly once then
      * skips what that run has committed, so a double click has one effect.
+     *
+     * @param run with its result
      */
     public static JobRecord joined(JobRecord job, JobRun run, Instant end) {
+        Control rest = job.control().withoutRequest();
         return job.control()
-                        .requested()
-                        .filter(asked -> !asked.isAfter(end) && !job.control().isRequestShared())
-                        .isPresent()
-                ? job.with(job.control().withoutRequest().request(run.slot()))
-                : job;
+                .requested()
+                .filter(asked ->
+                        run.requested() && !asked.isAfter(end) && !job.control().isRequestShared())
+                .map(asked -> job.with(
+                        run.result() == JobRun.Result.SUCCEEDED
+                                ? rest.request(run.slot())
+                                : rest.retry(run.slot(), asked)))
+                .orElse(job);
     }
 
     public static boolean isUnfinished(JobRecord job, Instant slot) {
@@ -74,7 +80,7 @@ public final class Steering {
                 .with(progress.withRepeat(
                         progress.repeat().filter(next -> !next.slot().equals(slot))))
                 .with(job.unfinished().without(slot, true).without(slot, false))
-                .with(job.unfinished().pieces().withLost(slot, 0));
+                .with(job.unfinished().pieces().withLost(slot, 0).withHandOvers(slot, 0));
     }
 
     public static SharedRequest delivered(SharedRequest request) {
@@ -83,7 +89,7 @@ public final class Steering {
 
     /**
      * Returns a paused record that owes nothing. The pause is moved back over the slots that have not begun, so a
-     * leader counts them as skipped.
+     * leader counts them as skipped, and catching up can still run them.
      */
     public static JobRecord dismissedAll(JobRecord job) {
         if (!job.control().paused()) {

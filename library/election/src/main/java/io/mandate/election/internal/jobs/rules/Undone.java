@@ -21,6 +21,9 @@ public final class Undone {
     private static final int SLOW_FACTOR = 3;
     private static final Duration SLOW_MARGIN = Duration.ofMinutes(1);
 
+    /** Runs that span less may hold a nightly peak only once. */
+    private static final Duration OUTLIER_SPAN = Duration.ofHours(36);
+
     /** How long one piece may take while the job has no successful run to compare with. */
     public static final Duration FIRST_PIECES_MAX = Duration.ofMinutes(5);
 
@@ -29,8 +32,7 @@ public final class Undone {
     /** Returns the progress of the records, which are given by the names of their jobs or partitions. */
     public static JobProgress of(Map<String, JobRecord> records) {
         Collection<JobRecord> all = records.values();
-        List<UnfinishedSlots.Slot> open =
-                all.stream().flatMap(Undone::countedSlots).toList();
+        Stream<Instant> open = all.stream().flatMap(Undone::countedSlots).map(UnfinishedSlots.Slot::slot);
         Stream<Instant> running =
                 all.stream().flatMap(job -> job.progress().running().stream()).map(JobRun::slot);
         Map<Instant, Integer> lost = new TreeMap<>(Comparator.reverseOrder());
@@ -41,19 +43,21 @@ public final class Undone {
                         .flatMap(each -> running(each.getKey(), each.getValue()).stream())
                         .toList(),
                 all.stream().flatMap(job -> usual(job).stream()).max(Duration::compareTo),
-                Stream.concat(running, open.stream().map(UnfinishedSlots.Slot::slot))
-                        .min(Instant::compareTo),
-                (int) open.stream()
-                        .filter(slot ->
-                                slot.attempts() > 0 || slot.nextAttempt().isEmpty())
-                        .map(UnfinishedSlots.Slot::slot)
-                        .distinct()
-                        .count(),
+                Stream.concat(running, open).min(Instant::compareTo),
+                (int) all.stream().flatMap(Undone::failedSlots).distinct().count(),
+                List.of(),
                 lost.entrySet().stream()
                         .map(each -> new JobProgress.Lost(each.getKey(), each.getValue()))
                         .toList(),
                 all.stream().flatMap(Undone::openRequests).min(Instant::compareTo),
                 (int) all.stream().filter(job -> job.control().paused()).count());
+    }
+
+    private static Stream<Instant> failedSlots(JobRecord job) {
+        return countedSlots(job)
+                .filter(slot -> job.chargedAttempts(slot.slot(), slot.attempts()) > 0
+                        || slot.nextAttempt().isEmpty())
+                .map(UnfinishedSlots.Slot::slot);
     }
 
     /** Leaves out the failures of a job without retries that a later success has made good. */
@@ -99,13 +103,31 @@ public final class Undone {
 
     /** Returns after how long a run counts as slow; empty if the job has no successful run to compare with. */
     public static Optional<Duration> slowAfter(JobRecord job) {
-        return usual(job).map(usual -> usual.multipliedBy(SLOW_FACTOR).plus(SLOW_MARGIN));
+        return longestRun(job).map(longest -> longest.multipliedBy(SLOW_FACTOR).plus(SLOW_MARGIN));
     }
 
     /**
-     * Returns the longest successful run, or the median time from a slot to its success if that is longer. Runs alone
-     * would be too short if they have only continued other attempts, and the longest time from a slot would include
-     * each outage.
+     * Returns the longest first attempt that has succeeded. A later attempt may have done only the rest of its slot.
+     * The very longest is left out if the runs span days, so that one night's hang does not hide the next for weeks.
+     */
+    private static Optional<Duration> longestRun(JobRecord job) {
+        List<JobRun> whole = successes(job).filter(run -> run.attempt() == 1).toList();
+        boolean spansDays = whole.size() > 2
+                && Duration.between(
+                                        whole.get(whole.size() - 1).began(),
+                                        whole.get(0).began())
+                                .compareTo(OUTLIER_SPAN)
+                        > 0;
+        return whole.stream()
+                .flatMap(run -> run.duration().stream())
+                .sorted(Comparator.reverseOrder())
+                .skip(spansDays ? 1 : 0)
+                .findFirst();
+    }
+
+    /**
+     * Returns the {@linkplain #longestRun longest run}, or the median time from a slot to its success if that is
+     * longer, as it is for runs that wait for their turn. The longest time from a slot would include each outage.
      */
     private static Optional<Duration> usual(JobRecord job) {
         List<Duration> sinceSlots = successes(job)
@@ -113,7 +135,7 @@ public final class Undone {
                 .sorted()
                 .toList();
         return Stream.concat(
-                        successes(job).flatMap(run -> run.duration().stream()),
+                        longestRun(job).stream(),
                         sinceSlots.stream()
                                 .skip(Math.max(0, sinceSlots.size() - 1) / 2)
                                 .limit(1))

@@ -205,6 +205,11 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
                 progress.running.stream(), totals.history().stream().map(NumberedRun::run));
     }
 
+    /** Returns how many of a slot's first {@code attempts} count towards a limit, which hand-overs do not. */
+    public int chargedAttempts(Instant slot, int attempts) {
+        return attempts - unfinished.pieces().handOversOf(slot);
+    }
+
     /** Whether a run is on an operator's behalf, and so {@linkplain Unfinished.Extra apart from the schedule}. */
     public boolean isExtra(JobRun run) {
         return run.requested() || unfinished.extraOf(run).isPresent();

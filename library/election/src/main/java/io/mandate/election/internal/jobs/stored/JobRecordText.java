@@ -44,6 +44,7 @@ public final class JobRecordText {
     private static final String SHARED_REQUEST = "shared-request-1";
     private static final String POSITION = "position-1";
     private static final String LOST = "lost-1";
+    private static final String HAND_OVERS = "hand-overs-1";
 
     private static final String ABSENT = "-";
     private static final int SHOWN_CHARS_MAX = 60;
@@ -120,6 +121,7 @@ public final class JobRecordText {
         }
         unfinished.pieces().position().ifPresent(it -> line(text, POSITION, it.done(), it.piece(), it.since()));
         list(text, LOST, unfinished.pieces().lost(), it -> Stream.of(it.slot(), it.pieces()));
+        list(text, HAND_OVERS, unfinished.pieces().handOvers(), it -> Stream.of(it.slot(), it.count()));
     }
 
     private static Stream<?> fields(Tally tally) {
@@ -233,7 +235,10 @@ public final class JobRecordText {
                 line.apply(WAITS).map(it -> Unfinished.Wait.valueOf(it.text())).orElse(Unfinished.Wait.NONE),
                 new PieceNotes(
                         line.apply(POSITION).map(Fields::position),
-                        line.apply(LOST).map(all -> all.list(Fields::lost)).orElse(List.of())));
+                        line.apply(LOST).map(all -> all.list(Fields::lost)).orElse(List.of()),
+                        line.apply(HAND_OVERS)
+                                .map(all -> all.list(Fields::handOvers))
+                                .orElse(List.of())));
     }
 
     /** The fields of a line that have not been read yet. */
@@ -349,6 +354,10 @@ public final class JobRecordText {
 
         JobProgress.Lost lost() {
             return new JobProgress.Lost(time(), count());
+        }
+
+        PieceNotes.HandOvers handOvers() {
+            return new PieceNotes.HandOvers(time(), count());
         }
 
         Unfinished.Extra extra() {

@@ -45,6 +45,9 @@ final class JobDescriptions {
                 unfinished.slots().stream().map(JobDescriptions::describe).toList());
         report.put(
                 "lost", progress.lost().stream().map(JobDescriptions::describe).toList());
+        report.put(
+                "behind",
+                progress.behind().stream().map(JobDescriptions::describe).toList());
         report.put("givenUp", unfinished.givenUp());
         report.put("pausedPartitions", progress.pausedPartitions());
         progress.usual().ifPresent(usual -> report.put("usualDuration", usual.toString()));
@@ -70,6 +73,10 @@ final class JobDescriptions {
                 Map.of("slot", slot.slot().toString(), "requested", slot.requested(), "attempts", slot.attempts()));
         slot.nextAttempt().ifPresent(next -> report.put("nextAttempt", next.toString()));
         return report;
+    }
+
+    private static Map<String, Object> describe(JobProgress.Behind behind) {
+        return new TreeMap<>(Map.of("slot", behind.slot().toString(), "partitions", behind.partitions()));
     }
 
     private static Map<String, Object> describe(JobProgress.Lost lost) {

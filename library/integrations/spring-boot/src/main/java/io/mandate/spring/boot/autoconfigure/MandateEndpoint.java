@@ -147,8 +147,8 @@ public final class MandateEndpoint {
      * {@link #resign}.
      *
      * @param action {@code run}, {@code pause}, {@code resume}, {@code resume-and-catch-up}, {@code retry},
-     *     {@code dismiss} or {@code dismiss-all}. A retry takes the latest unfinished slot. So does {@code dismiss},
-     *     which otherwise takes the latest slot with lost pieces. Over HTTP, {@code slot} can name another one
+     *     {@code dismiss} or {@code dismiss-all}. A retry takes the latest unfinished slot. {@code dismiss} takes the
+     *     only slot that is unfinished or has lost pieces. Over HTTP, {@code slot} can name one
      */
     @WriteOperation
     public Map<String, Object> steer(@Selector String action, String election, String job) {
@@ -165,8 +165,8 @@ public final class MandateEndpoint {
             case "pause" -> jobs.pause(job);
             case "resume" -> jobs.resume(job);
             case "resume-and-catch-up" -> jobs.resumeAndCatchUp(job);
-            case "retry" -> jobs.retry(job, slot == null ? latestSlot(jobs, job, false) : parse(slot));
-            case "dismiss" -> jobs.dismiss(job, slot == null ? latestSlot(jobs, job, true) : parse(slot));
+            case "retry" -> jobs.retry(job, slot == null ? latestUnfinished(jobs, job) : parse(slot));
+            case "dismiss" -> jobs.dismiss(job, slot == null ? onlyUndone(jobs, job) : parse(slot));
             case "dismiss-all" -> jobs.dismissAll(job);
             default ->
                 throw invalid("'" + action + "' is none of the actions run, pause and resume,"
@@ -174,15 +174,25 @@ public final class MandateEndpoint {
         }));
     }
 
-    private static Instant latestSlot(Jobs jobs, String job, boolean orWithLostPieces) {
-        List<JobProgress.Lost> lost =
-                orWithLostPieces ? jobs.progress(job).join().lost() : List.of();
-        return Stream.concat(
-                        jobs.unfinished(job).join().slots().stream().map(UnfinishedSlots.Slot::slot),
-                        lost.stream().map(JobProgress.Lost::slot))
+    private static Instant latestUnfinished(Jobs jobs, String job) {
+        return jobs.unfinished(job).join().slots().stream()
+                .map(UnfinishedSlots.Slot::slot)
                 .findFirst()
-                .orElseThrow(() -> invalid("job '" + job + "' has no slot that is unfinished"
-                        + (orWithLostPieces ? " or has lost pieces" : "")));
+                .orElseThrow(() -> invalid("job '" + job + "' has no slot that is unfinished"));
+    }
+
+    /** Does not choose among several slots, because a repeated request would then dismiss the next one. */
+    private static Instant onlyUndone(Jobs jobs, String job) {
+        List<Instant> slots = Stream.concat(
+                        jobs.unfinished(job).join().slots().stream().map(UnfinishedSlots.Slot::slot),
+                        jobs.progress(job).join().lost().stream().map(JobProgress.Lost::slot))
+                .distinct()
+                .toList();
+        if (slots.size() != 1) {
+            throw invalid("job '" + job + "' has " + slots.size() + " slots that are unfinished or have lost pieces"
+                    + (slots.isEmpty() ? "" : ": add \"slot\" with one of " + slots));
+        }
+        return slots.get(0);
     }
 
     private static Instant parse(String slot) {

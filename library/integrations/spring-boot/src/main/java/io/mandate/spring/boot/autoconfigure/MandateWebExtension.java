@@ -1,6 +1,8 @@
 package io.mandate.spring.boot.autoconfigure;
 
+import io.mandate.election.store.StoreException;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
@@ -30,9 +32,19 @@ class MandateWebExtension {
         try {
             return new WebEndpointResponse<>(endpoint.steerSlot(action, election, job, slot));
         } catch (InvalidEndpointRequestException refused) {
-            int status = WebEndpointResponse.STATUS_BAD_REQUEST;
-            return new WebEndpointResponse<>(
-                    Map.of("status", status, "error", "Bad Request", "message", refused.getReason()), status);
+            return error(WebEndpointResponse.STATUS_BAD_REQUEST, "Bad Request", refused.getReason());
+        } catch (CompletionException failed) {
+            if (failed.getCause() instanceof StoreException store) {
+                return error(
+                        WebEndpointResponse.STATUS_INTERNAL_SERVER_ERROR,
+                        "Internal Server Error",
+                        "the request may or may not have taken effect: " + store.getMessage());
+            }
+            throw failed;
         }
+    }
+
+    private static WebEndpointResponse<Map<String, Object>> error(int status, String error, String message) {
+        return new WebEndpointResponse<>(Map.of("status", status, "error", error, "message", message), status);
     }
 }
