@@ -45,6 +45,7 @@ class RunsInPiecesTest {
     private final List<String> mails = new CopyOnWriteArrayList<>();
     private final List<String> attempts = new CopyOnWriteArrayList<>();
     private final List<Election> elections = new ArrayList<>();
+    private final ElectionRuntime runtime = ElectionRuntime.create();
     private final InMemoryStore store = SimulatedStore.inMemory();
     private final Jobs jobs = Jobs.of(store, "shop");
 
@@ -54,11 +55,13 @@ class RunsInPiecesTest {
     @AfterEach
     void close() {
         elections.forEach(Election::close);
+        runtime.close();
         store.close();
     }
 
     private Election start(UnaryOperator<ScheduleBuilder> settings, JdbcJob.PartitionWork work) {
         Election election = Election.on(store)
+                .runtime(runtime)
                 .name("shop")
                 .candidate("host-" + elections.size())
                 .drainTimeout(Duration.ofSeconds(8))
@@ -191,6 +194,28 @@ class RunsInPiecesTest {
 
         assertThat(mails).hasSize(9);
         assertThat(attempts).containsExactly("bill#1", "bill#2", "bill#3");
+    }
+
+    @Test
+    void theMonitorOfAJobThatCatchesUpIsToldOfAFailedSlotAfterALaterSuccess() throws Exception {
+        List<JobProgress> told = new CopyOnWriteArrayList<>();
+        runtime.addMonitor(new ElectionMonitor() {
+            @Override
+            public void jobProgressed(Job job, JobProgress progress) {
+                told.add(progress);
+            }
+        });
+        start(job -> job.missedRuns(MissedRuns.CATCH_UP).attemptsMax(1), (partition, pieces, slot) -> {
+            if (attempts.size() == 1) {
+                throw new IOException("no paper");
+            }
+        });
+        request(1);
+        eventually("it is given up", () -> jobs.unfinished("bill").get().givenUp() == 1);
+        request(1);
+        eventually("a success is told", () -> told.get(told.size() - 1).usual().isPresent());
+
+        assertThat(told.get(told.size() - 1).failedSlots()).isOne();
     }
 
     @Test

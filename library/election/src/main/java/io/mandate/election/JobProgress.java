@@ -12,7 +12,8 @@ import java.util.Optional;
  * @param runs the runs in progress: at most one, or one for each partition
  * @param usual how long the job's recent successful runs suggest that a slot takes; empty if there were none
  * @param unfinishedSince the oldest slot that has begun and has not succeeded. A slot that was given up counts until it
- *     is {@linkplain Jobs#dismiss dismissed}, or, if it had only one attempt, until a later run succeeds
+ *     is {@linkplain Jobs#dismiss dismissed}, or, if it had only one attempt, until a later run succeeds. A monitor of
+ *     a job that catches up is told of it in either case
  * @param failedSlots how many of these unfinished slots have had an attempt without success
  * @param behind the recent slots that some partitions have begun and others have not reached, the latest first
  * @param lost the last slots that have lost pieces and were not dismissed, the latest first

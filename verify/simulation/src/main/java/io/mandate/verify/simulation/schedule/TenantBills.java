@@ -18,6 +18,7 @@ import java.util.Set;
  *
  * <ul>
  *   <li><b>J9</b>: no tenant is billed twice for a slot, and no slot runs with two counts of partitions.
+ *   <li><b>First</b>: a first attempt finds no piece that has committed.
  *   <li><b>Lost</b>: each slot outside an operator's pause bills every tenant.
  *   <li><b>Partial</b>: a slot within a pause bills every tenant or none, unless a request was failing then.
  *   <li><b>Uneven</b>: when all is calm, the instances' shares differ by at most one partition.
@@ -63,7 +64,10 @@ final class TenantBills {
             throw new IllegalStateException("a later term has written");
         }
         Set<Integer> tenants = billed.computeIfAbsent(new Slot(run.slot(), run.requested()), slot -> new HashSet<>());
-        if (pieces.add(run.operationId() + "/" + tenant) && !tenants.add(tenant)) {
+        boolean isNew = pieces.add(run.operationId() + "/" + tenant);
+ if (!isNew && run.attempt() == 1) {
+ violations.add("First: " + run.job() + " repeats " + run.slot() + " as attempt 1");
+ } else if (isNew && !tenants.add(tenant)) {
             violations.add("J9: tenant " + tenant + " is billed twice for " + run.slot());
         }
     }

@@ -4,6 +4,7 @@ import io.mandate.election.ElectionMonitor;
 import io.mandate.election.JobProgress;
 import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
+import io.mandate.election.MissedRuns;
 import io.mandate.election.SkippedSlots;
 import io.mandate.election.internal.jobs.admin.JobKeys;
 import io.mandate.election.internal.jobs.machine.JobLog;
@@ -42,6 +43,7 @@ public final class JobReports implements JobLog {
     final CompletableFuture<Void> foundPaused = new CompletableFuture<>();
 
     private final String fields;
+    private final boolean catchesUp;
     private final Consumer<Consumer<ElectionMonitor>> monitors;
     private final Seldom handOverWarnings = new Seldom();
     private volatile String storeFailure = "";
@@ -52,7 +54,9 @@ public final class JobReports implements JobLog {
     private @Nullable JobRecord lastFound;
 
     /** @param monitors applies a call to each monitor asynchronously */
-    public JobReports(JobKeys keys, Consumer<Consumer<ElectionMonitor>> monitors) {
+    JobReports(ScheduleSettings settings, Consumer<Consumer<ElectionMonitor>> monitors) {
+        JobKeys keys = settings.keys();
+        this.catchesUp = settings.policy().missedRuns() == MissedRuns.CATCH_UP;
         this.job = new ElectionMonitor.Job(keys.election(), keys.name());
         this.fields = keys.logFields();
         this.monitors = monitors;
@@ -113,7 +117,7 @@ public final class JobReports implements JobLog {
             reported = status;
             monitors.accept(monitor -> monitor.jobChanged(job, status));
         }
-        JobProgress progress = Undone.of(Map.of(job.name(), record));
+        JobProgress progress = Undone.of(Map.of(job.name(), record), catchesUp);
         if (!progress.equals(reportedProgress)) {
             reportedProgress = progress;
             monitors.accept(monitor -> monitor.jobProgressed(job, progress));

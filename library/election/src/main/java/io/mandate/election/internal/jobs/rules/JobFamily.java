@@ -121,7 +121,7 @@ public record JobFamily(String name, SortedMap<Integer, PartitionRecords> counts
     /** Returns the progress of the {@linkplain #shown shown} count. */
     public JobProgress progress() {
         PartitionRecords shown = shown();
-        JobProgress its = Undone.of(shown.records());
+        JobProgress its = Undone.of(shown.records(), false);
         return new JobProgress(
                 its.runs(),
                 its.usual(),

@@ -29,10 +29,15 @@ public final class Undone {
 
     private Undone() {}
 
-    /** Returns the progress of the records, which are given by the names of their jobs or partitions. */
-    public static JobProgress of(Map<String, JobRecord> records) {
+    /**
+     * Returns the progress of the records, which are given by the names of their jobs or partitions.
+     *
+     * @param needsEachSlot whether the job is known to catch up, so that no slot makes up for another
+     */
+    public static JobProgress of(Map<String, JobRecord> records, boolean needsEachSlot) {
         Collection<JobRecord> all = records.values();
-        Stream<Instant> open = all.stream().flatMap(Undone::countedSlots).map(UnfinishedSlots.Slot::slot);
+        Stream<Instant> open =
+                all.stream().flatMap(job -> countedSlots(job, needsEachSlot)).map(UnfinishedSlots.Slot::slot);
         Stream<Instant> running =
                 all.stream().flatMap(job -> job.progress().running().stream()).map(JobRun::slot);
         Map<Instant, Integer> lost = new TreeMap<>(Comparator.reverseOrder());
@@ -44,7 +49,10 @@ public final class Undone {
                         .toList(),
                 all.stream().flatMap(job -> usual(job).stream()).max(Duration::compareTo),
                 Stream.concat(running, open).min(Instant::compareTo),
-                (int) all.stream().flatMap(Undone::failedSlots).distinct().count(),
+                (int) all.stream()
+                        .flatMap(job -> failedSlots(job, needsEachSlot))
+                        .distinct()
+                        .count(),
                 List.of(),
                 lost.entrySet().stream()
                         .map(each -> new JobProgress.Lost(each.getKey(), each.getValue()))
@@ -53,18 +61,19 @@ public final class Undone {
                 (int) all.stream().filter(job -> job.control().paused()).count());
     }
 
-    private static Stream<Instant> failedSlots(JobRecord job) {
-        return countedSlots(job)
+    private static Stream<Instant> failedSlots(JobRecord job, boolean needsEachSlot) {
+        return countedSlots(job, needsEachSlot)
                 .filter(slot -> job.chargedAttempts(slot.slot(), slot.attempts()) > 0
                         || slot.nextAttempt().isEmpty())
                 .map(UnfinishedSlots.Slot::slot);
     }
 
     /** Leaves out the failures of a job without retries that a later success has made good. */
-    private static Stream<UnfinishedSlots.Slot> countedSlots(JobRecord job) {
+    private static Stream<UnfinishedSlots.Slot> countedSlots(JobRecord job, boolean needsEachSlot) {
         Optional<JobRun> success = successes(job).max(Comparator.comparing(JobRun::slot));
         return job.unfinishedSlots().slots().stream()
-                .filter(slot -> slot.nextAttempt().isPresent()
+                .filter(slot -> needsEachSlot
+                        || slot.nextAttempt().isPresent()
                         || slot.attempts() > 1
                         || success.filter(run -> run.slot().isAfter(slot.slot()))
                                 .isEmpty());
