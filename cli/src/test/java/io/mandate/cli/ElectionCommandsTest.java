@@ -353,6 +353,8 @@ class ElectionCommandsTest {
                     line -> line.contains("\"lastResult\":\"succeeded\"") && line.contains("\"givenUp\":1"));
         }
         assertThat(mandate("jobs", "mill", "--retry", "bill").err()).contains("has no unfinished slot");
+        assertThat(mandate("jobs", "mill", "--retry", "bill").exitCode()).isEqualTo(ExitCode.NO);
+        assertThat(mandate("jobs", "mill", "--dismiss", "bill").exitCode()).isEqualTo(ExitCode.NO);
         assertThat(mandate("jobs", "mill", "--slot", "2026-03-01T03:00:00Z").exitCode())
                 .isEqualTo(ExitCode.USAGE);
     }

@@ -26,6 +26,7 @@ final class JobRemarks {
         }
         job.status()
                 .lastRun()
+                .filter(run -> run.result() != JobRun.Result.SUCCEEDED)
                 .map(JobRun::failure)
                 .filter(failure -> !failure.isEmpty())
                 .ifPresent(failure -> remarks.add(Fields.printable(failure)));

@@ -177,6 +177,8 @@ public final class JobsCommand implements Callable<Integer> {
                 return no(open, String.valueOf(unknown.getMessage()));
             }
             throw failed;
+        } catch (NoSuchElementException noSlot) {
+            return no(open, String.valueOf(noSlot.getMessage()));
         }
     }
 

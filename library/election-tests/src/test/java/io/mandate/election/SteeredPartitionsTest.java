@@ -111,10 +111,14 @@ class SteeredPartitionsTest {
         assertThat(attempts).containsExactly("10/1", second);
     }
 
-    @Test
-    void aRequestDuringARunThatIsThenKilledRetriesItsSlotEvenAtTheLimitOfAttempts() {
+    @ParameterizedTest
+    @CsvSource({"true, 10/2", "false, 12/1"})
+    void aRequestDuringARunThatIsThenKilledHasItsSlotIfTheWorkCountsOnce(boolean countsOnce, String second) {
         for (String instance : List.of("a", "b")) {
             fleet.join(instance).schedule(HOURLY).name("bill").attemptsMax(1).startRuns(run -> {
+                if (countsOnce) {
+                    RunSignals.of(run).orElseThrow().countsOnce();
+                }
                 attempts.add(Duration.between(START, run.slot()).toSeconds() + "/" + run.attempt());
                 fleet.slowWork("bill", Duration.ofSeconds(5)).run(run.term(), run.slot());
             });
@@ -124,7 +128,40 @@ class SteeredPartitionsTest {
         fleet.at(13, () -> fleet.process(fleet.runs.get(0).candidate()).kill());
         fleet.runUntil(100);
 
-        assertThat(attempts).containsExactly("10/1", "10/2");
+        assertThat(attempts).containsExactly("10/1", second);
+    }
+
+    @Test
+    void aRequestAndALostPieceOutlastAnOutageOfTheStoreAtTheEndOfTheRun() {
+        fleet.join("a").schedule(HOURLY).name("bill").startRuns(run -> {
+            RunSignals signals = RunSignals.of(run).orElseThrow();
+            signals.countsOnce();
+            if (run.attempt() == 1) {
+                signals.pieces().lost();
+            }
+            fleet.slowWork("bill", Duration.ofMillis(4_500)).run(run.term(), run.slot());
+        });
+        fleet.at(10, () -> jobs.runNow("bill"));
+        fleet.at(12, () -> jobs.runNow("bill"));
+        fleet.at(14, () -> fleet.store.goAway(Duration.ofSeconds(1)));
+        fleet.runUntil(60);
+
+        assertThat(fleet.slotsOf("bill")).containsOnly(10L);
+        assertThat(fleet.soon(jobs.progress("bill")).lost()).hasSize(1);
+    }
+
+    @Test
+    void aRequestForTheJobGivesTheOpenSlotOfOnePartitionToAll() {
+        deploy("a", HOURLY, 3);
+        failing.add(1);
+        fleet.runUntil(10);
+        fleet.soon(jobs.runNow("bill~1of3"));
+        fleet.runUntil(200);
+        failing.clear();
+        fleet.soon(jobs.runNow("bill"));
+        fleet.runUntil(210);
+
+        assertThat(slots(3)).containsOnly(List.of(10L));
     }
 
     @Test

@@ -276,6 +276,30 @@ class AccessTest {
     }
 
     @Test
+    void theConsoleSteersMorePartitionsThanATableShows() {
+        String jobs = "mandate/history/big/";
+        as(root, api.kv()).put(put(jobs + "job/=bill/state", JOB_RECORD.replace("active", "paused")));
+        for (int index = 0; index < 256; index++) {
+            as(root, api.kv()).put(put(jobs + "jobs/=bill~" + index + "of256", ""));
+            as(root, api.kv()).put(put(jobs + "job/=bill~" + index + "of256/state", JOB_RECORD));
+        }
+
+        as(root, ConsoleGrpc.newBlockingStub(api.channel))
+                .steerJob(JobRequest.newBuilder()
+                        .setElection("big")
+                        .setName("bill")
+                        .setAction(JobRequest.Action.PAUSE)
+                        .build());
+
+        assertThat(as(root, api.kv())
+                        .range(range(jobs + "job/=bill~9of256/state"))
+                        .getKvs(0)
+                        .getValue()
+                        .toStringUtf8())
+                .contains("paused");
+    }
+
+    @Test
     void theConsoleSteersAJobOnlyForAUserWhoMayWriteItsRecord() throws Exception {
         String record = "mandate/history/app/job/=bill/state";
         as(root, api.kv()).put(put(record, JOB_RECORD));

@@ -1,6 +1,5 @@
 package io.mandate.server.etcd.console;
 
-import io.mandate.console.view.Views;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseGrant;
@@ -46,7 +45,7 @@ record CallerStore(Replica replica, Writes writes, Caller caller) implements Lea
 
     @Override
     public CompletionStage<List<Entry>> list(String prefix, int limit) {
-        return range(KeyRange.prefix(Bytes.utf8(prefix)), Math.min(limit, Views.ROWS_MAX));
+        return range(KeyRange.prefix(Bytes.utf8(prefix)), limit);
     }
 
     private CompletableFuture<List<Entry>> range(KeyRange keys, int limit) {

@@ -65,9 +65,9 @@ final class TenantBills {
         }
         Set<Integer> tenants = billed.computeIfAbsent(new Slot(run.slot(), run.requested()), slot -> new HashSet<>());
         boolean isNew = pieces.add(run.operationId() + "/" + tenant);
- if (!isNew && run.attempt() == 1) {
- violations.add("First: " + run.job() + " repeats " + run.slot() + " as attempt 1");
- } else if (isNew && !tenants.add(tenant)) {
+        if (!isNew && run.attempt() == 1) {
+            violations.add("First: " + run.job() + " repeats " + run.slot() + " as attempt 1");
+        } else if (isNew && !tenants.add(tenant)) {
             violations.add("J9: tenant " + tenant + " is billed twice for " + run.slot());
         }
     }

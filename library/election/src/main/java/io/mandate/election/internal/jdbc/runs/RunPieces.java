@@ -143,11 +143,23 @@ public final class RunPieces {
             return null;
         } catch (Exception failure) {
             if (saysNothingWasSent.test(failure)) {
-                units.changeResult(operationId, any -> true, NOT_SENT);
+                release(operationId);
                 throw failure;
             }
             LOG.warn("piece-not-repeated job={} slot={} piece={}", job(), run.slot(), LogText.word(name), failure);
             return failure;
+        }
+    }
+
+    /** Holds back an interruption of the run, which would end the wait for a connection and so lose the piece. */
+    private void release(String operationId) throws Exception {
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            units.changeResult(operationId, any -> true, NOT_SENT);
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 

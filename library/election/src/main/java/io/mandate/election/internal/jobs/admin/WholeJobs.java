@@ -195,23 +195,25 @@ public final class WholeJobs {
                                         .orElseGet(() -> admin.family(name)));
     }
 
+    /** For a job without partitions, this needs no right but to write the job's record. */
     public CompletableFuture<JobStatus> pause(String job) {
         return admin.family(job)
-                .thenCompose(family -> {
-                    Instant now = admin.now();
-                    PartitionRecords active = family.shown();
-                    List<String> running = active.records().entrySet().stream()
-                            .filter(each -> !each.getValue().control().paused())
-                            .map(Map.Entry::getKey)
-                            .toList();
-                    return admin.steerAll(
-                                    running,
-                                    (name, stored) ->
-                                            stored.with(stored.control().pause(now)))
-                            .thenCompose(paused -> admin.family(job))
-                            .thenCompose(after -> keepBegunSlot(running, now, after.of(active.count())));
-                })
-                .thenCompose(kept -> status(job));
+                .thenCompose(family -> family.hasPartitions()
+                        ? pause(family).thenCompose(kept -> status(job))
+                        : admin.change(admin.keys(job), control -> control.pause(admin.now())));
+    }
+
+    private CompletionStage<?> pause(JobFamily job) {
+        Instant now = admin.now();
+        PartitionRecords active = job.shown();
+        List<String> running = active.records().entrySet().stream()
+                .filter(each -> !each.getValue().control().paused())
+                .map(Map.Entry::getKey)
+                .toList();
+        return admin.steerAll(
+                        running, (name, stored) -> stored.with(stored.control().pause(now)))
+                .thenCompose(paused -> admin.family(job.name()))
+                .thenCompose(after -> keepBegunSlot(running, now, after.of(active.count())));
     }
 
     /**

@@ -152,6 +152,7 @@ final class JobsDriver {
      */
     private void close(OpenSchedule schedule, boolean drains) {
         if (isOpen(schedule)) {
+            schedule.drains |= drains;
             Optional.ofNullable(lastRuns.get(schedule.name())).ifPresent(run -> run.makeWay(drains));
             driver.on(new JobsEvent.Closing(schedule.name(), drains));
             if (drains) {
@@ -346,6 +347,10 @@ final class JobsDriver {
         public void startWork(JobsEffect.StartWork effect) {
             ScheduledRun run = new ScheduledRun(schedule(effect.job()), term(), effect, election, driver::on);
             lastRuns.put(effect.job(), run);
+            // The hand-over may have begun while the slot was being claimed.
+            if (!machine.keepsLeading() || schedule(effect.job()).drains) {
+                run.drains();
+            }
             run.start(effect.overrunAfter());
         }
 

@@ -19,6 +19,9 @@ final class OpenSchedule implements StartedSchedule {
     /** The job's log and monitors. Confined to the loop, except that any thread may read the last failures. */
     final JobReports reports;
 
+    /** Whether the schedule is being closed, and interrupts its run at the drain timeout. Confined to the loop. */
+    boolean drains;
+
     private final ElectionDriver election;
     private final BiConsumer<OpenSchedule, Boolean> close;
     private final Runnable stopped;

@@ -85,6 +85,11 @@ final class PieceTally implements RunSignals.PieceLog {
         return lost.get();
     }
 
+    void noteBeginning() {
+        PieceNotes now = present();
+        notes.write(stored -> stored.with(stored.unfinished().pieces().at(now.position())));
+    }
+
     private void noteAfter(long nanos) {
         if (!hasEnded) {
             timer = loop.schedule(nanos, () -> note().thenRun(() -> loop.execute(() -> noteAfter(NOTE_NANOS))));

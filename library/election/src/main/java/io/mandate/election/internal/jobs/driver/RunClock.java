@@ -11,13 +11,12 @@ import io.mandate.election.internal.jobs.rules.Attempts;
 import io.mandate.election.internal.jobs.rules.JobPolicy;
 import io.mandate.election.internal.jobs.rules.JobRuns;
 import io.mandate.election.internal.jobs.rules.JobStep;
-import io.mandate.election.internal.jobs.rules.Steering;
+import io.mandate.election.internal.jobs.rules.WorkReport;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.Unfinished.Wait;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -232,9 +231,15 @@ final class RunClock extends RunSignals {
         }
     }
 
+    /** A requested run notes its position at once, by which a successor knows that its work counts exactly once. */
     @Override
     public void countsOnce() {
         countsOnce = true;
+        loop.execute(() -> {
+            if (run.requested() && !hasEnded) {
+                pieces.noteBeginning();
+            }
+        });
     }
 
     @Override
@@ -256,8 +261,8 @@ final class RunClock extends RunSignals {
         return isResumed;
     }
 
-    boolean hasAdvanced() {
-        return hasAdvanced;
+    WorkReport report() {
+        return new WorkReport(countsOnce, hasAdvanced, pieces.lostInSlot());
     }
 
     boolean hasBegunWork() {
@@ -271,17 +276,12 @@ final class RunClock extends RunSignals {
         return phase.compareAndSet(Phase.BEFORE_WORK, Phase.WITHDRAWN);
     }
 
-    void stop() {
+    /** Stops the clock. Completes when the job's record has the run's losses, or the store has failed. */
+    CompletableFuture<Boolean> end() {
+        hasEnded = true;
         cancelTimer();
         endWait();
-    }
-
-    /** Completes when the job's record has what the run had yet to note, or the store has failed. */
-    CompletableFuture<Boolean> end(JobRun ended) {
-        hasEnded = true;
-        Instant now = loop.now().wallTime();
-        CompletableFuture<Boolean> losses = pieces.end();
-        return run.requested() && countsOnce ? notes.write(stored -> Steering.joined(stored, ended, now)) : losses;
+        return pieces.end();
     }
 
     private void cancelTimer() {

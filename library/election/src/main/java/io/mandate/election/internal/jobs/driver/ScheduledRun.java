@@ -139,8 +139,13 @@ final class ScheduledRun {
             thread.interrupt();
             leaveQueue();
         } else if (drains) {
-            signals.drainsWithin(drainTimeout);
+            drains();
         }
+    }
+
+    /** Notes that the run will be interrupted at the drain timeout. */
+    void drains() {
+        signals.drainsWithin(drainTimeout);
     }
 
     private void leaveQueue() {
@@ -183,9 +188,9 @@ final class ScheduledRun {
         slowness.stop();
         places.ifPresent(limited -> limited.leave(atPlace));
         boolean hasBegun = begun && signals.hasBegunWork();
-        signals.stop();
+        CompletableFuture<Boolean> noted = signals.end();
         JobRun ended = resultOf(signals.run(), hasBegun, thrown);
-        CompletableFuture<Boolean> noted = signals.end(ended);
+
         // A partition that has not begun goes on too, because others have done their part of the slot.
         boolean continues =
                 ended.result() == JobRun.Result.CUT_OFF && (hasBegun ? signals.hasYielded() : places.isPresent());
@@ -196,7 +201,7 @@ final class ScheduledRun {
                         thrown,
                         hasBegun,
                         continues,
-                        signals.hasAdvanced(),
+                        signals.report(),
                         term.isOver(),
                         term.refusal())),
                 noted.isDone() ? Runnable::run : scheduler::execute);

@@ -2,6 +2,7 @@ package io.mandate.election.internal.jobs.machine;
 
 import io.mandate.election.JobRun;
 import io.mandate.election.internal.jobs.rules.Attempts.Obstacle;
+import io.mandate.election.internal.jobs.rules.WorkReport;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.SlotRecord;
 import io.mandate.election.internal.time.Moment;
@@ -94,13 +95,14 @@ sealed interface JobState {
      * The run's end is being written. {@code jitter} scales the pause before the slot's next attempt; it is drawn once,
      * so that all tries of the write use the same value.
      */
-    record RecordingEnd(Instant due, JobRun run, boolean isExtra, boolean hasAdvanced, Obstacle obstacle, double jitter)
+    record RecordingEnd(Instant due, JobRun run, boolean isExtra, WorkReport report, Obstacle obstacle, double jitter)
             implements Runs {}
 
     record RecordingSlot(Instant due, JobRun run) implements Runs {}
 
     /** A cut-off run is being recorded. The slot record keeps its claim without an end, as after a crash. */
-    record RecordingCutOff(Instant due, JobRun run, boolean hasBegun, boolean continues, Instant end) implements Runs {}
+    record RecordingCutOff(Instant due, JobRun run, boolean hasBegun, boolean continues, WorkReport report, Instant end)
+            implements Runs {}
 
     /** The term is over, and the work has not returned. */
     record Late(Instant slot, boolean isStuck) implements JobState {}

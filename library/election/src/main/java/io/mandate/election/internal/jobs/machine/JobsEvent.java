@@ -2,6 +2,7 @@ package io.mandate.election.internal.jobs.machine;
 
 import io.mandate.election.JobRun;
 import io.mandate.election.internal.Refusal;
+import io.mandate.election.internal.jobs.rules.WorkReport;
 import io.mandate.election.store.Entry;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -178,8 +179,8 @@ public sealed interface JobsEvent {
 
     /**
      * The work has returned. {@code continues} is true if it has made way for a hand-over, so that its slot goes on.
-     * {@code hasAdvanced} is true if it has committed a new piece, {@code isLate} is true if its term had already
-     * ended, and {@code refusal} is a guard's latest refusal of a write in that term.
+     * {@code isLate} is true if its term had already ended, and {@code refusal} is a guard's latest refusal of a write
+     * in that term.
      */
     record Returned(
             String job,
@@ -187,7 +188,7 @@ public sealed interface JobsEvent {
             @Nullable Throwable thrown,
             boolean hasBegun,
             boolean continues,
-            boolean hasAdvanced,
+            WorkReport report,
             boolean isLate,
             Optional<Refusal> refusal)
             implements JobsEvent {

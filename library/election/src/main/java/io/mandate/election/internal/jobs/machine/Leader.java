@@ -275,7 +275,8 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         JobRun run = work.run();
         if (run.result() == JobRun.Result.CUT_OFF) {
             uncounted(work, run.failure());
-            RecordingCutOff cutOff = new RecordingCutOff(state.due(), run, work.hasBegun(), work.continues(), now());
+            RecordingCutOff cutOff =
+                    new RecordingCutOff(state.due(), run, work.hasBegun(), work.continues(), work.report(), now());
             JobStep.Note note = noteOf(cutOff);
             records.report(log -> log.noted(note));
             return writeCutOff(cutOff);
@@ -293,8 +294,8 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
             records.ownRun.ended(slotOf(ended), ended);
         }
         Obstacle obstacle = refusal.isPresent() ? Obstacle.REFUSAL : Obstacle.of(thrown);
-        RecordingEnd end = new RecordingEnd(
-                state.due(), ended, isExtra, work.hasAdvanced(), obstacle, step.random.nextDouble(0.5, 1));
+        RecordingEnd end =
+                new RecordingEnd(state.due(), ended, isExtra, work.report(), obstacle, step.random.nextDouble(0.5, 1));
         noteOf(end).givenUp().ifPresent(slot -> records.report(log -> log.givenUp(slot)));
         return writeEnd(end);
     }
@@ -302,7 +303,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
     // 5. Record its end.
 
     private JobStep.Note noteOf(RecordingEnd end) {
-        JobRecord job = end.hasAdvanced() ? Attempts.advanced(stored(), end.run()) : stored();
+        JobRecord job = end.report().addedTo(stored(), end.run());
         return rules.attempts().returned(job, end.run(), end.obstacle(), end.jitter());
     }
 
@@ -321,15 +322,16 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
     // The remaining methods handle runs that are cut off, and writes of other terms.
 
     private JobStep.Note noteOf(RecordingCutOff cut) {
+        JobRecord job = cut.report().addedTo(stored(), cut.run());
         return cut.hasBegun() && !cut.continues()
-                ? rules.attempts().drained(stored(), cut.run(), cut.end())
-                : madeWay(cut.run(), cut.hasBegun(), cut.continues(), cut.end());
+                ? rules.attempts().drained(job, cut.run(), cut.end())
+                : madeWay(job, cut.run(), cut.hasBegun(), cut.continues(), cut.end());
     }
 
-    private JobStep.Note madeWay(JobRun run, boolean hasBegun, boolean continues, Instant end) {
+    private JobStep.Note madeWay(JobRecord job, JobRun run, boolean hasBegun, boolean continues, Instant end) {
         return hasBegun
-                ? rules.attempts().handedOver(stored(), run, end)
-                : rules.attempts().withdrawn(stored(), run, end, continues);
+                ? rules.attempts().handedOver(job, run, end)
+                : rules.attempts().withdrawn(job, run, end, continues);
     }
 
     private JobState writeCutOff(RecordingCutOff state) {
@@ -343,7 +345,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
     void returnedLate(JobsEvent.Returned work) {
         uncounted(work, "its term is over");
         if (!work.hasBegun() || work.continues()) {
-            records.offer(madeWay(work.run(), work.hasBegun(), work.continues(), now()));
+            records.offer(madeWay(stored(), work.run(), work.hasBegun(), work.continues(), now()));
         } else if (work.thrown() != null && work.refusal().isPresent()) {
             String why = work.refusal().get().text();
             records.report(log -> log.refused(why));

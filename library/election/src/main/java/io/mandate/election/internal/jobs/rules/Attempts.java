@@ -101,9 +101,11 @@ public final class Attempts {
     /** Records the run that an earlier term has left without an end. */
     JobStep.Note abandoned(JobRecord job, JobRun run, Instant now) {
         JobRun cut = JobRuns.ended(run, Optional.empty(), JobRun.Result.CUT_OFF, "");
+        // Only work that counts exactly once notes a position.
+        boolean countsOnce = job.unfinished().pieces().position().isPresent();
         return job.unfinished().waits() == Wait.BEFORE_WORK
                 ? withdrawn(job, run, now, false)
-                : cutOff(Steering.joined(job, cut, now), cut, now, false);
+                : cutOff(countsOnce ? Steering.joined(job, cut) : job, cut, now, false);
     }
 
     /** Records a run that was interrupted at the drain timeout. */

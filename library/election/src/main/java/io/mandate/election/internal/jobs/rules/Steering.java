@@ -44,12 +44,11 @@ public final class Steering {
      *
      * @param run with its result
      */
-    public static JobRecord joined(JobRecord job, JobRun run, Instant end) {
+    static JobRecord joined(JobRecord job, JobRun run) {
         Control rest = job.control().withoutRequest();
         return job.control()
                 .requested()
-                .filter(asked ->
-                        run.requested() && !asked.isAfter(end) && !job.control().isRequestShared())
+                .filter(asked -> run.requested() && !job.control().isRequestShared())
                 .map(asked -> job.with(
                         run.result() == JobRun.Result.SUCCEEDED
                                 ? rest.request(run.slot())

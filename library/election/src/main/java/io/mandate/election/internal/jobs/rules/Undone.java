@@ -74,7 +74,7 @@ public final class Undone {
         return job.unfinishedSlots().slots().stream()
                 .filter(slot -> needsEachSlot
                         || slot.nextAttempt().isPresent()
-                        || slot.attempts() > 1
+                        || job.chargedAttempts(slot.slot(), slot.attempts()) > 1
                         || success.filter(run -> run.slot().isAfter(slot.slot()))
                                 .isEmpty());
     }

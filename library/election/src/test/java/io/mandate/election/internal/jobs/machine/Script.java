@@ -10,6 +10,7 @@ import io.mandate.election.internal.Refusal;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.jobs.rules.JobPolicy;
 import io.mandate.election.internal.jobs.rules.JobRuns;
+import io.mandate.election.internal.jobs.rules.WorkReport;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.JobRecordText;
 import io.mandate.election.internal.time.Moment;
@@ -195,7 +196,7 @@ final class Script {
                 refusal.isPresent() ? new StoreException("refused") : null,
                 true,
                 false,
-                false,
+                WorkReport.NONE,
                 termIsOver,
                 refusal));
     }
