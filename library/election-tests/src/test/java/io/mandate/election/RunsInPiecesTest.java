@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -216,6 +217,38 @@ class RunsInPiecesTest {
         eventually("a success is told", () -> told.get(told.size() - 1).usual().isPresent());
 
         assertThat(told.get(told.size() - 1).failedSlots()).isOne();
+    }
+
+    @Test
+    void aMailThatWasNotSentIsRepeatedEvenIfItsRunWasInterrupted() throws Exception {
+        JdbcJob.limitTransactions(pool, 1);
+        CountDownLatch connects = new CountDownLatch(1);
+        CountDownLatch hasTurn = new CountDownLatch(1);
+        CompletableFuture<Thread> sender = new CompletableFuture<>();
+        start(job -> job.partitions(2).failedRuns(FailedRuns.RETRY), (partition, pieces, slot) -> {
+            if (partition.index() == 0) {
+                connects.await();
+                pieces.once("in the way", connection -> {
+                    hasTurn.countDown();
+                    eventually("the sender waits", () -> sender.get().getState() != Thread.State.RUNNABLE);
+                });
+                return;
+            }
+            pieces.atMostOnce("mail", key -> {
+                if (!sender.isDone()) {
+                    connects.countDown();
+                    hasTurn.await();
+                    Thread.currentThread().interrupt();
+                    sender.complete(Thread.currentThread());
+                    throw new NothingSentException("connect timed out");
+                }
+                mails.add(key);
+            });
+        });
+        request(2);
+        awaitSuccess();
+
+        assertThat(mails).hasSize(1);
     }
 
     @Test

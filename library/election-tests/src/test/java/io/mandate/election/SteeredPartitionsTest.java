@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An operator's requests to a job with partitions, in virtual time. */
 class SteeredPartitionsTest {
@@ -148,6 +149,24 @@ class SteeredPartitionsTest {
 
         assertThat(fleet.slotsOf("bill")).containsOnly(10L);
         assertThat(fleet.soon(jobs.progress("bill")).lost()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 500, 1_000, 1_500, 2_000, 3_000, 5_000})
+    void aShutdownWhileTheSlotIsClaimedStopsTheRunBetweenPieces(int microsAfterSlot) {
+        Election election = fleet.join("a");
+        election.schedule(MINUTELY).name("bill").startRuns(run -> {
+            for (int piece = 0; piece < 100; piece++) {
+                if (RunSignals.of(run).orElseThrow().yields()) {
+                    throw new IOException("it makes way");
+                }
+                fleet.slowWork("bill", Duration.ofSeconds(1)).run(run.term(), run.slot());
+            }
+        });
+        fleet.process("a").schedule((60_000_000L + microsAfterSlot) * 1_000, election::closeAsync);
+        fleet.runUntil(200);
+
+        assertThat(fleet.runs).hasSizeLessThan(30);
     }
 
     @Test
