@@ -152,6 +152,19 @@ class JobSteeringTest {
     }
 
     @Test
+    void aSlotThatHasSucceededByARetryIsNoMeasureOfTheUsualTime() {
+        leader.schedule(HOURLY).name("mail").failedRuns(FailedRuns.RETRY).startRuns(run -> {
+            if (run.attempt() < 12) {
+                throw new IOException("no route");
+            }
+        });
+        fleet.runUntil(7_000);
+
+        assertThat(fleet.soon(jobs.status("mail")).lastSuccess()).isPresent();
+        assertThat(fleet.soon(jobs.progress("mail")).usual()).isEmpty();
+    }
+
+    @Test
     void aForgottenJobIsUnknownAndTheRefusalNamesTheOthers() {
         fleet.start(leader, "mail", HOURLY);
         LeaderSchedule old = fleet.start(leader, "old", HOURLY);

@@ -170,17 +170,19 @@ class SteeredPartitionsTest {
     }
 
     @Test
-    void aRequestForTheJobGivesTheOpenSlotOfOnePartitionToAll() {
+    void aRequestForTheJobRetriesTheSlotsOfSinglePartitionsAndAddsOneForTheOthers() {
         deploy("a", HOURLY, 3);
-        failing.add(1);
-        fleet.runUntil(10);
-        fleet.soon(jobs.runNow("bill~1of3"));
+        failing.addAll(Set.of(1, 2));
+        fleet.at(10, () -> jobs.runNow("bill~1of3"));
+        fleet.at(20, () -> jobs.runNow("bill~2of3"));
         fleet.runUntil(200);
+        fleet.soon(jobs.runNow("bill"));
+        fleet.runUntil(400);
         failing.clear();
         fleet.soon(jobs.runNow("bill"));
-        fleet.runUntil(210);
+        fleet.runUntil(401);
 
-        assertThat(slots(3)).containsOnly(List.of(10L));
+        assertThat(slots(3)).containsExactly(List.of(200L), List.of(10L), List.of(20L));
     }
 
     @Test

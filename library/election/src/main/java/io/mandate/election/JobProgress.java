@@ -10,7 +10,7 @@ import java.util.Optional;
  * {@link JobStatus}, it is for display and monitoring.
  *
  * @param runs the runs in progress: at most one, or one for each partition
- * @param usual how long the job's recent successful runs suggest that a slot takes; empty if there were none
+ * @param usual how long the job's recent successful first attempts suggest that a slot takes; empty if there were none
  * @param unfinishedSince the oldest slot that has begun and has not succeeded. A slot that was given up counts until it
  *     is {@linkplain Jobs#dismiss dismissed}, or, if it had only one attempt, until a later run succeeds. A monitor of
  *     a job that catches up is told of it in either case

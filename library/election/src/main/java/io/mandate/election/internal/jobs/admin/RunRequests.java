@@ -14,12 +14,12 @@ import java.util.concurrent.CompletionStage;
  * writes all partitions at once, so the job's own record first decides on the slot, by compare-and-set. Thread-safe.
  */
 record RunRequests(JobAdmin admin) {
-    /** Retries the open requested slot, or else adds one. The open slot of a single partition becomes that of all. */
+    /** Retries the open requested slot, or else adds one. */
     CompletionStage<?> runNow(Found job) {
-        Optional<Instant> open = job.family().openRequest(job.count());
-        return open.isPresent() && open.equals(slotOf(job.family().own()))
-                ? retry(job, open.get())
-                : add(job, open.orElseGet(admin::now));
+        return job.family()
+                .openRequest(job.count())
+                .<CompletionStage<?>>map(slot -> retry(job, slot))
+                .orElseGet(() -> add(job));
     }
 
     /** Retries a slot in each partition where it is unfinished, or has not arrived. */
@@ -29,9 +29,9 @@ record RunRequests(JobAdmin admin) {
     }
 
     /** If another request has been stored since the records were read, this one takes its slot. */
-    private CompletionStage<?> add(Found job, Instant slot) {
+    private CompletionStage<?> add(Found job) {
         Optional<Instant> seen = slotOf(job.family().own());
-        SharedRequest own = new SharedRequest(slot, job.count(), false);
+        SharedRequest own = new SharedRequest(admin.now(), job.count(), false);
         return admin.write(
                         keysOf(job),
                         stored -> slotOf(stored).equals(seen)

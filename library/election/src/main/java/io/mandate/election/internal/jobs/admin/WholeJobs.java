@@ -106,11 +106,14 @@ public final class WholeJobs {
 
     public CompletableFuture<JobStatus> runNow(String job) {
         Instant now = admin.now();
-        return toRun(
-                job,
-                (found, names) -> found.count() > 1 && found.family().name().equals(job)
-                        ? requests.runNow(found)
-                        : admin.change(admin.keys(job), control -> control.request(now)));
+        return toRun(job, (found, names) -> {
+            if (found.count() == 1) {
+                return admin.change(admin.keys(job), control -> control.request(now));
+            }
+            return found.family().name().equals(job)
+                    ? requests.runNow(found)
+                    : admin.steerAll(names, (name, stored) -> Steering.requestedAlone(stored, now));
+        });
     }
 
     public CompletableFuture<JobStatus> retry(String job, Instant slot) {

@@ -114,7 +114,9 @@ public record JobFamily(String name, SortedMap<Integer, PartitionRecords> counts
     public Optional<Instant> openRequest(int count) {
         return undelivered(count)
                 .or(() -> of(count).records().values().stream()
-                        .flatMap(Undone::openRequests)
+                        .flatMap(each -> Undone.openRequests(each)
+                                .filter(slot ->
+                                        count == 1 || !Steering.openAlone(each).equals(Optional.of(slot))))
                         .min(Instant::compareTo));
     }
 

@@ -19,23 +19,49 @@ import java.util.stream.Stream;
 public final class Steering {
     private Steering() {}
 
+    /** Returns a partition's record with a request for this partition alone. An open requested slot takes it up. */
+    public static JobRecord requestedAlone(JobRecord job, Instant now) {
+        Control asked = job.control().request(now);
+        return job.with(Undone.openRequests(job).findAny().isPresent() ? asked : asked.with(SharedRequest.alone(now)));
+    }
+
+    /** Returns the open slot that was requested of this partition alone, and is no part of a request for all. */
+    static Optional<Instant> openAlone(JobRecord job) {
+        return job.control()
+                .shared()
+                .filter(SharedRequest::isAlone)
+                .map(SharedRequest::slot)
+                .filter(slot -> Undone.openRequests(job).anyMatch(slot::equals));
+    }
+
     /**
-     * Returns a partition's record with a requested slot due, unless the slot has succeeded here. The change can be
-     * repeated.
+     * Returns a partition's record with a requested slot due, unless the slot has succeeded here. A slot that is open
+     * for this partition alone takes its place, because the partition would otherwise do its work twice. The change can
+     * be repeated.
      */
     public static JobRecord requested(JobRecord job, SharedRequest request, Instant now) {
         Instant slot = request.slot();
         Control control = job.control();
         if (isUnfinished(job, slot) || runs(job, slot)) {
             return job.with(control.retry(slot, now));
+        } else if (openAlone(job).isPresent()) {
+            return withOpenRetried(job.with(control.with(delivered(request))), now);
         }
         // A leader of 0.0.6 drops the shared request from the record, and leaves only the run.
         boolean hasArrived = request.isDelivered()
                 || control.shared().filter(last -> last.slot().equals(slot)).isPresent()
                 || job.runs().anyMatch(run -> run.requested() && run.slot().equals(slot));
         return hasArrived
-                ? job
+                ? withOpenRetried(job, now)
                 : job.with(control.withoutRequest().request(slot).with(delivered(request)));
+    }
+
+    private static JobRecord withOpenRetried(JobRecord job, Instant now) {
+        return Undone.openRequests(job)
+                .filter(slot -> isUnfinished(job, slot) || runs(job, slot))
+                .findFirst()
+                .map(slot -> job.with(job.control().retry(slot, now)))
+                .orElse(job);
     }
 
     /**

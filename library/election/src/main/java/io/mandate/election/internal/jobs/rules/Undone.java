@@ -116,11 +116,11 @@ public final class Undone {
     }
 
     /**
-     * Returns the longest first attempt that has succeeded. A later attempt may have done only the rest of its slot.
-     * The very longest is left out if the runs span days, so that one night's hang does not hide the next for weeks.
+     * Returns the longest first attempt that has succeeded. The very longest is left out if the runs span days, so that
+     * one night's hang does not hide the next for weeks.
      */
     private static Optional<Duration> longestRun(JobRecord job) {
-        List<JobRun> whole = successes(job).filter(run -> run.attempt() == 1).toList();
+        List<JobRun> whole = successesAtOnce(job).toList();
         boolean spansDays = whole.size() > 2
                 && Duration.between(
                                         whole.get(whole.size() - 1).began(),
@@ -139,7 +139,7 @@ public final class Undone {
      * longer, as it is for runs that wait for their turn. The longest time from a slot would include each outage.
      */
     private static Optional<Duration> usual(JobRecord job) {
-        List<Duration> sinceSlots = successes(job)
+        List<Duration> sinceSlots = successesAtOnce(job)
                 .map(run -> run.lateness().plus(run.duration().orElse(Duration.ZERO)))
                 .sorted()
                 .toList();
@@ -149,6 +149,11 @@ public final class Undone {
                                 .skip(Math.max(0, sinceSlots.size() - 1) / 2)
                                 .limit(1))
                 .max(Duration::compareTo);
+    }
+
+    /** A later attempt may have done only the rest of its slot, and has waited for a retry. */
+    private static Stream<JobRun> successesAtOnce(JobRecord job) {
+        return successes(job).filter(run -> run.attempt() == 1);
     }
 
     private static Stream<JobRun> successes(JobRecord job) {

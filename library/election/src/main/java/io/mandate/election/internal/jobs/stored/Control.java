@@ -39,9 +39,18 @@ public record Control(
      * A request to run all partitions of a count. It is stored before any partition gets it, so that requests which
      * coincide, or follow one that has failed midway, agree on its slot.
      *
+     * @param count 1 in the record of a partition that was asked alone
      * @param isDelivered whether each partition has got the request
      */
-    public record SharedRequest(Instant slot, int count, boolean isDelivered) {}
+    public record SharedRequest(Instant slot, int count, boolean isDelivered) {
+        public static SharedRequest alone(Instant slot) {
+            return new SharedRequest(slot, 1, true);
+        }
+
+        public boolean isAlone() {
+            return count == 1;
+        }
+    }
 
     public Control {
         pauses = List.copyOf(pauses);
@@ -115,7 +124,8 @@ public record Control(
 
     /** Whether the pending request is for all partitions, so that it must keep its slot. */
     public boolean isRequestShared() {
-        return requested.isPresent() && requested.equals(shared.map(SharedRequest::slot));
+        return requested.isPresent()
+                && requested.equals(shared.filter(it -> !it.isAlone()).map(SharedRequest::slot));
     }
 
     /** Returns when the present pause began; empty if the job is not paused, or the record does not tell. */
