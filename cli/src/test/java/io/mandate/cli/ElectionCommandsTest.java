@@ -373,6 +373,7 @@ class ElectionCommandsTest {
         }
         assertThat(kiosk("--run", "bill")).contains("added an extra slot");
         assertThat(kiosk("--run", "bill", "--json")).contains("\"request\":\"continued\"");
+        assertThat(kiosk("--run", "bill~0of2")).contains("added none");
         assertThat(kiosk("--dismiss-all", "bill")).contains("pause");
         assertThat(kiosk("--resume", "bill", "--catch-up")).contains("not paused");
         assertThat(kiosk("--catch-up")).contains("add --resume JOB");

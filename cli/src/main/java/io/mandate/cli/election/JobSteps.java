@@ -7,6 +7,7 @@ import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.Jobs;
 import io.mandate.election.UnfinishedSlots;
+import io.mandate.election.job.JobPartition;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,12 +41,11 @@ record JobSteps(Jobs jobs) {
 
     Done run(String job) throws ExecutionException, InterruptedException {
         JobConcerns before = concernsOf(jobs.status(job).get());
+        Optional<Instant> earlier = openRequest(job);
         JobStatus status = jobs.runNow(job).get();
-        Optional<Instant> after = jobs.progress(job).get().openRequest();
+        Optional<Instant> after = openRequest(job);
         // Another open slot shows that the earlier one has finished before the request arrived.
-        Optional<Instant> open = before.progress()
-                .openRequest()
-                .filter(slot -> after.orElse(slot).equals(slot));
+        Optional<Instant> open = earlier.filter(slot -> after.orElse(slot).equals(slot));
         // The store does not say whether a job is guarded, so only its leader decides on a request during a run.
         boolean isUndecided = open.isPresent()
                 && status.running().map(JobRun::slot).equals(open)
@@ -67,6 +67,18 @@ record JobSteps(Jobs jobs) {
                 .ifPresent(slot -> remarks.add("an extra slot does not finish the slot that was given up: --retry "
                         + Fields.printable(job) + " --slot " + slot + " does"));
         return new Done(status, remarks, fields -> fields.with("request", request));
+    }
+
+    /** A request to a partition also continues the open slot of its job. */
+    private Optional<Instant> openRequest(String name) throws ExecutionException, InterruptedException {
+        Optional<Instant> own = jobs.progress(name).get().openRequest();
+        String whole = JobPartition.named(name).job();
+        return own.isPresent() || whole.equals(name)
+                ? own
+                : jobs.progress(whole)
+                        .thenApply(JobProgress::openRequest)
+                        .exceptionally(noSuchJob -> own)
+                        .get();
     }
 
     Done retry(String job, @Nullable Instant chosen) throws ExecutionException, InterruptedException {

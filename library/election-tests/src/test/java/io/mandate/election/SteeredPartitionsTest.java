@@ -71,6 +71,7 @@ class SteeredPartitionsTest {
         fleet.soon(jobs.runNow("bill"));
         fleet.runUntil(200);
         assertThat(fleet.soon(jobs.progress("bill")).openRequest()).isPresent();
+        fleet.soon(jobs.runNow("bill~0of3"));
 
         failing.clear();
         fleet.soon(jobs.runNow("bill"));

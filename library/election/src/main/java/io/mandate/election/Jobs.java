@@ -118,8 +118,8 @@ public final class Jobs {
      * retries that slot and adds none. The exception is a job with neither partitions nor an exactly-once guard: a
      * request during its run adds a slot. A slot that was given up is not open, so use {@link #retry} to finish it.
      *
-     * <p>A request to a single partition looks only at that partition. A later request for the whole job retries the
-     * slot of that partition, and adds one for the others.
+     * <p>If a single partition was asked and has its slot open, a request for the whole job retries that slot, and adds
+     * one for the other partitions.
      *
      * @return a future that completes when the store has recorded the request
      */

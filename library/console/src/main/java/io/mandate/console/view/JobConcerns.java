@@ -16,11 +16,12 @@ public record JobConcerns(JobStatus status, JobProgress progress, UnfinishedSlot
     }
 
     /**
-     * Returns whether a slot is left to finish. A slot that was handed over counts although it has not failed. A slot
-     * that a later success has {@linkplain JobProgress#unfinishedSince made good} does not count.
+     * Returns whether a slot is left to finish. A slot that was handed over counts until it goes on. A slot that a
+     * later success has {@linkplain JobProgress#unfinishedSince made good} does not count.
      */
     public boolean owesSlot() {
-        return progress.failedSlots() > 0 || unfinished.slots().stream().anyMatch(slot -> !isGivenUp(slot));
+        return progress.failedSlots() > 0
+                || (progress.runs().isEmpty() && unfinished.slots().stream().anyMatch(slot -> !isGivenUp(slot)));
     }
 
     /** A request that has not reached all partitions has no next attempt either, but is still open. */

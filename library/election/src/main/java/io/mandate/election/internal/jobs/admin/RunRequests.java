@@ -22,10 +22,24 @@ record RunRequests(JobAdmin admin) {
                 .orElseGet(() -> add(job));
     }
 
+    /** Asks one partition to run. While the job has an open requested slot, it retries its part of that slot. */
+    CompletionStage<?> runAlone(Found job, String partition) {
+        Instant now = admin.now();
+        Optional<SharedRequest> open = job.family().openRequest(job.count()).map(slot -> requestOf(job, slot));
+        return admin.steer(
+                admin.keys(partition),
+                stored -> open.map(request -> Steering.requested(stored, request, now))
+                        .orElseGet(() -> Steering.requestedAlone(stored, now)));
+    }
+
     /** Retries a slot in each partition where it is unfinished, or has not arrived. */
     CompletionStage<?> retry(Found job, Instant slot) {
+        return deliver(job, requestOf(job, slot));
+    }
+
+    private static SharedRequest requestOf(Found job, Instant slot) {
         boolean isUndelivered = job.family().undelivered(job.count()).equals(Optional.of(slot));
-        return deliver(job, new SharedRequest(slot, job.count(), !isUndelivered));
+        return new SharedRequest(slot, job.count(), !isUndelivered);
     }
 
     /** If another request has been stored since the records were read, this one takes its slot. */

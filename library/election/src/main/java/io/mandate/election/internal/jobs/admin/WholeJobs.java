@@ -110,9 +110,7 @@ public final class WholeJobs {
             if (found.count() == 1) {
                 return admin.change(admin.keys(job), control -> control.request(now));
             }
-            return found.family().name().equals(job)
-                    ? requests.runNow(found)
-                    : admin.steerAll(names, (name, stored) -> Steering.requestedAlone(stored, now));
+            return found.family().name().equals(job) ? requests.runNow(found) : requests.runAlone(found, job);
         });
     }
 
