@@ -307,6 +307,7 @@ class RunsInPiecesTest {
     }
 
     @Test
+    @SuppressWarnings("NullAway")
     void aPieceWithoutANameIsRefusedWithItsBounds() {
         RunWork job = JdbcJob.guardedInPieces("bill", pool, (pieces, slot) -> pieces.once(null, connection -> {}));
         assertThatThrownBy(() -> job.run(attempt(1)))

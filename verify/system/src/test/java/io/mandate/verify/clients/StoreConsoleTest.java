@@ -2,7 +2,6 @@ package io.mandate.verify.clients;
 
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.mandate.election.Election;
 import io.mandate.election.Schedule;
@@ -24,12 +23,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -146,17 +145,15 @@ class StoreConsoleTest {
     private void mailTenants(Election shop, AtomicReference<Callable<?>> mailServer) {
         Schedule rare = Schedule.fixedRate(Duration.ofDays(365));
         JdbcJob.startPartitioned(shop, "bill", rare, 4, postgres.getPostgresDatabase(), (partition, pieces, slot) -> {
-            for (int tenant = 0; tenant < 40; tenant++) {
-                Callable<?> server = tenant < 30 ? () -> "sent" : mailServer.get();
-                if (tenant / 10 == partition.index()) {
-                    catchThrowable(sender(pieces, "mail/tenant-" + tenant, server));
+            Callable<?> server = partition.index() < 3 ? () -> "sent" : Objects.requireNonNull(mailServer.get());
+            for (int tenant = 10 * partition.index(); tenant < 10 * (partition.index() + 1); tenant++) {
+                try {
+                    pieces.atMostOnce("mail/tenant-" + tenant, key -> server.call());
+                } catch (RuntimeException lost) {
+                    assertThat(lost).hasMessageContaining("has not answered");
                 }
             }
         });
-    }
-
-    private static ThrowingCallable sender(JdbcJob.JdbcPieces pieces, String name, Callable<?> server) {
-        return () -> pieces.atMostOnce(name, key -> server.call());
     }
 
     private void dismissesLostMails(Election shop) throws Exception {

@@ -23,13 +23,16 @@ record NightOperator(
         Consumer<String> count) {
     private static final String JOB = "bill";
 
-    /** Requests a run, and often again: by a double click, or some seconds later. */
+    /** Requests a run, and often again: by a double click, or some seconds later. A retry may follow. */
     void runNow() {
         RequestedSlots.Request request = requested.request(clock.get());
         send("run now", jobs.runNow(JOB)).whenComplete((done, failure) -> request.answered(clock.get()));
         if (random.nextInt(5) < 3) {
             long millis = random.nextLong(List.of(10, 400, 8_000).get(random.nextInt(3)));
-            time.after(millis * World.MILLI, random.nextInt(4) == 0 ? this::retry : this::runNow);
+            time.after(millis * World.MILLI, this::runNow);
+        }
+        if (random.nextBoolean()) {
+            time.after(random.nextLong(3_000) * World.MILLI, this::retry);
         }
     }
 
