@@ -83,6 +83,17 @@ class SteeredPartitionsTest {
         assertThat(slots(3)).containsOnly(List.of(10L, 201L));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 4, 6, 8, 10, 12, 16, 40})
+    void aRequestDuringTheFirstStartFailsOrReachesAllPartitions(int millis) {
+        deploy("a", HOURLY, 12);
+        fleet.time.runFor(Duration.ofMillis(millis));
+        CompletableFuture<JobStatus> request = jobs.runNow("bill");
+        fleet.runUntil(30);
+
+        assertThat(slots(12)).containsOnly(request.isCompletedExceptionally() ? List.of() : List.of(0L));
+    }
+
     @Test
     void requestsThatCoincideAgreeOnOneSlot() {
         deploy("a", HOURLY, 3);

@@ -107,7 +107,10 @@ public final class WholeJobs {
     public CompletableFuture<JobStatus> runNow(String job) {
         Instant now = admin.now();
         return toRun(job, (found, names) -> {
-            if (found.count() == 1) {
+            if (found.family().lacksRecords(found.count())) {
+                throw new RefusedRequestException("job '" + job
+                        + "' does not have all its partitions yet: try again when an instance has started");
+            } else if (found.count() == 1) {
                 return admin.change(admin.keys(job), control -> control.request(now));
             }
             return found.family().name().equals(job) ? requests.runNow(found) : requests.runAlone(found, job);

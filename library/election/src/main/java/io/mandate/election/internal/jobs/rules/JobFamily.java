@@ -152,6 +152,14 @@ public record JobFamily(String name, SortedMap<Integer, PartitionRecords> counts
                 its.waitsForConnection());
     }
 
+    /** Whether the records that a request to this count is meant for are yet to be created. */
+    public boolean lacksRecords(int count) {
+        return count > 1
+                ? !of(count).isComplete()
+                : !hasPartitions()
+                        && IntStream.rangeClosed(2, PartitionName.COUNT_MAX).anyMatch(this::isFirst);
+    }
+
     /** Says why an instance with this count must not start, and what to do; empty if the instance may start. */
     public Optional<String> obstacleToStart(int count) {
         return count > 1 && !of(count).isPaused() ? Optional.empty() : obstacleToRun(count);
