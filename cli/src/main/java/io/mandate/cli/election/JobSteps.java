@@ -119,11 +119,7 @@ record JobSteps(Jobs jobs) {
 
     /** Does not choose among several slots, because a repeated command would then dismiss the next one. */
     private Instant onlyUndone(String job) throws ExecutionException, InterruptedException {
-        List<Instant> slots = Stream.concat(
-                        jobs.unfinished(job).get().slots().stream().map(UnfinishedSlots.Slot::slot),
-                        jobs.progress(job).get().lost().stream().map(JobProgress.Lost::slot))
-                .distinct()
-                .toList();
+        List<Instant> slots = jobs.undoneSlots(job).get();
         if (slots.size() != 1) {
             throw new NoSuchElementException("job '" + job
                     + (slots.isEmpty()

@@ -369,6 +369,23 @@ class SteeredPartitionsTest {
     }
 
     @Test
+    void anInstanceWithoutPartitionsThatHasSleptRepeatsNoSlotOfAForgottenCount() {
+        deploy("sleeper", MINUTELY, 1);
+        fleet.runUntil(65);
+        fleet.process("sleeper").pause(Duration.ofSeconds(150).toNanos());
+        fleet.runUntil(100);
+        fleet.soon(jobs.forget("bill"));
+        Election other = deploy("other", MINUTELY, 3);
+        fleet.runUntil(185);
+        fleet.soon(other.closeAsync());
+        fleet.soon(jobs.forget("bill"));
+        fleet.runUntil(245);
+
+        assertThat(slots(3)).containsOnly(List.of(120L, 180L));
+        assertThat(slots(1)).containsOnly(List.of(60L, 240L));
+    }
+
+    @Test
     void aSinglePausedPartitionShowsInTheProgressAndCatchesUpAlone() {
         deploy("a", MINUTELY, 3);
         fleet.runUntil(65);

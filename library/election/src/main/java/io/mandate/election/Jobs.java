@@ -219,6 +219,15 @@ public final class Jobs {
     }
 
     /**
+     * Returns the slots that {@link #dismiss} accepts, which are those that are unfinished or have lost pieces.
+     *
+     * @since 0.1
+     */
+    public CompletableFuture<List<Instant>> undoneSlots(String job) {
+        return admin.undoneSlots(job);
+    }
+
+    /**
      * Deletes the status of a job that no candidate has any more, including its pause and its history. If a candidate
      * still has the job, that candidate writes a new status. For a job that has or has had partitions, the request is
      * refused instead, because the pause keeps two counts apart.

@@ -1,8 +1,6 @@
 package io.mandate.election.internal.jobs.admin;
 
-import io.mandate.election.JobProgress;
 import io.mandate.election.JobRun;
-import io.mandate.election.UnfinishedSlots;
 import io.mandate.election.internal.PartitionName;
 import io.mandate.election.internal.jobs.rules.BegunSlots;
 import io.mandate.election.internal.jobs.rules.JobFamily;
@@ -21,7 +19,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Drops what a job has left undone, or the job itself. These requests need no instance, because the job's release may
@@ -35,11 +32,7 @@ record Dismissals(JobAdmin admin, DeployedCount deployed) {
             throw new RefusedRequestException("job '" + job.name() + "' still runs the slot " + slot
                     + ": wait until that attempt has ended. If its instance is gone, pause the job, and dismiss all");
         } else if (names.isEmpty()) {
-            List<Instant> known = Stream.concat(
-                            job.unfinished().slots().stream().map(UnfinishedSlots.Slot::slot),
-                            job.progress().lost().stream().map(JobProgress.Lost::slot))
-                    .distinct()
-                    .toList();
+            List<Instant> known = job.undoneSlots();
             throw new NoSuchElementException("job '" + job.name() + "' has nothing to dismiss at " + slot
                     + (known.isEmpty() ? ", or at another slot" : ": name one of " + known));
         }
@@ -81,8 +74,8 @@ record Dismissals(JobAdmin admin, DeployedCount deployed) {
 
     /**
      * Deletes the records of a job with partitions, or of one partition, unless an instance has the job. The job's own
-     * record goes last, because the partitions are found only while it exists. Its slot record goes too: a later
-     * release without partitions would catch up from there, with slots that the partitions have run.
+     * record goes last, because the partitions are found only while it exists. Its slot record stays, as for any job,
+     * and has the last slot of any count: an instance that has slept meanwhile goes on from there.
      */
     CompletionStage<?> forget(JobFamily job, String name) {
         boolean isWhole = name.equals(job.name());
@@ -96,19 +89,17 @@ record Dismissals(JobAdmin admin, DeployedCount deployed) {
                                 + ", so it is not forgotten: stop them first. To change the count despite an"
                                 + " unfinished slot, pause the job, and dismiss all");
                     }
-                    return admin.begunSlots(job);
+                    return isWhole
+                            ? admin.write(admin.keys(name), JobFamily::beingForgotten)
+                            : CompletableFuture.completedFuture(job.own());
                 })
+                .thenCompose(marked -> admin.begunSlots(job))
                 .thenCompose(this::keepLastSlot)
                 .thenCompose(kept -> RequestLimits.oneByOne(partitions, admin::forget))
-                .thenCompose(forgotten -> isWhole
-                        ? admin.forget(name).thenCompose(own -> deleteClaim(admin.keys(name)))
-                        : CompletableFuture.completedFuture(false));
+                .thenCompose(forgotten -> isWhole ? admin.forget(name) : CompletableFuture.completedFuture(null));
     }
 
-    /**
-     * Moves the job's own records up to the last slot of any count, so that no count goes back behind that slot if some
-     * records remain.
-     */
+    /** Moves the job's own records up to the last slot of any count, so that no count goes back behind that slot. */
     private CompletionStage<?> keepLastSlot(BegunSlots begun) {
         JobKeys keys = admin.keys(begun.family().name());
         Instant last = begun.last().orElse(null);
@@ -126,12 +117,5 @@ record Dismissals(JobAdmin admin, DeployedCount deployed) {
                                 .from(
                                         Times.later(own.progress().through(), last),
                                         own.progress().idleSince()))));
-    }
-
-    private CompletionStage<Boolean> deleteClaim(JobKeys keys) {
-        return admin.store()
-                .read(keys.slot())
-                .thenCompose(found -> found.map(entry -> admin.store().delete(entry.key(), entry.creation()))
-                        .orElse(CompletableFuture.completedStage(false)));
     }
 }

@@ -87,6 +87,10 @@ public final class WholeJobs {
         return admin.family(job).thenApply(JobFamily::unfinished);
     }
 
+    public CompletableFuture<List<Instant>> undoneSlots(String job) {
+        return admin.family(job).thenApply(JobFamily::undoneSlots);
+    }
+
     public CompletableFuture<JobProgress> progress(String job) {
         return admin.family(job).thenApply(JobFamily::progress);
     }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * opens its share. The methods of the interface are thread-safe; all else is confined to the loop.
  */
 final class PartitionedSchedule implements StartedSchedule {
-    private static final long RETRY_NANOS = 2_000_000_000;
+    static final long RETRY_NANOS = 2_000_000_000;
 
     private final ElectionDriver election;
     private final ScheduleSettings settings;

@@ -5,8 +5,11 @@ import io.mandate.election.internal.jobs.admin.JobKeys;
 import io.mandate.election.internal.jobs.rules.JobFamily;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.JobRecordText;
+import io.mandate.election.internal.jobs.stored.SlotRecord;
+import io.mandate.election.internal.jobs.stored.Times;
 import io.mandate.election.spi.retry.Causes;
 import io.mandate.election.store.CasResult;
+import io.mandate.election.store.Entry;
 import io.mandate.election.store.RequestLimits;
 import io.mandate.election.store.StoreException;
 import java.time.Instant;
@@ -30,7 +33,10 @@ record PartitionsCreation(JobAdmin admin, ScheduleSettings settings, Instant sta
      * once all records exist.
      */
     CompletionStage<Optional<String>> run() {
-        return create(settings.keys(), JobFamily.placeholder(settings.partitions(), started))
+        return admin.store()
+                .read(settings.keys().slot())
+                .thenCompose(
+                        claim -> create(settings.keys(), JobFamily.placeholder(settings.partitions(), since(claim))))
                 .thenCompose(exists -> admin.wholeFamily(settings.name()))
                 .thenCompose(this::complete)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
@@ -38,6 +44,14 @@ record PartitionsCreation(JobAdmin admin, ScheduleSettings settings, Instant sta
                                 ? new StoreException(
                                         "job '" + settings.name() + "' was forgotten while it started", failure)
                                 : failure));
+    }
+
+    /** A forgotten job keeps its last slot, which another count may have run while this instance was frozen. */
+    private Instant since(Optional<Entry> claim) {
+        return claim.map(entry -> SlotRecord.parse(entry.value()).slot())
+                .filter(slot -> slot.isAfter(started))
+                .map(slot -> Times.earlier(slot, admin.now()))
+                .orElse(started);
     }
 
     private CompletionStage<Optional<String>> complete(JobFamily family) {
@@ -49,6 +63,9 @@ record PartitionsCreation(JobAdmin admin, ScheduleSettings settings, Instant sta
                 .toList();
         if (obstacle.isPresent() || missing.isEmpty()) {
             return CompletableFuture.completedFuture(obstacle);
+        } else if (family.isBeingForgotten()) {
+            return CompletableFuture.completedFuture(Optional.of("job '" + settings.name()
+                    + "' is being forgotten. If that request has failed, stop this instance, and repeat it"));
         }
         JobRecord created = family.newPartition(count, settings.policy(), admin.now());
         return RequestLimits.oneByOne(missing, keys -> create(keys, created)).thenApply(all -> Optional.empty());

@@ -135,10 +135,10 @@ public final class Schedules {
         if (settings.partitions() > 1) {
             started = startPartitioned(settings, work);
         } else if (settings.spread()) {
-            started = counted(
+            started = visibleToResume(
                     startSpread(settings, work, rendezvousWeight(settings.keys().spreadElection())));
         } else {
-            started = counted(campaign().start(settings, work, () -> release(name)));
+            started = visibleToResume(campaign().start(settings, work, () -> release(name)));
             election.willCampaign();
         }
         names.add(name);
@@ -149,18 +149,23 @@ public final class Schedules {
      * Lets a resume count this instance if its job has had partitions. Otherwise only the leader's job would be seen,
      * and a resume in the middle of the deployment would go on with the former count.
      */
-    private OpenSchedule counted(OpenSchedule job) {
-        job.reports
-                .foundPaused
-                .thenCompose(paused -> admin().hasHadPartitions(job.name()))
-                .thenAcceptAsync(
-                        has -> {
-                            if (has) {
-                                joinMembers(job);
-                            }
-                        },
-                        election.loop().scheduler()::execute);
+    private OpenSchedule visibleToResume(OpenSchedule job) {
+        job.reports.foundPaused.thenRun(() -> joinMembersIfPartitioned(job));
         return job;
+    }
+
+    private void joinMembersIfPartitioned(OpenSchedule job) {
+        Scheduler loop = election.loop().scheduler();
+        admin().hasHadPartitions(job.name())
+                .whenComplete((has, failure) -> loop.execute(() -> {
+                    if (failure == null && has) {
+                        joinMembers(job);
+                    } else if (failure != null
+                            && !job.whenClosed().isDone()
+                            && !election.loop().isStoreClosed()) {
+                        loop.schedule(PartitionedSchedule.RETRY_NANOS, () -> joinMembersIfPartitioned(job));
+                    }
+                }));
     }
 
     private synchronized void joinMembers(OpenSchedule job) {

@@ -38,6 +38,8 @@ import java.util.stream.Stream;
  * @param counts the partitions of each count that has a record
  */
 public record JobFamily(String name, SortedMap<Integer, PartitionRecords> counts) {
+    private static final String BEING_FORGOTTEN = "being forgotten";
+
     /** Groups the records of an election by their jobs, in the order of the jobs' names. */
     public static SortedMap<String, JobFamily> group(Map<String, JobRecord> records) {
         Map<String, Map<Integer, Map<String, JobRecord>>> sorted = new HashMap<>();
@@ -68,6 +70,15 @@ public record JobFamily(String name, SortedMap<Integer, PartitionRecords> counts
                 Progress.since(since),
                 Totals.NONE,
                 Unfinished.NONE);
+    }
+
+    /** Marks a job's own record, so that no instance creates partitions which would outlast that record. */
+    public static JobRecord beingForgotten(JobRecord own) {
+        return own.scheduledBy(BEING_FORGOTTEN);
+    }
+
+    public boolean isBeingForgotten() {
+        return own().holder().schedule().equals(BEING_FORGOTTEN);
     }
 
     private static String textOf(int count) {
@@ -150,6 +161,15 @@ public record JobFamily(String name, SortedMap<Integer, PartitionRecords> counts
                         .toList(),
                 its.givenUp(),
                 its.waitsForConnection());
+    }
+
+    /** Returns the slots that are unfinished, or have lost pieces. */
+    public List<Instant> undoneSlots() {
+        return Stream.concat(
+                        unfinished().slots().stream().map(UnfinishedSlots.Slot::slot),
+                        progress().lost().stream().map(JobProgress.Lost::slot))
+                .distinct()
+                .toList();
     }
 
     /** Whether the records that a request to this count is meant for are yet to be created. */

@@ -1,7 +1,6 @@
 package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.Election;
-import io.mandate.election.JobProgress;
 import io.mandate.election.Jobs;
 import io.mandate.election.LeaderSchedule;
 import io.mandate.election.NumberedRun;
@@ -23,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.actuate.endpoint.Access;
@@ -183,11 +181,7 @@ public final class MandateEndpoint {
 
     /** Does not choose among several slots, because a repeated request would then dismiss the next one. */
     private static Instant onlyUndone(Jobs jobs, String job) {
-        List<Instant> slots = Stream.concat(
-                        jobs.unfinished(job).join().slots().stream().map(UnfinishedSlots.Slot::slot),
-                        jobs.progress(job).join().lost().stream().map(JobProgress.Lost::slot))
-                .distinct()
-                .toList();
+        List<Instant> slots = jobs.undoneSlots(job).join();
         if (slots.size() != 1) {
             throw invalid("job '" + job + "' has " + slots.size() + " slots that are unfinished or have lost pieces"
                     + (slots.isEmpty() ? "" : ": add \"slot\" with one of " + slots));
