@@ -24,6 +24,7 @@ module io.mandate.election {
     exports io.mandate.election.spi;
     exports io.mandate.election.spi.jdbc;
     exports io.mandate.election.spi.retry;
+    exports io.mandate.election.spi.trigger;
     exports io.mandate.election.store;
     exports io.mandate.election.store.records;
     exports io.mandate.text to

@@ -6,6 +6,7 @@ import io.mandate.election.internal.jobs.admin.JobKeys;
 import io.mandate.election.internal.jobs.driver.ScheduleSettings;
 import io.mandate.election.internal.jobs.driver.Schedules;
 import io.mandate.election.internal.jobs.rules.JobPolicy;
+import io.mandate.election.internal.jobs.rules.TriggerSlots;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,7 +23,11 @@ import java.util.concurrent.CompletionStage;
 public final class ScheduleBuilder {
     static {
         ScheduleAccess.install(
-                slotAfter -> new ComputedSchedule(slotAfter, "computed by a framework"),
+                slotAfter -> new ComputedSchedule(
+                        slotAfter,
+                        slotAfter instanceof TriggerSlots slots
+                                ? slots.trigger().description()
+                                : "computed by a framework"),
                 schedule -> slot -> schedule.next(slot, slot));
     }
 
@@ -233,7 +238,10 @@ public final class ScheduleBuilder {
                 lateTolerance,
                 attemptsMax,
                 initialDelay.isPresent(),
-                messagesKept);
+                messagesKept,
+                schedule instanceof ComputedSchedule computed && computed.slotAfter() instanceof TriggerSlots slots
+                        ? Optional.of(slots.trigger())
+                        : Optional.empty());
         JobKeys keys = new JobKeys(schedules.electionName(), name);
         return new LeaderSchedule(schedules.start(
                 new ScheduleSettings(
@@ -247,7 +255,7 @@ public final class ScheduleBuilder {
                         partitions,
                         partitionsAtOnce,
                         Optional.empty(),
-                        Compatibility.isEarlier()),
+                        Compatibility.isEarlier() && !policy.runsLast()),
                 work));
     }
 }

@@ -3,6 +3,7 @@ package io.mandate.election.internal;
 import io.mandate.election.Run;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -12,6 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public abstract class RunSignals {
     private static final Map<Run, RunSignals> IN_PROGRESS = new ConcurrentHashMap<>();
+
+    private final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
 
     /** Is told which piece a run is in. */
     public interface PieceLog {
@@ -72,6 +75,11 @@ public abstract class RunSignals {
 
     /** Reports that the work skips what its slot has committed. */
     public void countsOnce() {}
+
+    /** Completes when the run is to stop waiting for a framework's thread, because the framework has shut down. */
+    public CompletableFuture<Boolean> abandoned() {
+        return abandoned;
+    }
 
     public PieceLog pieces() {
         return PieceLog.NONE;

@@ -31,6 +31,16 @@ public interface TermState {
         return TermOrigin.none(token());
     }
 
+    /** Returns the terms of this term's candidate. A term that no candidate holds has no heirs. */
+    default TermLineage lineage() {
+        return new TermLineage();
+    }
+
+    /** Whether a task that was {@linkplain #awaited handed over} is unfinished. */
+    default boolean hasTasks() {
+        return false;
+    }
+
     /** Whether this is the term of a lock. Such terms are usually short. */
     default boolean isOfLock() {
         return false;

@@ -2,6 +2,7 @@ package io.mandate.election.spi;
 
 import io.mandate.election.Election;
 import io.mandate.election.internal.elections.candidate.ElectionDriver;
+import io.mandate.election.internal.elections.candidate.TaskDrain;
 import io.mandate.election.internal.elections.candidate.TaskDrain.Prolonged;
 import io.mandate.election.internal.elections.runtime.ElectionAccess;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import java.util.function.Function;
  */
 public final class ElectionShutdown {
     /** One candidate of the election, which has further ones for its spread jobs and partitions. */
-    private record Part(Prolonged drain, CompletableFuture<Void> left) {}
+    private record Part(TaskDrain tasks, Prolonged drain, CompletableFuture<Void> left) {}
 
     private final List<Part> parts;
     private final CompletableFuture<Void> closed;
@@ -44,19 +45,31 @@ public final class ElectionShutdown {
         CompletableFuture<Void> closed = election.closeAsync();
         List<Part> parts = new ArrayList<>();
         for (int index = 0; index < drivers.size(); index++) {
-            parts.add(new Part(drains.get(index), drivers.get(index).whenLeft()));
+            parts.add(new Part(
+                    drivers.get(index).candidate().taskDrain(),
+                    drains.get(index),
+                    drivers.get(index).whenLeft()));
         }
         return new ElectionShutdown(parts, closed);
     }
 
-    /** Returns a future that completes when the election is closed, or all of its work has returned except tasks. */
+    /**
+     * Returns a future that completes when the election is closed, or all of its work has returned except tasks and
+     * runs on the framework's threads.
+     */
     public CompletableFuture<Void> runsReturned() {
         return closedOr(Prolonged::begun);
     }
 
-    /** Returns a future that completes when the election is closed, or only tasks outlast its drain timeout. */
+    /**
+     * Returns a future that completes when the election is closed, or only tasks outlast its drain timeout. It is
+     * complete if {@linkplain FrameworkJobs a run on the framework's threads} goes on, because the framework has had
+     * its own wait for that.
+     */
     public CompletableFuture<Void> drained() {
-        return closedOr(Prolonged::overdue);
+        return parts.stream().anyMatch(part -> part.tasks.isLeftToFramework())
+                ? CompletableFuture.completedFuture(null)
+                : closedOr(Prolonged::overdue);
     }
 
     /** Returns a future that completes when the election is closed. */

@@ -44,7 +44,7 @@ public final class InterruptibleRun implements Runnable {
      * Returns a run with which another thread does the rest of this thread's work. Interruptions of this thread's run
      * go to the new run instead.
      */
-    static InterruptibleRun continuing(Work rest, Consumer<@Nullable Throwable> returned) {
+    public static InterruptibleRun continuing(Work rest, Consumer<@Nullable Throwable> returned) {
         InterruptibleRun first = CURRENT.get();
         InterruptibleRun next = new InterruptibleRun(new WorkThreads("a job"), rest, returned);
         if (first != null) {

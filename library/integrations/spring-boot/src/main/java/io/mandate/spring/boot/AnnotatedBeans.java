@@ -8,10 +8,14 @@ import io.mandate.spring.boot.internal.annotations.LeaderOnlyMethods;
 import io.mandate.spring.boot.internal.annotations.LeaderWork;
 import io.mandate.spring.boot.internal.annotations.WithLockAdvisor;
 import io.mandate.spring.boot.internal.jobs.JobDefaults;
+import io.mandate.spring.boot.internal.jobs.JobMethod;
 import io.mandate.spring.boot.internal.jobs.LeaderJob;
 import io.mandate.spring.boot.internal.jobs.PartitionedJobs;
+import io.mandate.spring.boot.internal.kept.KeptMethods;
+import io.mandate.spring.boot.internal.kept.KeptProcessor;
 import io.mandate.spring.boot.internal.sessions.Escapes;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -140,8 +144,16 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                 throw Interception.ignored(
                         LeaderOnly.class, method, "nothing would stop the bean", "Annotate the class.");
             }
+            if (annotation.guarded()) {
+                requireGuard(name, method);
+            } else {
+                defaults.warnIfLeftOut(method);
+            }
+            if (KeptMethods.isKept(method, type)) {
+                addKept(name, type, method, annotation);
+                return;
+            }
             interception.requireOfLeader(name, type, method);
-            defaults.warnIfLeftOut(method);
             LeaderWork work = candidate(annotation.election()).work();
             if (isEssential(method)) {
                 work.addEssential(name + "." + method.getName());
@@ -177,6 +189,37 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
     private static @Nullable Method listenerOfGain(Method method) {
         boolean listens = AnnotatedElementUtils.hasAnnotation(method, EventListener.class);
         return listens && LeaderOnlyMethods.listensFor(LeadershipGainedEvent.class, method) ? method : null;
+    }
+
+    private void requireGuard(String name, Method method) {
+        try {
+            defaults.sessions();
+        } catch (IllegalArgumentException | IllegalStateException refused) {
+            throw new MandateConfigurationException(
+                    refused,
+                    "Correct that, or remove guarded = true from " + ClassUtils.getQualifiedMethodName(method) + ".");
+        }
+        Escapes.warnOfOtherWays(beans, name);
+        JobMethod.warnIfPartlyGuarded(method);
+    }
+
+    /** Checks a kept job, which is added when Spring schedules it. */
+    private void addKept(String name, Class<?> type, Method method, LeaderOnly annotation) {
+        if (KeptProcessor.isBypassed(beans)) {
+            throw Interception.ignored(
+                    LeaderOnly.class,
+                    method,
+                    "its class was not known when Spring's scheduling was set up, or the application has its own ScheduledAnnotationBeanPostProcessor",
+                    "Let its @Bean method return " + type.getName() + ", and use @EnableScheduling.");
+        } else if (!KeptMethods.isKeptWithoutProxy(method, type)) {
+            interception.require(LeaderOnly.class, name, type, method);
+        } else if (!Modifier.isPrivate(method.getModifiers())) {
+            Escapes.warnOfOwnCalls(method);
+        }
+        ApplicationCandidate candidate = candidate(annotation.election());
+        if (defaults.areEnabled()) {
+            candidate.addKeptMethod();
+        }
     }
 
     private void addJob(String name, Class<?> type, Method method, LeaderScheduled annotation) {
@@ -227,6 +270,11 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
         if (AnnotatedElementUtils.hasAnnotation(type, Configuration.class)) {
             throw new MandateConfigurationException(
                     "@LeaderOnly does not apply to the beans of " + type.getName() + ".", "Annotate each of them.");
+        }
+        if (!isProxied && annotation.guarded()) {
+            throw new MandateConfigurationException(
+                    "Bean '" + name + "' cannot be guarded by an annotation on its @Bean method.",
+                    "Annotate its class or its methods.");
         }
         if (!isProxied && !(singleton(name) instanceof SmartLifecycle bean && !bean.isAutoStartup())) {
             throw new MandateConfigurationException(

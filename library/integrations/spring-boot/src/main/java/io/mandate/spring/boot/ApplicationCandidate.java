@@ -11,6 +11,8 @@ import io.mandate.spring.boot.internal.calls.Calls;
 import io.mandate.spring.boot.internal.calls.TermCalls;
 import io.mandate.spring.boot.internal.calls.TermScope;
 import io.mandate.spring.boot.internal.jobs.LeaderJob;
+import io.mandate.spring.boot.internal.kept.ElectionJobs;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -21,7 +23,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,12 +50,19 @@ public final class ApplicationCandidate {
      */
     private static final long INTERRUPTION_MILLIS_MAX = 100;
 
+    /** How long a guarded call at the start waits until a leader is known, and how often it looks. */
+    private static final Duration FIRST_LEADER_MAX = Duration.ofSeconds(10);
+
+    private static final long FIRST_LEADER_POLL_MILLIS = 20;
+
     private final String name;
     private final ApplicationEventPublisher events;
     private final List<LeaderJob> jobs = new CopyOnWriteArrayList<>();
     private final List<Lifecycle> beans = new CopyOnWriteArrayList<>();
 
     private final LeaderWork work;
+    private final ElectionJobs kept;
+    private final AtomicInteger keptMethods = new AtomicInteger();
 
     /** The beans that the present term has started, the last one first. Guarded by itself. */
     private final Deque<Lifecycle> started = new ArrayDeque<>();
@@ -60,9 +71,13 @@ public final class ApplicationCandidate {
     private volatile @Nullable Election election;
     private volatile @Nullable TermCalls calls;
 
+    /** Completes when a leader is known for the first time since the last start; complete while there was no start. */
+    private volatile CompletableFuture<Boolean> leaderKnown = CompletableFuture.completedFuture(true);
+
     ApplicationCandidate(String name, ApplicationEventPublisher events) {
         this.name = name;
         this.work = new LeaderWork(name);
+        this.kept = new ElectionJobs(name);
         this.events = events;
     }
 
@@ -79,12 +94,9 @@ public final class ApplicationCandidate {
         return Optional.ofNullable(election);
     }
 
-    /**
-     * Returns the schedules of this election's {@link LeaderScheduled} methods. The list is empty until the application
-     * has started.
-     */
+    /** Returns the schedules of this election's jobs. The list is empty until the application has started. */
     public List<LeaderSchedule> schedules() {
-        return schedules;
+        return Stream.concat(schedules.stream(), kept.schedules().stream()).toList();
     }
 
     /**
@@ -115,6 +127,15 @@ public final class ApplicationCandidate {
         return jobs.stream().anyMatch(LeaderJob::isEnabled) || !beans.isEmpty();
     }
 
+    ElectionJobs keptJobs() {
+        return kept;
+    }
+
+    /** Counts a kept job towards the weight. It ranks as a leader-only method, which it is without the guard. */
+    void addKeptMethod() {
+        keptMethods.incrementAndGet();
+    }
+
     LeaderWork work() {
         return work;
     }
@@ -125,6 +146,7 @@ public final class ApplicationCandidate {
      */
     private int weight() {
         return work.size()
+                + keptMethods.get()
                 + (int) jobs.stream().filter(LeaderJob::needsThisElection).count();
     }
 
@@ -133,6 +155,36 @@ public final class ApplicationCandidate {
      */
     Optional<Admission> admit() {
         return Optional.ofNullable(calls).flatMap(TermCalls::admit);
+    }
+
+    /**
+     * As {@link #admit}, but just after the start it waits until this or another instance leads. The only instance
+     * would otherwise skip the calls of its runners and tests.
+     */
+    Optional<Admission> admitOnceKnown() {
+        Election joined = election;
+        CompletableFuture<Boolean> known = leaderKnown;
+        if (joined != null && !known.isDone()) {
+            lookForLeader(joined, known);
+            known.completeOnTimeout(false, FIRST_LEADER_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        }
+        return admit();
+    }
+
+    private static void lookForLeader(Election joined, CompletableFuture<Boolean> known) {
+        var unused = joined.leader()
+                .whenCompleteAsync(
+                        (leader, failure) -> {
+                            if (failure == null
+                                    && leader.filter(other -> !other.candidate().equals(joined.candidate()))
+                                            .isPresent()) {
+                                known.complete(true);
+                            } else if (!known.isDone()) {
+                                lookForLeader(joined, known);
+                            }
+                        },
+                        CompletableFuture.delayedExecutor(FIRST_LEADER_POLL_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     /**
@@ -149,15 +201,19 @@ public final class ApplicationCandidate {
     void start(Elections elections) {
         Election joined;
         try {
-            joined =
-                    elections.named(name).weight(weight(), work.essentialSize()).join();
+            joined = elections
+                    .named(name)
+                    .weight(weight(), work.essentialSize() + keptMethods.get())
+                    .join();
         } catch (IllegalArgumentException refused) {
             throw new MandateConfigurationException(
                     refused, "Correct the properties mandate.* of election '" + name + "'.");
         }
+        leaderKnown = new CompletableFuture<>();
         election = joined;
         stopBeansOfNoTerm();
         schedules = jobs.stream().map(job -> job.startIn(joined)).toList();
+        kept.startIn(joined);
         joined.runInEveryTerm(this::lead);
         work.compareIn(joined);
     }
@@ -172,6 +228,8 @@ public final class ApplicationCandidate {
     }
 
     CompletableFuture<Void> stop(Function<Election, CompletableFuture<Void>> close) {
+        kept.left();
+        leaderKnown.complete(false);
         return election().map(close).orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
@@ -179,6 +237,7 @@ public final class ApplicationCandidate {
         TermScope current = TermScope.enter(term);
         TermCalls admitted = new TermCalls(term);
         calls = admitted;
+        leaderKnown.complete(true);
         work.publish(term);
         boolean announced = false;
         try {

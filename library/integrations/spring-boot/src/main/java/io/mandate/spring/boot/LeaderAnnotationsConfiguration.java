@@ -7,10 +7,15 @@ import io.mandate.spring.boot.internal.annotations.WithLockAdvisor;
 import io.mandate.spring.boot.internal.calls.Calls;
 import io.mandate.spring.boot.internal.calls.ManagerListeners;
 import io.mandate.spring.boot.internal.jobs.JobDefaults;
+import io.mandate.spring.boot.internal.kept.GuardedCalls;
+import io.mandate.spring.boot.internal.kept.KeptJobs;
+import io.mandate.spring.boot.internal.kept.KeptProcessor;
 import io.mandate.spring.boot.internal.sessions.GuardReports;
+import java.util.function.Function;
 import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -72,6 +77,33 @@ public class LeaderAnnotationsConfiguration {
     @ConditionalOnClass(name = ManagerListeners.LISTENER)
     static BeanPostProcessor mandateThreadTransactions() {
         return new ManagerListeners();
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static GuardedCalls mandateGuardedCalls(ObjectProvider<JobDefaults> defaults) {
+        return new GuardedCalls(defaults);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static BeanFactoryPostProcessor mandateKeptProcessor() {
+        return KeptProcessor::install;
+    }
+
+    @Bean
+    KeptJobs mandateKeptJobs(ApplicationContext context, JobDefaults defaults, ConfigurableListableBeanFactory beans) {
+        return new KeptJobs(context, defaults, candidatesOf(beans).andThen(ApplicationCandidate::keptJobs));
+    }
+
+    @Bean
+    LeaderTasks mandateLeaderTasks(KeptJobs jobs, JobDefaults defaults, ConfigurableListableBeanFactory beans) {
+        return new LeaderTasks(jobs, defaults, candidatesOf(beans));
+    }
+
+    /** The candidates are looked up late, because Spring would stop the beans that depend on them before them. */
+    private static Function<String, ApplicationCandidate> candidatesOf(ConfigurableListableBeanFactory beans) {
+        return election -> beans.getBean(ApplicationCandidates.class).in(new AnnotationTexts(beans).resolve(election));
     }
 
     @Bean

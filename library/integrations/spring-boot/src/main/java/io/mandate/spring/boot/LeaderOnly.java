@@ -29,7 +29,8 @@ import java.lang.annotation.Target;
  * cancelled when the term ends. For a reactive method or a Kotlin {@code suspend} function, leadership is checked and
  * the method is called at each subscription. The Reactor context holds the term under the key {@code Term.class}.
  *
- * <p>A leader can be paused at any time and continue after its term has ended, so protect writes with a guard.
+ * <p>A leader can be paused at any time and continue after its term has ended, so protect writes with a guard, as
+ * {@link #guarded} does.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -46,4 +47,17 @@ public @interface LeaderOnly {
      * call is skipped silently.
      */
     boolean required() default false;
+
+    /**
+     * Whether the method runs under the {@linkplain io.mandate.election.job.SessionGuard session guard}, so that a
+     * replaced leader commits nothing to a SQL database once its successor has used that database.
+     *
+     * <p>A {@code @Scheduled} method then is a job, named {@code beanName.methodName}. Spring still reads its schedule
+     * and runs it on its own scheduler. A cron slot runs once through deployments, a fixed rate or delay keeps its
+     * rhythm, and a run goes on after a pause or an outage of the store unless another instance replaces it.
+     * {@link LeaderTasks} does the same for a task that is registered in code.
+     *
+     * @since 0.1
+     */
+    boolean guarded() default false;
 }

@@ -1,6 +1,7 @@
 package io.mandate.spring.boot;
 
 import io.mandate.election.Term;
+import io.mandate.election.spi.FrameworkJobs;
 import io.mandate.election.spi.Frameworks;
 import io.mandate.spring.boot.internal.annotations.AnnotationTexts;
 import io.mandate.spring.boot.internal.annotations.LeaderOnlyMethods;
@@ -11,6 +12,7 @@ import io.mandate.spring.boot.internal.calls.Calls;
 import io.mandate.spring.boot.internal.calls.Gate;
 import io.mandate.spring.boot.internal.calls.SharedAdmission;
 import io.mandate.spring.boot.internal.calls.TermScope;
+import io.mandate.spring.boot.internal.kept.KeptMethods;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Objects;
@@ -54,7 +56,7 @@ final class LeaderOnlyAdvisor extends AdmissionAdvisor {
 
     @Override
     public boolean matches(Method method, Class<?> type) {
-        return LeaderOnlyMethods.annotation(method, type) != null;
+        return LeaderOnlyMethods.annotation(method, type) != null && !KeptMethods.isKeptWithoutProxy(method, type);
     }
 
     private @Nullable Object invoke(MethodInvocation call) throws Throwable {
@@ -96,11 +98,15 @@ final class LeaderOnlyAdvisor extends AdmissionAdvisor {
             // be skipped.
             return transactions
                     .again(candidate)
-                    .or(() -> candidate.admit().map(first -> SharedAdmission.of(candidate, first, false)))
+                    .or(() -> (annotation.guarded() ? candidate.admitOnceKnown() : candidate.admit())
+                            .map(first -> SharedAdmission.of(candidate, first, false)))
                     .or(() -> skip(method, annotation, candidate));
         }
         Term term = ofCaller.get();
-        if (caller == null || !caller.cleansUp()) {
+        if (TermScope.lasts(term, caller) && !FrameworkJobs.isReplaced(term)) {
+            // The run keeps the term itself, and at a shutdown only Spring decides how long to wait for it.
+            return Optional.of(Admission.ofCaller(term));
+        } else if (caller == null || !caller.cleansUp()) {
             // Work of a term that is over must not go on with the token of a later term.
             term.requireValid(Duration.ZERO);
         } else if (term.remaining().isZero() && !LeaderOnlyMethods.listensFor(LeadershipLostEvent.class, method)) {

@@ -3,6 +3,7 @@ package io.mandate.election.internal.elections.candidate;
 import io.mandate.election.ElectionHealth;
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermListener;
+import io.mandate.election.internal.TermLineage;
 import io.mandate.election.internal.elections.candidacy.Candidacy;
 import io.mandate.election.internal.elections.candidacy.CandidacyEffect;
 import io.mandate.election.internal.elections.candidacy.CandidacyEvent;
@@ -48,6 +49,7 @@ public final class Candidate implements LeaseListener {
     private final WorkThreads threads;
     private final TaskDrain tasks;
     private final boolean ofWorkload;
+    private final TermLineage lineage = new TermLineage();
     private final AtomicReference<@Nullable Campaign> campaign = new AtomicReference<>();
     private @Nullable HeldTerm term;
     /** The latest term, even if it has ended, for as long as its work runs; null once the work has returned. */
@@ -289,8 +291,10 @@ public final class Candidate implements LeaseListener {
                     workers,
                     reports,
                     refusals,
+                    lineage,
                     refused -> loop.scheduler().execute(() -> termRefused(refused)),
                     why -> loop.scheduler().execute(() -> on(new CandidacyEvent.TermOver(creation, why))));
+            lineage.began(begun.term());
             term = begun;
             working = begun;
             tasks.termBegan();
@@ -396,7 +400,7 @@ public final class Candidate implements LeaseListener {
     private void startDrain(HeldTerm draining) {
         stopDrain();
         drain = loop.scheduler().schedule(options.drainTimeout().toNanos(), () -> {
-            if (draining == working) {
+            if (draining == working && !tasks.isLeftToFramework()) {
                 drainOverdue(draining);
             }
         });

@@ -5,6 +5,7 @@ import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
 import io.mandate.election.internal.Refusal;
 import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermLineage;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.TermState;
 import io.mandate.election.internal.elections.session.HeldLease;
@@ -44,6 +45,7 @@ public final class HeldTerm implements TermState {
     private final UserCodeExecutor workers;
     private final TermReports reports;
     private final Refusals refusals;
+    private final TermLineage lineage;
     private final Consumer<HeldTerm> refusedHere;
     private final Consumer<TermEnd> overHere;
     private final AtomicReference<@Nullable TermEnd> end = new AtomicReference<>();
@@ -72,6 +74,7 @@ public final class HeldTerm implements TermState {
             UserCodeExecutor workers,
             TermReports reports,
             Refusals refusals,
+            TermLineage lineage,
             Consumer<HeldTerm> refusedHere,
             Consumer<TermEnd> overHere) {
         this.reports = reports;
@@ -80,6 +83,7 @@ public final class HeldTerm implements TermState {
         this.token = token;
         this.origin = origin;
         this.refusals = refusals;
+        this.lineage = lineage;
         this.lease = lease;
         this.clocks = clocks;
         this.workers = workers;
@@ -163,6 +167,16 @@ public final class HeldTerm implements TermState {
     @Override
     public TermOrigin origin() {
         return origin;
+    }
+
+    @Override
+    public TermLineage lineage() {
+        return lineage;
+    }
+
+    @Override
+    public boolean hasTasks() {
+        return tasks.count() > 0;
     }
 
     @Override

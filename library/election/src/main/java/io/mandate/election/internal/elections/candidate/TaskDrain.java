@@ -4,6 +4,7 @@ import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.spi.retry.LogText;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,7 @@ public final class TaskDrain {
     private @Nullable Moment since;
 
     private boolean isWaiting;
+    private volatile boolean isLeftToFramework;
 
     TaskDrain(Scheduler loop, Duration timeout) {
         this.loop = loop;
@@ -53,6 +55,25 @@ public final class TaskDrain {
                 new Prolonged(until.toCompletableFuture(), new CompletableFuture<>(), new CompletableFuture<>());
         prolonged = asked;
         return asked;
+    }
+
+    /** Returns what completes when the framework that is shutting down stops waiting; empty unless it shuts down. */
+    public Optional<CompletableFuture<?>> frameworkStops() {
+        return Optional.ofNullable(prolonged).map(Prolonged::until);
+    }
+
+    /** Tells a framework that is shutting down whether the only work left runs on its own threads. */
+    public void leaveToFramework(boolean isLeft) {
+        Prolonged framework = prolonged;
+        isLeftToFramework = isLeft && framework != null;
+        if (framework != null && isLeft) {
+            framework.begun.complete(true);
+        }
+    }
+
+    /** Whether the framework decides alone how long the remaining work may take. Any thread may call this. */
+    public boolean isLeftToFramework() {
+        return isLeftToFramework;
     }
 
     void termBegan() {

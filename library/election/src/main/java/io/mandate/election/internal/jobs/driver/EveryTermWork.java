@@ -93,6 +93,10 @@ final class EveryTermWork {
         jobs.accept(new JobsEvent.TermWorkChanged(false));
     }
 
+    boolean isRunning() {
+        return run != null;
+    }
+
     boolean standsBack() {
         return standsBack != null;
     }

@@ -44,6 +44,10 @@ public final class JobReports implements JobLog {
 
     private final String fields;
     private final boolean catchesUp;
+
+    /** Whether a framework's error handler gets the exceptions of the work, and so logs them. */
+    private final boolean hasErrorHandler;
+
     private final Consumer<Consumer<ElectionMonitor>> monitors;
     private final Seldom handOverWarnings = new Seldom();
     private volatile String storeFailure = "";
@@ -59,6 +63,7 @@ public final class JobReports implements JobLog {
         this.catchesUp = settings.policy().missedRuns() == MissedRuns.CATCH_UP;
         this.job = new ElectionMonitor.Job(keys.election(), keys.name());
         this.fields = keys.logFields();
+        this.hasErrorHandler = settings.policy().runsLast();
         this.monitors = monitors;
     }
 
@@ -226,7 +231,7 @@ public final class JobReports implements JobLog {
                     run.slot(),
                     run.attempt(),
                     run.result(),
-                    thrown);
+                    hasErrorHandler ? null : thrown);
         }
         monitors.accept(monitor -> monitor.runEnded(job, run));
     }

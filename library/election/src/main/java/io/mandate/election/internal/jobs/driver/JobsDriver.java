@@ -15,10 +15,13 @@ import io.mandate.election.internal.jobs.machine.JobTerm;
 import io.mandate.election.internal.jobs.machine.JobsEffect;
 import io.mandate.election.internal.jobs.machine.JobsEvent;
 import io.mandate.election.internal.jobs.machine.JobsMachine;
+import io.mandate.election.internal.jobs.triggers.Arrival;
+import io.mandate.election.internal.jobs.triggers.SlotPlanner;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.spi.retry.LogText;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -45,6 +48,8 @@ final class JobsDriver {
     private final JobsMachine machine;
     private final MachineDriver<JobsEvent, JobsEffect> driver;
     private final JobRequests requests;
+    private final Arrival arrival;
+    private final Map<String, SlotPlanner> planners = new HashMap<>();
     private final Map<String, ScheduledRun> lastRuns = new HashMap<>();
     private final Map<String, OpenSchedule> open = new LinkedHashMap<>();
     /** Completes when the candidate or its store is closed, and no schedule is open. */
@@ -68,6 +73,7 @@ final class JobsDriver {
                 new JobsEvent.Tick(),
                 effect -> effect.accept(effects));
         this.requests = new JobRequests(loop, driver::on);
+        this.arrival = new Arrival(election);
     }
 
     /**
@@ -91,6 +97,15 @@ final class JobsDriver {
         ScheduleSettings settings = schedule.settings;
         boolean isReady = settings.isReadyAtOnce();
         open.put(schedule.name(), schedule);
+        if (settings.policy().trigger().isPresent()) {
+            planners.put(
+                    schedule.name(),
+                    new SlotPlanner(
+                            election,
+                            arrival,
+                            settings.policy(),
+                            settings.keys().logFields()));
+        }
         driver.on(new JobsEvent.Opened(settings.spec(), isReady));
         if (!isReady) {
             schedule.reports.held(schedule.health().waitsFor());
@@ -124,7 +139,13 @@ final class JobsDriver {
         election.campaignEndlessly(new Round());
         election.keepJvmAliveUntil(ended);
         scheduler.execute(() -> {
-            everyTerm = new EveryTermWork(election, driver::on, work);
+            everyTerm = new EveryTermWork(
+                    election,
+                    event -> {
+                        driver.on(event);
+                        endIfClosed();
+                    },
+                    work);
             if (lastTerm != null && machine.keepsLeading()) {
                 everyTerm.begin(lastTerm);
             }
@@ -141,6 +162,11 @@ final class JobsDriver {
     private void close() {
         closing = true;
         open.values().forEach(schedule -> close(schedule, true));
+        candidate
+                .taskDrain()
+                .frameworkStops()
+                .ifPresent(stopped -> stopped.thenRun(
+                        () -> scheduler.execute(() -> lastingRuns().forEach(ScheduledRun::abandon))));
         endIfClosed();
     }
 
@@ -161,7 +187,20 @@ final class JobsDriver {
         }
     }
 
+    private List<ScheduledRun> lastingRuns() {
+        return lastRuns.values().stream()
+                .filter(run -> run.lasts() && !run.hasReturned())
+                .toList();
+    }
+
     private void endIfClosed() {
+        if (closing) {
+            int lasting = lastingRuns().size();
+            candidate
+                    .taskDrain()
+                    .leaveToFramework(
+                            lasting > 0 && lasting == open.size() && (everyTerm == null || !everyTerm.isRunning()));
+        }
         if (closing && open.isEmpty()) {
             ended.complete(null);
         }
@@ -242,8 +281,14 @@ final class JobsDriver {
         }
 
         @Override
+        protected void waits() {
+            arrival.waits();
+        }
+
+        @Override
         protected void began(HeldTerm begun) {
             lastTerm = begun;
+            arrival.termBegan(begun.token());
             driver.on(new JobsEvent.TermBegan(new JobTerm(begun.candidate(), begun.token(), begun.origin())));
             if (everyTerm != null) {
                 everyTerm.begin(begun);
@@ -352,14 +397,41 @@ final class JobsDriver {
                 run.drains();
             }
             run.start(effect.overrunAfter());
+            if (run.lasts()) {
+                planner(effect.job()).began(effect.run());
+                if (schedule(effect.job()).drains) {
+                    run.makeWay(true);
+                }
+            }
+        }
+
+        @Override
+        public void plan(JobsEffect.Plan effect) {
+            planner(effect.job())
+                    .plan(
+                            effect.record(),
+                            plan -> driver.on(new JobsEvent.Planned(effect.job(), effect.attempt(), plan)));
+        }
+
+        private SlotPlanner planner(String job) {
+            return Objects.requireNonNull(planners.get(job), "only a job with a trigger is planned");
+        }
+
+        @Override
+        public void replaced(JobsEffect.Replaced effect) {
+            lastRun(effect.job()).replacedBy(effect.token());
+        }
+
+        private ScheduledRun lastRun(String job) {
+            return Objects.requireNonNull(lastRuns.get(job), "only work is interrupted");
         }
 
         @Override
         public void interrupt(JobsEffect.Interrupt effect) {
-            ScheduledRun run = Objects.requireNonNull(lastRuns.get(effect.job()), "only work is interrupted");
+            ScheduledRun run = lastRun(effect.job());
             if (effect.isLate()) {
-                run.interrupt("its term is over");
-            } else {
+                run.termEnded();
+            } else if (!run.lasts() || candidate.taskDrain().frameworkStops().isEmpty()) {
                 run.drainOverdue();
             }
         }
@@ -380,6 +452,7 @@ final class JobsDriver {
             OpenSchedule schedule = schedule(effect.job());
             open.remove(effect.job());
             lastRuns.remove(effect.job());
+            planners.remove(effect.job());
             schedule.stopped();
             if (candidate.campaign() instanceof Round round && !hasWork() && !machine.hasRun()) {
                 // This was the last schedule, so its close completes only when the candidate has left the election.

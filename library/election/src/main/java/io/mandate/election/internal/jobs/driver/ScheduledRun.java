@@ -99,10 +99,47 @@ final class ScheduledRun {
         job.reports.began(run);
         overrunAfter.ifPresent(wait ->
                 after(wait.toNanos(), () -> job.reports.stuck(run, "its next slot is overdue", thread.where())));
-        if (places.map(limited -> limited.take(atPlace)).orElse(true)) {
+        if (lasts()) {
+            signals.waitsForPlace();
+            slowness.check();
+            workers.execute(thread);
+        } else if (places.map(limited -> limited.take(atPlace)).orElse(true)) {
             work();
         } else {
             signals.waitsForPlace();
+        }
+    }
+
+    /** Whether the run goes on after its term, on a framework's thread. */
+    boolean lasts() {
+        return job.settings.policy().runsLast();
+    }
+
+    boolean hasReturned() {
+        return hasReturned;
+    }
+
+    /** Handles the end of the run's term. */
+    void termEnded() {
+        if (lasts()) {
+            makeWay(false);
+        } else {
+            interrupt("its term is over");
+        }
+    }
+
+    /** Interrupts a lasting run, because the candidate with this token has begun another. */
+    void replacedBy(long token) {
+        term.lineage().replacedBy(token);
+        drained = true;
+        interrupt("another instance runs the job");
+    }
+
+    /** Interrupts a lasting run, and stops waiting for it, because its framework has shut down. */
+    void abandon() {
+        if (!hasReturned) {
+            drainOverdue();
+            after(STUCK_NANOS, () -> signals.abandoned().complete(true));
         }
     }
 
@@ -192,8 +229,8 @@ final class ScheduledRun {
         JobRun ended = resultOf(signals.run(), hasBegun, thrown);
 
         // A partition that has not begun goes on too, because others have done their part of the slot.
-        boolean continues =
-                ended.result() == JobRun.Result.CUT_OFF && (hasBegun ? signals.hasYielded() : places.isPresent());
+        boolean continues = ended.result() == JobRun.Result.CUT_OFF
+                && (hasBegun ? signals.hasYielded() : places.isPresent() || lasts());
         noted.thenRunAsync(
                 () -> jobs.accept(new JobsEvent.Returned(
                         job.name(),

@@ -18,7 +18,9 @@ enum Activity {
     /** A run has outlasted its term, and was interrupted. */
     LATE,
     /** A run has outlasted its term, and ignores its interruption. */
-    LATE_AND_STUCK;
+    LATE_AND_STUCK,
+    /** A run goes on after its term without an interruption, or its end is being recorded. */
+    OUTLASTING;
 
     boolean runsInTerm() {
         return this == RUNNING || this == STUCK;
@@ -31,6 +33,6 @@ enum Activity {
 
     /** Whether the job has a run in progress, from this term or an earlier one, and so cannot be stopped yet. */
     boolean hasRun() {
-        return keepsTerm() || this == LATE_AND_STUCK;
+        return keepsTerm() || this == LATE_AND_STUCK || this == OUTLASTING;
     }
 }

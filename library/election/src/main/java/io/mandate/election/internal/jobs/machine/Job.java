@@ -8,7 +8,11 @@ import io.mandate.election.internal.jobs.machine.JobState.Following;
 import io.mandate.election.internal.jobs.machine.JobState.Follows;
 import io.mandate.election.internal.jobs.machine.JobState.Held;
 import io.mandate.election.internal.jobs.machine.JobState.Late;
+import io.mandate.election.internal.jobs.machine.JobState.Outlasting;
+import io.mandate.election.internal.jobs.machine.JobState.Outlasts;
+import io.mandate.election.internal.jobs.machine.JobState.Planning;
 import io.mandate.election.internal.jobs.machine.JobState.Reads;
+import io.mandate.election.internal.jobs.machine.JobState.RecordingLate;
 import io.mandate.election.internal.jobs.machine.JobState.Retired;
 import io.mandate.election.internal.jobs.machine.JobState.Running;
 import io.mandate.election.internal.jobs.machine.JobState.Runs;
@@ -28,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One scheduled job within the {@link JobsMachine}, from its start until it is closed. It holds the job's
  * {@link JobState}, and delegates each event to {@link Leader} while the candidate leads, and to {@link Follower}
- * otherwise.
+ * otherwise. A run that goes on after its term has an {@link Outlaster}.
  */
 final class Job {
     final JobSpec spec;
@@ -41,6 +45,7 @@ final class Job {
     private final Step step;
     private final Predicate<Instant> mayBegin;
     private final Follower follower;
+    private final Outlaster outlaster;
     private JobState state = new Unready();
 
     /**
@@ -64,6 +69,7 @@ final class Job {
         this.rules = new JobRules(spec.policy());
         this.records = new Records(spec, rules, step);
         this.follower = new Follower(records, rules, step);
+        this.outlaster = new Outlaster(spec.name(), records, rules, step);
     }
 
     JobState state() {
@@ -97,7 +103,10 @@ final class Job {
      * @param term the new term; null if the last term has ended
      */
     void termChanged(@Nullable JobTerm term) {
-        if (state instanceof Running running) {
+        Optional<JobState> outlasting = spec.policy().runsLast() ? outlaster.termChanged(state) : Optional.empty();
+        if (outlasting.isPresent()) {
+            enter(outlasting.get());
+        } else if (state instanceof Running running) {
             step.add(new JobsEffect.Interrupt(spec.name(), true));
             enter(new Late(running.run().slot(), running.isStuck()));
         } else if (state instanceof Late && term == null) {
@@ -138,14 +147,25 @@ final class Job {
      *
      * @param answer empty if a further request was sent, or if the request has failed
      */
-    void answered(Optional<Records.Answer> answer) {
-        if (answer.isPresent()) {
+    void answered(Optional<Records.Answer> answer, @Nullable JobTerm term) {
+        if (answer.isPresent() && state instanceof Outlasts outlasts) {
+            outlaster.answered(outlasts, answer.get(), term).ifPresentOrElse(this::enter, () -> takeRole(term));
+            if (state instanceof Running) {
+                leader = new Leader(spec, Objects.requireNonNull(term), records, rules, step, mayBegin);
+            }
+        } else if (answer.isPresent()) {
             enter(
                     state instanceof Follows follows
                             ? follower.answered(follows, answer.get())
                             : leader().answered(state, answer.get()));
         } else if (records.retryAt() != null && isClaiming()) {
             enter(leader().claimFailed((Runs) state));
+        }
+    }
+
+    void planned(JobsEvent.Planned event) {
+        if (state instanceof Planning planning && planning.attempt() == event.attempt()) {
+            enter(leader().planned(event.plan()));
         }
     }
 
@@ -164,6 +184,8 @@ final class Job {
             enter(leader().read());
         } else if (state instanceof Waiting waiting) {
             enter(leader().woke(waiting));
+        } else if (state instanceof Outlasting outlasting) {
+            enter(outlaster.watch(outlasting.run()));
         } else {
             records.retry();
         }
@@ -199,15 +221,19 @@ final class Job {
     }
 
     void stuck() {
-        enter(
-                state instanceof Running running
-                        ? new Running(running.due(), running.run(), true)
-                        : new Late(((Late) state).slot(), true));
+        if (state instanceof Running running) {
+            enter(new Running(running.due(), running.run(), true));
+        } else if (state instanceof Late late) {
+            enter(new Late(late.slot(), true));
+        }
     }
 
     void returned(JobsEvent.Returned work, @Nullable JobTerm term) {
-        if (state instanceof Running running && !work.isLate()) {
+        boolean lasts = spec.policy().runsLast();
+        if (state instanceof Running running && !(lasts ? step.termIsOver() : work.isLate())) {
             enter(leader().returned(running, work));
+        } else if (lasts) {
+            enter(outlaster.returned(work));
         } else {
             leader().returnedLate(work);
             takeRole(term);
@@ -242,7 +268,9 @@ final class Job {
         if (step.isDue(drainAt)) {
             drainAt = null;
         }
-        if (state instanceof Running || state instanceof Late) {
+        if (state instanceof Running
+                || state instanceof Late
+                || (state instanceof Outlasts && !(state instanceof RecordingLate))) {
             step.add(new JobsEffect.Interrupt(spec.name(), false));
         } else if (activity().hasRun()) {
             retire();
@@ -252,7 +280,7 @@ final class Job {
     }
 
     void termReleased() {
-        if (leader != null && !(state instanceof Late)) {
+        if (leader != null && !(state instanceof Late || state instanceof Outlasts)) {
             retire();
         }
     }
@@ -298,6 +326,8 @@ final class Job {
             return state instanceof Running running && running.isStuck() ? Activity.STUCK : Activity.RUNNING;
         } else if (state instanceof Late late) {
             return late.isStuck() ? Activity.LATE_AND_STUCK : Activity.LATE;
+        } else if (state instanceof Outlasts && !(hasFailed && state instanceof RecordingLate)) {
+            return Activity.OUTLASTING;
         }
         return Activity.IDLE;
     }

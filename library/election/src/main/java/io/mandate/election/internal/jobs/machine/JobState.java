@@ -37,6 +37,11 @@ sealed interface JobState {
         JobRun run();
     }
 
+    /** A state of an {@code Outlaster}: the term of a lasting run is over. */
+    sealed interface Outlasts extends JobState {
+        JobRun run();
+    }
+
     /** What a follower has read about an overdue job. These values change only if a leader works on the job. */
     record Sight(Optional<JobRecord> job, Optional<SlotRecord> slot, long leader, boolean held) {}
 
@@ -80,6 +85,9 @@ sealed interface JobState {
 
     record Refreshing() implements Reads {}
 
+    /** The job's trigger is asked for the next slot. */
+    record Planning(long attempt) implements JobState {}
+
     record Noting(JobRecord changed, JobRecord before, Instant decidedAt) implements Reads {}
 
     /** A run is due, but the candidate hands over, or the job is being closed. */
@@ -106,6 +114,17 @@ sealed interface JobState {
 
     /** The term is over, and the work has not returned. */
     record Late(Instant slot, boolean isStuck) implements JobState {}
+
+    record Outlasting(JobRun run, Moment wakeAt) implements Outlasts, Timed {}
+
+    /** The candidate reads whether another one has taken the job. */
+    record Watching(JobRun run) implements Outlasts {}
+
+    /** A later term of the candidate takes the job, with the run in progress. */
+    record Inheriting(JobRun run) implements Outlasts {}
+
+    /** The run has ended, or will never begin. That is written without a term. */
+    record RecordingLate(JobRun run, boolean hasBegun) implements Outlasts {}
 
     /** The job sends no more requests in this term. */
     record Retired() implements JobState {}

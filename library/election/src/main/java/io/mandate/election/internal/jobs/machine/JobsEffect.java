@@ -3,6 +3,7 @@ package io.mandate.election.internal.jobs.machine;
 import io.mandate.election.JobRun;
 import io.mandate.election.internal.Refusal;
 import io.mandate.election.internal.jobs.rules.JobStep;
+import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.time.Moment;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,6 +35,10 @@ public sealed interface JobsEffect {
         void startWork(StartWork effect);
 
         void interrupt(Interrupt effect);
+
+        void replaced(Replaced effect);
+
+        void plan(Plan effect);
 
         void report(Report effect);
 
@@ -125,12 +130,28 @@ public sealed interface JobsEffect {
 
     /**
      * Interrupt the work: because its term is over if {@code isLate}, and otherwise because the drain timeout has
-     * passed.
+     * passed. The end of its term only withdraws a lasting run whose work has not begun.
      */
     record Interrupt(String job, boolean isLate) implements JobsEffect {
         @Override
         public void accept(Handler handler) {
             handler.interrupt(this);
+        }
+    }
+
+    /** Interrupt a lasting run, because the candidate with this token has begun another run of the job. */
+    record Replaced(String job, long token) implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.replaced(this);
+        }
+    }
+
+    /** Ask the job's trigger for the next slot. */
+    record Plan(String job, long attempt, JobRecord record) implements JobsEffect {
+        @Override
+        public void accept(Handler handler) {
+            handler.plan(this);
         }
     }
 

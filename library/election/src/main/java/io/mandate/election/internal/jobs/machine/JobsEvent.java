@@ -2,6 +2,7 @@ package io.mandate.election.internal.jobs.machine;
 
 import io.mandate.election.JobRun;
 import io.mandate.election.internal.Refusal;
+import io.mandate.election.internal.jobs.rules.JobStep;
 import io.mandate.election.internal.jobs.rules.WorkReport;
 import io.mandate.election.store.Entry;
 import java.util.Optional;
@@ -45,6 +46,8 @@ public sealed interface JobsEvent {
         void failed(Failed event);
 
         void listingFailed(ListingFailed event);
+
+        void planned(Planned event);
 
         void stuck(Stuck event);
 
@@ -166,6 +169,14 @@ public sealed interface JobsEvent {
         @Override
         public void accept(Handler handler) {
             handler.listingFailed(this);
+        }
+    }
+
+    /** The job's trigger has named the next slot. The plan is empty if the trigger has failed. */
+    record Planned(String job, long attempt, Optional<JobStep.Note> plan) implements JobsEvent {
+        @Override
+        public void accept(Handler handler) {
+            handler.planned(this);
         }
     }
 

@@ -245,22 +245,29 @@ public final class JobsMachine {
 
         @Override
         public void answered(JobsEvent.Answered event) {
-            change(awaiting(event.job(), event.attempt()), job -> job.answered(job.records.answered(event.entry())));
+            change(
+                    awaiting(event.job(), event.attempt()),
+                    job -> job.answered(job.records.answered(event.entry()), term));
         }
 
         @Override
         public void leaderFound(JobsEvent.LeaderFound event) {
             change(
                     awaiting(event.job(), event.attempt()),
-                    job -> job.answered(Optional.of(job.records.leaderFound(event.token()))));
+                    job -> job.answered(Optional.of(job.records.leaderFound(event.token())), term));
         }
 
         @Override
         public void failed(JobsEvent.Failed event) {
             change(awaiting(event.job(), event.attempt()), job -> {
                 job.records.failed(event.cause());
-                job.answered(Optional.empty());
+                job.answered(Optional.empty(), term);
             });
+        }
+
+        @Override
+        public void planned(JobsEvent.Planned event) {
+            change(jobs.get(event.job()), job -> job.planned(event));
         }
 
         @Override

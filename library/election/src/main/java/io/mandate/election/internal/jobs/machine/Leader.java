@@ -9,6 +9,7 @@ import io.mandate.election.internal.jobs.machine.JobState.CheckingHolder;
 import io.mandate.election.internal.jobs.machine.JobState.Claiming;
 import io.mandate.election.internal.jobs.machine.JobState.Held;
 import io.mandate.election.internal.jobs.machine.JobState.Noting;
+import io.mandate.election.internal.jobs.machine.JobState.Planning;
 import io.mandate.election.internal.jobs.machine.JobState.Reading;
 import io.mandate.election.internal.jobs.machine.JobState.RecordingCutOff;
 import io.mandate.election.internal.jobs.machine.JobState.RecordingEnd;
@@ -51,6 +52,8 @@ import java.util.function.Predicate;
 record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step step, Predicate<Instant> mayBegin) {
     /** How often to check whether the term of another election still has the job. */
     private static final Duration OTHER_HOLDER_POLL = Duration.ofSeconds(2);
+
+    private static final Duration FAILED_TRIGGER_PAUSE = Duration.ofMinutes(1);
 
     /**
      * Handles the store's answer. If an operator has written the job's record first, the leader repeats its own change.
@@ -143,6 +146,7 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
                     found.holder().schedule(), taken.holder().schedule(), now));
         }
         records.ownRun.decided(taken);
+        records.hasPlanned = false;
         records.write(taken);
         return new Taking(now);
     }
@@ -164,7 +168,18 @@ record Leader(JobSpec spec, JobTerm term, Records records, JobRules rules, Step 
         }
         records.report(log -> log.found(job));
         reportIfAhead(job.progress().through(), at);
+        if (rules.needsTrigger(job, records.hasPlanned, at)) {
+            Planning planning = new Planning(step.nextAttempt());
+            step.add(new JobsEffect.Plan(spec.name(), planning.attempt(), job));
+            return planning;
+        }
         return follow(rules.step(job, at), at);
+    }
+
+    JobState planned(Optional<JobStep.Note> plan) {
+        records.hasPlanned = plan.isPresent();
+        return plan.map(note -> note(note, now()))
+                .orElseGet(() -> rest(new JobStep.Rest(now().plus(FAILED_TRIGGER_PAUSE))));
     }
 
     private JobState follow(JobStep next, Instant decidedAt) {

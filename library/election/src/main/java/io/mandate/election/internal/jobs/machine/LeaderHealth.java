@@ -7,6 +7,8 @@ import io.mandate.election.internal.jobs.machine.JobState.Claiming;
 import io.mandate.election.internal.jobs.machine.JobState.Held;
 import io.mandate.election.internal.jobs.machine.JobState.Late;
 import io.mandate.election.internal.jobs.machine.JobState.Noting;
+import io.mandate.election.internal.jobs.machine.JobState.Outlasts;
+import io.mandate.election.internal.jobs.machine.JobState.Planning;
 import io.mandate.election.internal.jobs.machine.JobState.RecordingCutOff;
 import io.mandate.election.internal.jobs.machine.JobState.Refreshing;
 import io.mandate.election.internal.jobs.machine.JobState.Retired;
@@ -17,6 +19,7 @@ import io.mandate.election.internal.jobs.machine.JobState.Waiting;
 import io.mandate.election.internal.jobs.machine.JobState.Yielding;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.Repeat;
+import io.mandate.election.internal.jobs.stored.Times;
 import io.mandate.election.internal.time.Moment;
 import java.time.Instant;
 import java.util.Optional;
@@ -38,7 +41,7 @@ record LeaderHealth(JobState state, Optional<JobRecord> own, String election) {
         Optional<Instant> slot = own.flatMap(job -> job.progress().running())
                 .map(JobRun::slot)
                 .or(this::repeated)
-                .or(() -> own.flatMap(job -> job.progress().next()));
+                .or(() -> own.flatMap(job -> job.progress().next()).filter(Times.NEVER::isAfter));
         return retryAt == null
                 ? new JobHealth(kind(), waitsFor(), slot, false)
                 : new JobHealth(kind(), "the store, which it asks again at " + retryAt.wallTime(), slot, true);
@@ -49,7 +52,7 @@ record LeaderHealth(JobState state, Optional<JobRecord> own, String election) {
     }
 
     private ScheduleHealth.State kind() {
-        if (state instanceof Running || state instanceof Late) {
+        if (state instanceof Running || state instanceof Late || state instanceof Outlasts) {
             return ScheduleHealth.State.RUNNING;
         } else if (state instanceof Timed) {
             return repeated().isPresent() ? ScheduleHealth.State.RUNNING : ScheduleHealth.State.WAITING;
@@ -68,13 +71,17 @@ record LeaderHealth(JobState state, Optional<JobRecord> own, String election) {
                     : "the slot at ";
             return own.orElseThrow().control().paused() && !isForExtra(waiting)
                     ? "an operator to resume it"
-                    : what + waiting.until();
+                    : waiting.until().equals(Times.NEVER) ? "nothing: it has no further slot" : what + waiting.until();
         } else if (state instanceof Held) {
             return "the hand-over of election " + election;
         } else if (state instanceof Running) {
             return "its work to return";
         } else if (state instanceof Late late) {
             return "its run of " + late.slot() + " to return, whose term is over";
+        } else if (state instanceof Outlasts outlasts) {
+            return "the end of its run of " + outlasts.run().slot() + ", which goes on after its term";
+        } else if (state instanceof Planning) {
+            return "its trigger to name the next slot";
         }
         return state instanceof Retired ? "the end of its term" : "the store, to " + request();
     }

@@ -92,6 +92,9 @@ final class Records {
     }
 
     final OwnRun ownRun = new OwnRun();
+    /** Whether the present term has asked the job's trigger. */
+    boolean hasPlanned;
+
     private final String name;
     private final boolean isPartition;
     private final JobRules rules;

@@ -9,12 +9,16 @@ import io.mandate.election.internal.jobs.machine.JobState.FindingHolder;
 import io.mandate.election.internal.jobs.machine.JobState.FindingLeader;
 import io.mandate.election.internal.jobs.machine.JobState.Following;
 import io.mandate.election.internal.jobs.machine.JobState.Held;
+import io.mandate.election.internal.jobs.machine.JobState.Inheriting;
 import io.mandate.election.internal.jobs.machine.JobState.Late;
 import io.mandate.election.internal.jobs.machine.JobState.Noting;
+import io.mandate.election.internal.jobs.machine.JobState.Outlasting;
+import io.mandate.election.internal.jobs.machine.JobState.Planning;
 import io.mandate.election.internal.jobs.machine.JobState.Polling;
 import io.mandate.election.internal.jobs.machine.JobState.Reading;
 import io.mandate.election.internal.jobs.machine.JobState.RecordingCutOff;
 import io.mandate.election.internal.jobs.machine.JobState.RecordingEnd;
+import io.mandate.election.internal.jobs.machine.JobState.RecordingLate;
 import io.mandate.election.internal.jobs.machine.JobState.RecordingSlot;
 import io.mandate.election.internal.jobs.machine.JobState.Refreshing;
 import io.mandate.election.internal.jobs.machine.JobState.Registering;
@@ -23,6 +27,7 @@ import io.mandate.election.internal.jobs.machine.JobState.Running;
 import io.mandate.election.internal.jobs.machine.JobState.Taking;
 import io.mandate.election.internal.jobs.machine.JobState.Unready;
 import io.mandate.election.internal.jobs.machine.JobState.Waiting;
+import io.mandate.election.internal.jobs.machine.JobState.Watching;
 import io.mandate.election.internal.jobs.machine.JobState.Yielding;
 import io.mandate.election.internal.jobs.rules.JobStep;
 import java.util.Map;
@@ -41,7 +46,7 @@ final class Transitions {
 
     /** The states that a leader without a run can enter, as {@code JobRules} decides. */
     static final Set<Class<?>> STEP =
-            Set.of(Waiting.class, Refreshing.class, Noting.class, Held.class, Beginning.class);
+            Set.of(Waiting.class, Refreshing.class, Planning.class, Noting.class, Held.class, Beginning.class);
 
     static final Map<Class<?>, Set<Class<?>>> TABLE = Map.ofEntries(
             from(Unready.class, Delayed.class),
@@ -60,16 +65,28 @@ final class Transitions {
             from(Taking.class, JobStep.class),
             from(Waiting.class, JobStep.class),
             from(Refreshing.class, JobStep.class),
+            from(Planning.class, JobStep.class),
             from(Noting.class, JobStep.class),
             from(Held.class, Reading.class),
             // It runs the slot.
-            from(Beginning.class, Claiming.class, Running.class, JobStep.class),
-            from(Claiming.class, Running.class, Held.class),
-            from(Running.class, RecordingEnd.class, RecordingCutOff.class, Late.class),
-            from(RecordingEnd.class, RecordingSlot.class, JobStep.class),
+            from(Beginning.class, Claiming.class, Running.class, RecordingLate.class, JobStep.class),
+            from(Claiming.class, Running.class, Held.class, RecordingLate.class),
+            from(
+                    Running.class,
+                    RecordingEnd.class,
+                    RecordingCutOff.class,
+                    Late.class,
+                    Outlasting.class,
+                    RecordingLate.class),
+            from(RecordingEnd.class, RecordingSlot.class, RecordingLate.class, JobStep.class),
             from(RecordingSlot.class, JobStep.class),
-            from(RecordingCutOff.class, JobStep.class),
-            from(Late.class, Following.class, Reading.class),
+            from(RecordingCutOff.class, RecordingLate.class, JobStep.class),
+            from(Late.class, Following.class, Reading.class, RecordingLate.class),
+            // A lasting run goes on after its term.
+            from(Outlasting.class, Watching.class, RecordingLate.class),
+            from(Watching.class, Outlasting.class, Inheriting.class, Late.class, RecordingLate.class),
+            from(Inheriting.class, Running.class, Watching.class, Outlasting.class, Late.class, RecordingLate.class),
+            from(RecordingLate.class, Following.class, Reading.class),
             from(Retired.class, Following.class));
 
     private Transitions() {}

@@ -3,7 +3,9 @@ package io.mandate.election.internal.jobs.rules;
 import io.mandate.election.FailedRuns;
 import io.mandate.election.MissedRuns;
 import io.mandate.election.Schedule;
+import io.mandate.election.spi.trigger.JobTrigger;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The settings that decide which slots of a job run, validated.
@@ -13,6 +15,7 @@ import java.time.Duration;
  * @param attemptsMax the most attempts of one slot, including the first
  * @param startsAtOnce whether the very first run of a fixed delay is due at once, and not after one delay
  * @param messagesKept how long the job's record keeps the message of an exception
+ * @param trigger names the slots in place of the schedule, for a job of a framework's scheduler
  */
 public record JobPolicy(
         Schedule schedule,
@@ -22,7 +25,8 @@ public record JobPolicy(
         Duration lateTolerance,
         int attemptsMax,
         boolean startsAtOnce,
-        Duration messagesKept) {
+        Duration messagesKept,
+        Optional<JobTrigger> trigger) {
     private static final Duration TOLERANCE_MAX = Duration.ofDays(1);
 
     /**
@@ -47,5 +51,10 @@ public record JobPolicy(
             throw new IllegalArgumentException(
                     "a bound of " + attemptsMax + " attempts is below 1: the first run of a slot counts too");
         }
+    }
+
+    /** Whether a run goes on after its term, until another candidate begins a run. */
+    public boolean runsLast() {
+        return trigger.isPresent();
     }
 }

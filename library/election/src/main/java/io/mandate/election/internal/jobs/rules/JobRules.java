@@ -118,8 +118,11 @@ public final class JobRules {
         return new Timetable(schedule, progress);
     }
 
+    /** The slot of a trigger that has yet to be asked counts as due, because only a leader asks. */
     private Instant next(Progress progress) {
-        return timetable(progress).next();
+        return policy.trigger().isPresent()
+                ? progress.next().orElse(progress.idleSince())
+                : timetable(progress).next();
     }
 
     /** Returns when the job is due, in the past or future, if this candidate took it now; empty while it is paused. */
@@ -151,8 +154,36 @@ public final class JobRules {
         if (!(extra instanceof JobStep.Rest later)) {
             return extra;
         }
-        JobStep scheduled = scheduled(job, now);
+        JobStep scheduled = policy.trigger().isPresent() ? triggered(job, now) : scheduled(job, now);
         return scheduled instanceof JobStep.Rest rest && rest.until().isAfter(later.until()) ? later : scheduled;
+    }
+
+    /**
+     * Whether the job's trigger has to name the next slot before the leader takes its next {@link #step}.
+     *
+     * @param isAsked whether this term has asked the trigger before
+     */
+    public boolean needsTrigger(JobRecord job, boolean isAsked, Instant now) {
+        Progress progress = job.progress();
+        boolean lacksSlot = progress.next().isEmpty() && progress.repeat().isEmpty();
+        return policy.trigger().isPresent()
+                && progress.running().isEmpty()
+                && !job.control().paused()
+                && isBelieved(progress.through(), now)
+                && new Extras(attempts).dueTimes(job, now).noneMatch(due -> !due.isAfter(now))
+                && (!isAsked || lacksSlot || !job.control().pauses().isEmpty());
+    }
+
+    /** The next step for the slot that a trigger has named. It runs however late it is. */
+    private JobStep triggered(JobRecord job, Instant now) {
+        Progress progress = job.progress();
+        if (!job.control().pauses().isEmpty()) {
+            return new JobStep.Rest(Timetable.NEVER);
+        } else if (progress.repeat().isPresent()) {
+            return attempts.step(job, progress.repeat().get(), false, now);
+        }
+        Instant next = progress.next().orElse(Timetable.NEVER);
+        return next.isAfter(now) ? new JobStep.Rest(next) : new JobStep.Begin(next, 1, false);
     }
 
     /** The next step for the slots of the schedule. */
@@ -278,7 +309,7 @@ public final class JobRules {
     /** Returns how long a run may take before the next slot is too late; empty if there is no such limit. */
     public Optional<Duration> overrunAfter(JobRun run) {
         return Optional.of(Duration.between(run.began(), following(run.began())).plus(policy.lateTolerance()))
-                .filter(wait -> !delayed && wait.compareTo(Schedule.PERIOD_MAX) < 0);
+                .filter(wait -> !delayed && policy.trigger().isEmpty() && wait.compareTo(Schedule.PERIOD_MAX) < 0);
     }
 
     /**

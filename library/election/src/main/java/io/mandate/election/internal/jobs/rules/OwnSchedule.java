@@ -39,7 +39,9 @@ final class OwnSchedule {
         this.schedule = policy.schedule();
         this.text = ScheduleText.of(schedule);
         this.delayed = schedule instanceof Schedule.FixedDelay;
-        this.ambiguous = !delayed && ScheduleText.slotsOf(text).isEmpty();
+        this.ambiguous = !delayed
+                && policy.trigger().isEmpty()
+                && ScheduleText.slotsOf(text).isEmpty();
     }
 
     boolean isInForce(JobRecord job) {
@@ -57,7 +59,8 @@ final class OwnSchedule {
                 ? since.minus(fixed.delay())
                 : since;
         Progress progress = Progress.since(claim.isPresent() ? Instant.EPOCH.minusNanos(1) : first);
-        if (claim.map(SlotRecord::slot).filter(this::isOfOtherTimes).isPresent()) {
+        if (policy.trigger().isEmpty()
+                && claim.map(SlotRecord::slot).filter(this::isOfOtherTimes).isPresent()) {
             progress = progress.withStretches(List.of(new Stretch(ScheduleText.NONE, since)));
         }
         return new JobRecord(new Holder("", 0, text), Control.NONE, progress, Totals.NONE, Unfinished.NONE);
@@ -83,6 +86,9 @@ final class OwnSchedule {
      * {@link Stretch}.
      */
     JobRecord adopted(JobRecord job, Instant now) {
+        if (policy.trigger().isPresent()) {
+            return isInForce(job) ? job : adoptedByTrigger(job, now);
+        }
         // Cut off a stretch that ends in the future, because a leader with a wrong clock has written it.
         Instant believed = now.plus(policy.clockTolerance());
         List<Stretch> stretches = new ArrayList<>();
@@ -94,6 +100,18 @@ final class OwnSchedule {
             stretches.add(new Stretch(owedBy(job), until));
         }
         return withNext(job.scheduledBy(text).with(job.progress().withStretches(stretches)));
+    }
+
+    /** A changed trigger counts from now. A slot that is overdue stays due. */
+    private JobRecord adoptedByTrigger(JobRecord job, Instant now) {
+        Progress before = job.progress().withStretches(List.of());
+        boolean isOverdue = before.next().filter(now::isAfter).isPresent();
+        return job.scheduledBy(text)
+                .with(
+                        isOverdue || before.running().isPresent()
+                                ? before
+                                : before.from(Times.later(before.through(), now), now)
+                                        .withNext(Optional.empty()));
     }
 
     /**
@@ -116,6 +134,12 @@ final class OwnSchedule {
     JobRecord withNext(JobRecord job) {
         if (!isInForce(job)) {
             return job;
+        } else if (policy.trigger().isPresent()) {
+            Progress progress = job.progress();
+            boolean isRunning =
+                    progress.running().filter(run -> !run.requested()).isPresent();
+            return job.with(
+                    progress.withNext(progress.next().filter(slot -> !isRunning && slot.isAfter(progress.through()))));
         }
         Progress tidy = new Timetable(schedule, job.progress()).tidied();
         Optional<Instant> begun = tidy.running().filter(run -> !run.requested()).map(JobRun::slot);

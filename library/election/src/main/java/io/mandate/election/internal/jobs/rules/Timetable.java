@@ -18,8 +18,7 @@ import java.util.function.UnaryOperator;
  * oldest are skipped.
  */
 final class Timetable {
-    /** Later than any time that a clock shows or a record holds. */
-    static final Instant NEVER = Instant.ofEpochSecond(1_000_000_000_000L);
+    static final Instant NEVER = Times.NEVER;
 
     private final Schedule present;
     private final Progress progress;

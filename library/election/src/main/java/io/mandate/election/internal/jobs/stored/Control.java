@@ -97,7 +97,7 @@ public record Control(
     }
 
     /** Returns when the last pause ended. Empty once a leader has counted that pause's slots and removed the pause. */
-    Optional<Instant> resumed() {
+    public Optional<Instant> resumed() {
         return pauses.stream().flatMap(pause -> pause.until.stream()).reduce((before, later) -> later);
     }
 

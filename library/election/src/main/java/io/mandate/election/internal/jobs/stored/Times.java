@@ -8,6 +8,9 @@ public final class Times {
     /** The bound of plausible times. It is far beyond any real clock, and keeps arithmetic from overflowing. */
     private static final long SECONDS_MAX = 100_000_000_000L;
 
+    /** Later than any time that a clock shows. */
+    public static final Instant NEVER = Instant.ofEpochSecond(1_000_000_000_000L);
+
     private Times() {}
 
     public static Instant earlier(Instant one, Instant other) {

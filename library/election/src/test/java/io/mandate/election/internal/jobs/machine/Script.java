@@ -71,7 +71,15 @@ final class Script {
     Script open(String job, boolean isReady) {
         Duration tolerance = Duration.ofSeconds(5);
         JobPolicy policy = new JobPolicy(
-                schedule, missedRuns, FailedRuns.NEXT_SLOT, tolerance, tolerance, 3, false, Duration.ofDays(7));
+                schedule,
+                missedRuns,
+                FailedRuns.NEXT_SLOT,
+                tolerance,
+                tolerance,
+                3,
+                false,
+                Duration.ofDays(7),
+                Optional.empty());
         return on(new JobsEvent.Opened(
                 new JobSpec(job, job, job + "/slot", policy, Duration.ofSeconds(1), true, false, false, false),
                 isReady));

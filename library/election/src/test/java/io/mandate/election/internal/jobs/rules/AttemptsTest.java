@@ -42,7 +42,15 @@ class AttemptsTest {
 
     private static JobRules rules(Duration period, MissedRuns missed) {
         return new JobRules(new JobPolicy(
-                Schedule.fixedRate(period), missed, FailedRuns.RETRY, MINUTE, MINUTE, Integer.MAX_VALUE, false, DAY));
+                Schedule.fixedRate(period),
+                missed,
+                FailedRuns.RETRY,
+                MINUTE,
+                MINUTE,
+                Integer.MAX_VALUE,
+                false,
+                DAY,
+                Optional.empty()));
     }
 
     private JobRecord created() {

@@ -42,8 +42,16 @@ class JobRulesTest {
 
     /** As a leader that finds only a slot record. */
     private void found(Schedule schedule, MissedRuns missed, Instant slot, boolean finished, Instant now) {
-        rules = new JobRules(
-                new JobPolicy(schedule, missed, FailedRuns.NEXT_SLOT, MINUTE, MINUTE, 2, false, Duration.ofDays(7)));
+        rules = new JobRules(new JobPolicy(
+                schedule,
+                missed,
+                FailedRuns.NEXT_SLOT,
+                MINUTE,
+                MINUTE,
+                2,
+                false,
+                Duration.ofDays(7),
+                Optional.empty()));
         SlotRecord last = new SlotRecord(slot, 1, Optional.of(slot).filter(any -> finished));
         job = rules.current(Optional.empty(), Optional.of(last), now, now);
         ran.clear();

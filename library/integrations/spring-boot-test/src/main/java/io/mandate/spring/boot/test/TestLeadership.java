@@ -60,10 +60,6 @@ public final class TestLeadership {
         this.context = context;
     }
 
-    CachedContext context() {
-        return context;
-    }
-
     /**
      * Stops the candidates of idle contexts, and waits until this context again leads the elections that it led before
      * it was stopped.

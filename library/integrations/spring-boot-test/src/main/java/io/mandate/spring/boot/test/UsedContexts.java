@@ -1,6 +1,8 @@
 package io.mandate.spring.boot.test;
 
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.support.AbstractTestExecutionListener;
 
@@ -14,6 +16,9 @@ final class UsedContexts extends AbstractTestExecutionListener {
 
     private static final String UNDER_WAY = UsedContexts.class.getName();
 
+    /** Ends this thread's last test. A runner may leave out {@link #afterTestMethod}, but has one test on a thread. */
+    private static final ThreadLocal<Runnable> LAST_TEST = ThreadLocal.withInitial(() -> () -> {});
+
     @Override
     public int getOrder() {
         return ORDER;
@@ -21,34 +26,45 @@ final class UsedContexts extends AbstractTestExecutionListener {
 
     @Override
     public void beforeTestClass(TestContext test) {
-        leadership(test).ifPresent(TestLeadership::takeOver);
+        LAST_TEST.get().run();
+        takeOver(test);
     }
 
     @Override
     public void beforeTestMethod(TestContext test) {
-        leadership(test).ifPresent(leadership -> {
-            test.setAttribute(UNDER_WAY, leadership.context());
-            leadership.context().testsChanged(1);
-            leadership.takeOver();
+        LAST_TEST.get().run();
+        bean(test, CachedContext.class).ifPresent(context -> {
+            AtomicReference<@Nullable CachedContext> used = new AtomicReference<>(context);
+            Runnable end = () -> Optional.ofNullable(used.getAndSet(null)).ifPresent(same -> same.testsChanged(-1));
+            test.setAttribute(UNDER_WAY, end);
+            LAST_TEST.set(end);
+            context.testsChanged(1);
         });
+        takeOver(test);
+    }
+
+    private static void takeOver(TestContext test) {
+        bean(test, TestLeadership.class)
+                .ifPresentOrElse(
+                        TestLeadership::takeOver,
+                        () -> bean(test, CachedContext.class).ifPresent(CachedContext::use));
     }
 
     @Override
     public void afterTestMethod(TestContext test) {
-        if (test.removeAttribute(UNDER_WAY) instanceof CachedContext context) {
-            context.testsChanged(-1);
+        if (test.removeAttribute(UNDER_WAY) instanceof Runnable end) {
+            end.run();
         }
     }
 
     /**
-     * Returns the test's {@link TestLeadership} if its context is already loaded. It does not load the context, because
-     * the test may have to start its database first.
+     * Returns a bean of the test if its context is already loaded. It does not load the context, because the test may
+     * have to start its database first.
      */
-    private static Optional<TestLeadership> leadership(TestContext test) {
+    private static <T> Optional<T> bean(TestContext test, Class<T> type) {
         return test.hasApplicationContext()
-                ? Optional.ofNullable(test.getApplicationContext()
-                        .getBeanProvider(TestLeadership.class)
-                        .getIfUnique())
+                ? Optional.ofNullable(
+                        test.getApplicationContext().getBeanProvider(type).getIfUnique())
                 : Optional.empty();
     }
 }

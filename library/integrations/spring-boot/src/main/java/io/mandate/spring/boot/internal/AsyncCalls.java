@@ -4,6 +4,7 @@ import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.election.spi.jdbc.TaskSubmission;
+import io.mandate.spring.boot.internal.calls.TermScope;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -204,7 +205,12 @@ public final class AsyncCalls {
     }
 
     private static @Nullable Object handOver(MethodInvocation call) throws Throwable {
-        HandedOverTask rest = new HandedOverTask(() -> proceed(call), GuardedRuns::handOver);
+        TermScope scope = TermScope.INNERMOST.get();
+        // The method of a kept job may be asynchronous itself, and must not be skipped if a hand-over has begun since.
+        Callable<Object> work = scope != null && TermScope.lasts(scope.term(), scope)
+                ? () -> scope.call(() -> proceed(call))
+                : () -> proceed(call);
+        HandedOverTask rest = new HandedOverTask(work, GuardedRuns::handOver);
         ((ProxyMethodInvocation) call).setUserAttribute(REST_OF_CALL, rest);
         AtomicBoolean outer = IS_DECORATED.get();
         AtomicBoolean isDecorated = new AtomicBoolean();

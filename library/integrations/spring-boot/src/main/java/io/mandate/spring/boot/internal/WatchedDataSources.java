@@ -3,6 +3,7 @@ package io.mandate.spring.boot.internal;
 import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.Unguarded;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
+import io.mandate.spring.boot.internal.kept.KeptMethods;
 import io.mandate.spring.boot.internal.sessions.Escapes;
 import io.mandate.spring.boot.internal.sessions.GuardReports;
 import java.lang.reflect.Method;
@@ -59,6 +60,7 @@ public final class WatchedDataSources implements BeanPostProcessor {
         this.observer = SingletonSupplier.of(
                 () -> beans.getBeanProvider(JobObserver.class).stream().findFirst());
         this.hasJob = SingletonSupplier.of(() -> guarding.coversAllJobs()
+                || KeptMethods.areUsed(beans)
                 || Stream.of(beans.getBeanNamesForType(Object.class, true, false))
                         .flatMap(name -> Stream.ofNullable(beans.getType(name, false)))
                         .filter(type -> !type.getName().startsWith("org.springframework."))

@@ -3,6 +3,7 @@ package io.mandate.election.internal.jdbc.fence.marks;
 import io.mandate.election.Term;
 import io.mandate.election.guard.Fence;
 import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermLineage;
 import io.mandate.election.internal.jdbc.fence.FenceRow;
 import io.mandate.election.internal.jdbc.fence.FenceTable;
 import io.mandate.election.internal.jdbc.fence.FenceVersion;
@@ -40,10 +41,14 @@ import org.jspecify.annotations.Nullable;
  *       sessions that can still commit have a mark with that stamp. The term waits for them or ends them, and then
  *       records the row as drained, with the next stamp ({@link SessionTakeOver}).
  *   <li>A session loses its mark when it goes back to its pool.
+ *   <li>If the row belongs to an earlier term of the same candidate whose work {@linkplain TermLineage lasts}, the new
+ *       term inherits it without a drain. That work is then admitted in the heir's name, until any fence of a later
+ *       term on another instance has been seen.
  * </ol>
  *
- * <p>So no session of a term is admitted while a session of an earlier term can commit. A term that freezes in step 2
- * can later end only sessions with the stamp that it saw, which are stale for good. Thread-safe.
+ * <p>So no session of a term is admitted while a session of an earlier term can commit, unless it has inherited that
+ * session. A term that freezes in step 2 can later end only sessions with the stamp that it saw, which are stale for
+ * good. Thread-safe.
  */
 public final class SessionFence {
     /**
@@ -159,7 +164,7 @@ public final class SessionFence {
             }
         } else if (OwnSessions.havePassed(connection)) {
             FenceTable table = table(connection, schema);
-            SessionMark mark = marks.markInTransactionIf(table, isAdmitting(table));
+            SessionMark mark = marks.markInTransactionIf(table, isAdmitting(table, term));
             if (mark != null) {
                 return new Verdict.Marked(mark);
             }
@@ -266,11 +271,17 @@ public final class SessionFence {
             SessionMarks marks, FenceTable table, GuardSchema home, OtherLogins others, Creation creation)
             throws SQLException {
         SQLException lack = null;
+        Term acting = term;
         for (int round = 0; round < ROUNDS_MAX; round++) {
             lack = null;
             try {
-                SessionMark mark = marks.markIf(table, isAdmitting(table));
-                if (mark != null) {
+                SessionMark mark = marks.markIf(table, isAdmitting(table, acting));
+                if (mark != null
+                        && acting != term
+                        && TermAccess.stateOf(term).lineage().isReplaced(term)) {
+                    // The heir may have taken this database from another instance since the row was read.
+                    marks.unmark(table.connection(), mark);
+                } else if (mark != null) {
                     TermAccess.stateOf(term).admitted(resource);
                     return new Verdict.Marked(mark);
                 }
@@ -285,7 +296,7 @@ public final class SessionFence {
                 return new Verdict.Replica();
             }
             boolean createsTables = lack != null && creation.isAllowed();
-            takeOver(marks, table, home, createsTables, others);
+            acting = takeOver(marks, table, home, createsTables, others);
         }
         throw lack == null ? table.changedMeanwhile(null) : lack;
     }
@@ -321,7 +332,7 @@ public final class SessionFence {
         }
     }
 
-    private void takeOver(
+    private Term takeOver(
             SessionMarks marks, FenceTable table, GuardSchema home, boolean createsTables, OtherLogins others)
             throws SQLException {
         Connection connection = table.connection();
@@ -340,10 +351,11 @@ public final class SessionFence {
         };
         try (settingsBefore) {
             FenceTables.prepare(table, home, term, createsTables);
-            new SessionTakeOver(marks, term, settings.endsSessions(), others).run(table);
+            Term acting = new SessionTakeOver(marks, term, settings.endsSessions(), others).run(table);
             if (settings.endsSessions()) {
-                FormerLeaders.endTransactions(table, term);
+                FormerLeaders.endTransactions(table, acting);
             }
+            return acting;
         }
     }
 
@@ -393,7 +405,13 @@ public final class SessionFence {
     public boolean isCurrent(Connection connection, SessionMark mark) throws SQLException {
         try (AutoCommit idle = AutoCommit.on(connection)) {
             FenceRow row = table(idle.connection(), mark.table()).read(" FOR UPDATE");
-            return row != null && row.token() == term.token() && row.version() == mark.version();
+            return row != null
+                    && row.version() == mark.version()
+                    && row.token()
+                            == TermAccess.stateOf(term)
+                                    .lineage()
+                                    .actingAt(row.fence(), term)
+                                    .token();
         }
     }
 
@@ -411,7 +429,7 @@ public final class SessionFence {
     }
 
     /** An SQL condition: the row belongs to the term, and is drained. */
-    private Sql isAdmitting(FenceTable table) {
+    private static Sql isAdmitting(FenceTable table, Term term) {
         return Sql.of("token = ? AND ", term.token())
                 .plus(new FenceVersion(Fence.of(term).writer(), false, 1, 0).hasSameWriter(table.dialect(), false));
     }

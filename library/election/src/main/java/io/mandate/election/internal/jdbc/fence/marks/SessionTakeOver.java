@@ -5,6 +5,7 @@ import io.mandate.election.TermEndedException;
 import io.mandate.election.guard.Fence;
 import io.mandate.election.guard.Guard;
 import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermLineage;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.jdbc.fence.Eviction;
 import io.mandate.election.internal.jdbc.fence.FenceRow;
@@ -60,14 +61,20 @@ final class SessionTakeOver {
     private static final String LATEST = " FOR UPDATE";
 
     private final SessionMarks marks;
-    private final Term term;
+    private final Term own;
+    private final TermLineage lineage;
     private final boolean endsSessions;
     private final OtherLogins others;
+
+    /** The term in whose name the row is taken: {@link #own}, or the heir that has the row. */
+    private Term term;
 
     SessionTakeOver(SessionMarks marks, Term term, boolean endsSessions, OtherLogins others) {
         this.others = others;
         this.marks = marks;
+        this.own = term;
         this.term = term;
+        this.lineage = TermAccess.stateOf(term).lineage();
         this.endsSessions = endsSessions;
     }
 
@@ -79,19 +86,21 @@ final class SessionTakeOver {
     }
 
     /**
-     * Takes over the fence of the term's election, after the fences of the election's former names.
+     * Takes over the fence of the term's election, after the fences of the election's former names. Returns the term in
+     * whose name sessions are admitted.
      *
      * @param table the term's fence, on a connection with auto-commit
      * @throws io.mandate.election.guard.GuardException as {@link Fence#admit} does
      */
-    void run(FenceTable table) throws SQLException {
+    Term run(FenceTable table) throws SQLException {
         // Check the term first, because a refused term must not touch the fences of the election's former names.
         requireAdmitted(table, table.read(LATEST));
         TermOrigin origin = TermAccess.stateOf(term).origin();
         for (String former : formerNames(origin)) {
             take(table.of(resourceOf(former)), new Fence(former, origin.since(), origin.writer()));
         }
-        take(table, Fence.of(term));
+        take(table, null);
+        return term;
     }
 
     /**
@@ -101,18 +110,10 @@ final class SessionTakeOver {
      * @param table the term's fence, on a connection with auto-commit
      */
     void shutOut(FenceTable table) throws SQLException {
-        Fence wanted = Fence.of(term);
         FenceRow row = table.read("");
         if (row != null && row.election().equals(term.election()) && Eviction.precedes(row.fence(), term)) {
-            replace(
-                    table,
-                    row,
-                    wanted,
-                    new FenceVersion(
-                            wanted.writer(),
-                            true,
-                            FenceVersion.of(row.version()).stamp(),
-                            0));
+            term = lineage.actingAt(row.fence(), own);
+            raise(table, row, Fence.of(term));
             row = table.read(LATEST);
         }
         if (row == null || !row.isOf(term) || !FenceVersion.of(row.version()).isMarked()) {
@@ -149,14 +150,17 @@ final class SessionTakeOver {
     /**
      * Raises the row to the wanted fence, drains its marked sessions, and records it as drained. The row of a former
      * name is left alone if it already has a later fence.
+     *
+     * @param ofFormerName the fence that the row of a former name gets; null for the term's own row
      */
-    private void take(FenceTable table, Fence wanted) throws SQLException {
-        boolean isOwn = wanted.election().equals(term.election());
+    private void take(FenceTable table, @Nullable Fence ofFormerName) throws SQLException {
+        boolean isOwn = ofFormerName == null;
         for (int round = 0; round < ROUNDS_MAX; round++) {
             FenceRow row = table.read(LATEST);
             if (isOwn) {
                 requireAdmitted(table, row);
             }
+            Fence wanted = ofFormerName == null ? Fence.of(term) : ofFormerName;
             if (row == null) {
                 // No session was ever admitted, so there is nothing to drain.
                 insert(table, wanted);
@@ -164,7 +168,7 @@ final class SessionTakeOver {
             }
             FenceVersion version = FenceVersion.of(row.version());
             if (isOwn ? !row.fence().equals(wanted) : row.token() < wanted.token()) {
-                replace(table, row, wanted, new FenceVersion(wanted.writer(), true, version.stamp(), 0));
+                raise(table, row, wanted);
             } else if (version.isMarked() && row.token() == wanted.token()) {
                 drain(table, version.stamp());
                 replace(table, row, row.fence(), version.following());
@@ -175,12 +179,20 @@ final class SessionTakeOver {
         throw table.changedMeanwhile(null);
     }
 
+    /** Raises the row. One that is inherited stays drained, and keeps its stamp, so its sessions go on. */
+    private void raise(FenceTable table, FenceRow row, Fence wanted) throws SQLException {
+        FenceVersion version = FenceVersion.of(row.version());
+        boolean needsDrain = version.isMarked() || !lineage.isInherited(row.fence());
+        replace(table, row, wanted, new FenceVersion(wanted.writer(), needsDrain, version.stamp(), 0));
+    }
+
     /**
      * Throws if the row refuses the term. A term that has merely expired, and has no successor, continues as it would
      * without the guard.
      */
     private void requireAdmitted(FenceTable table, @Nullable FenceRow row) throws SQLException {
         Fence fence = row == null ? Fence.NONE : row.fence();
+        term = lineage.actingAt(fence, own);
         SharedDatabase.requireOwn(table.resource(), fence, term);
         try {
             fence.admit(table.resource(), term);

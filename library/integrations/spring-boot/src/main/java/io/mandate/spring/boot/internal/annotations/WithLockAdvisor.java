@@ -88,7 +88,7 @@ public final class WithLockAdvisor extends AdmissionAdvisor {
         this.texts = texts;
         setAdvice((MethodInterceptor) this::invoke);
         // Run after @LeaderOnly, so a follower takes no lock, and before the transaction, so the lock outlasts it.
-        setOrder(ORDER + 1);
+        setOrder(ORDER + 2);
     }
 
     @Override

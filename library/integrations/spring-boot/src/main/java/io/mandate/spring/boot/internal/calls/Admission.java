@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
+import org.springframework.util.function.ThrowingFunction;
 
 /**
  * The permit for one call of a {@code LeaderOnly} or {@code WithLock} method to run in a term. Until the permit is
@@ -36,6 +37,17 @@ public final class Admission {
 
     Term term() {
         return term;
+    }
+
+    /** Runs work in this admission's term on this thread, and then releases the permit. */
+    public void run(ThrowingFunction<Term, Object> work) {
+        TermScope current = TermScope.enter(term);
+        try {
+            work.apply(term);
+        } finally {
+            current.leave();
+            leave().join();
+        }
     }
 
     /** Returns the handle through which a transaction can prolong this admission; empty for a nested call. */

@@ -18,6 +18,7 @@ import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Runs an intercepted {@code LeaderOnly} or {@code WithLock} call. It obtains an {@link Admission} from a {@link Gate},
@@ -123,7 +124,7 @@ public final class Calls {
         try {
             TermScope current = new TermScope(admission.term(), caller);
             Object result = proceedAndKeep(call, current, admission);
-            goesOn = !current.cleansUp() && follow(result, admission);
+            goesOn = !current.cleansUp() && follow(result, admission, TermScope.lasts(admission.term(), caller));
             return result;
         } finally {
             if (!goesOn) {
@@ -155,10 +156,10 @@ public final class Calls {
     }
 
     /**
-     * Holds the admission until a returned future completes, and cancels that future if the term ends. Returns false if
-     * the result is not a pending future.
+     * Holds the admission until a returned future completes, and cancels that future if the term ends, unless the work
+     * lasts. Returns false if the result is not a pending future.
      */
-    private static boolean follow(@Nullable Object result, Admission admission) {
+    private static boolean follow(@Nullable Object result, Admission admission, boolean lasts) {
         CompletableFuture<?> completes;
         Future<?> work;
         if (result instanceof CompletionStage<?> stage) {
@@ -174,7 +175,7 @@ public final class Calls {
         if (completes.isDone()) {
             return false;
         }
-        Runnable takeBack = TermEnds.whenOver(admission.term(), () -> work.cancel(true));
+        Runnable takeBack = lasts ? () -> {} : TermEnds.whenOver(admission.term(), () -> work.cancel(true));
         completes.whenComplete((value, failure) -> {
             takeBack.run();
             admission.leave();
@@ -187,6 +188,21 @@ public final class Calls {
             future.get();
         } catch (ExecutionException | InterruptedException over) {
             // Ignore the failure, because the caller has the same future and gets the failure from it.
+        }
+    }
+
+    /**
+     * Waits for a job's result, and cancels it if this thread is interrupted. That happens when the term ends or the
+     * job's time limit passes.
+     */
+    public static void awaitResult(Future<?> result) throws Exception {
+        try {
+            result.get();
+        } catch (InterruptedException over) {
+            result.cancel(true);
+            throw over;
+        } catch (ExecutionException failed) {
+            ReflectionUtils.rethrowException(Objects.requireNonNull(failed.getCause()));
         }
     }
 }

@@ -4,6 +4,7 @@ import io.mandate.election.Term;
 import io.mandate.election.TermEndedException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -40,12 +41,16 @@ public final class ReactiveCalls {
         boolean suspends = KotlinDetector.isSuspendingFunction(call.getMethod());
         TermScope ofThread = TermScope.INNERMOST.get();
         Flux<Object> admitted = Flux.deferContextual(context -> {
-            TermScope caller = context.getOrDefault(TermScope.class, ofThread);
+            // Spring calls a scheduled method once, and subscribes for each run.
+            TermScope ofSubscriber = TermScope.INNERMOST.get();
+            Optional<CompletableFuture<Void>> ofRun =
+                    Optional.ofNullable(ofSubscriber).flatMap(TermScope::takeStream);
+            TermScope caller = ofRun.isPresent() ? ofSubscriber : context.getOrDefault(TermScope.class, ofThread);
             CallerTransactions ofContext =
                     Calls.TRANSACTIONS ? ReactiveTransactions.of(context) : CallerTransactions.NONE;
             CallerTransactions transactions = Calls.transactionsOfThread().plus(ofContext);
             Thread subscriber = Thread.currentThread();
-            return Flux.using(
+            Flux<Object> stream = Flux.using(
                     () -> gate.admit(caller, transactions),
                     admission -> Mono.fromFuture(admission, true)
                             .flatMap(Mono::justOrEmpty)
@@ -58,11 +63,26 @@ public final class ReactiveCalls {
                                 return call(call, granted, caller);
                             }),
                     admission -> admission.thenAccept(granted -> granted.ifPresent(Admission::leave)));
+            return ofRun.map(end -> endingWith(stream, end)).orElse(stream);
         });
         ReactiveAdapter adapter = ADAPTERS.getAdapter(new MethodParameter(call.getMethod(), -1).getParameterType());
         boolean many = adapter != null && adapter.isMultiValue();
         Publisher<Object> result = many ? admitted : admitted.singleOrEmpty();
         return adapter == null || suspends ? result : adapter.fromPublisher(result);
+    }
+
+    /** Completes the future when the stream ends, and cancels the stream if the future is cancelled. */
+    private static Flux<Object> endingWith(Flux<Object> stream, CompletableFuture<Void> end) {
+        CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
+        var unused = end.whenComplete((none, failure) -> {
+            if (end.isCancelled()) {
+                cancelled.complete(true);
+            }
+        });
+        return stream.takeUntilOther(Mono.fromFuture(cancelled, true))
+                .doOnError(end::completeExceptionally)
+                .doOnComplete(() -> end.complete(null))
+                .doOnCancel(() -> end.cancel(true));
     }
 
     private static Flux<Object> call(ProxyMethodInvocation call, Admission admission, @Nullable TermScope caller) {
@@ -97,7 +117,7 @@ public final class ReactiveCalls {
         Term term = current.term();
         AtomicBoolean cut = new AtomicBoolean();
         // Never cancel clean-up work, because a listener for the term's end runs when the term is already over.
-        Mono<Boolean> over = current.cleansUp()
+        Mono<Boolean> over = current.cleansUp() || TermScope.lasts(term, current)
                 ? Mono.never()
                 : Mono.create(sink -> sink.onDispose(TermEnds.whenOver(term, () -> sink.success(true))::run));
         // Signal the term's end by a value, because takeUntilOther would not cancel the work on an error.

@@ -3,6 +3,8 @@ package io.mandate.spring.boot.internal.calls;
 import io.mandate.election.Term;
 import io.mandate.election.job.JobPartition;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -19,11 +21,66 @@ public final class TermScope {
 
     private boolean cleansUp;
 
+    /** Whether this is the scope of a kept job's run, which goes on after its term. */
+    private boolean lasts;
+
+    /** Whether this is the scope of a run whose task has yet to subscribe to the method's stream. */
+    private boolean expectsStream;
+
+    private volatile @Nullable CompletableFuture<Void> stream;
+
     /** @param outer the caller's scope */
     TermScope(Term term, @Nullable TermScope outer) {
         this.term = term;
         this.outer = outer;
         this.cleansUp = outer != null && outer.cleansUp;
+    }
+
+    /** Returns the scope of a kept job's run, which no thread has entered. */
+    public static TermScope ofKeptRun(Term term, boolean lasts, boolean expectsStream) {
+        TermScope scope = new TermScope(term, null);
+        scope.lasts = lasts;
+        scope.expectsStream = expectsStream;
+        return scope;
+    }
+
+    /** Whether work of this term goes on after the term, because it belongs to a kept job's run. */
+    public static boolean lasts(Term term, @Nullable TermScope innermost) {
+        return innermost != null && ((innermost.lasts && innermost.term == term) || lasts(term, innermost.outer));
+    }
+
+    /** Returns the future that the stream of a kept job has to complete. Only the run's first subscription gets it. */
+    Optional<CompletableFuture<Void>> takeStream() {
+        if (!expectsStream) {
+            return Optional.empty();
+        }
+        expectsStream = false;
+        CompletableFuture<Void> taken = new CompletableFuture<>();
+        stream = taken;
+        return Optional.of(taken);
+    }
+
+    /** Waits for the stream that the run has subscribed to, if any. An interruption cancels the stream. */
+    public void awaitStream() throws Exception {
+        if (stream != null) {
+            Calls.awaitResult(stream);
+        }
+    }
+
+    /**
+     * Runs work with this scope as the thread's innermost scope. If the work is interrupted, its stream is cancelled.
+     */
+    public <T> T call(Callable<T> work) throws Exception {
+        TermScope before = INNERMOST.get();
+        INNERMOST.set(this);
+        try {
+            return work.call();
+        } finally {
+            INNERMOST.set(before);
+            if (stream != null && Thread.currentThread().isInterrupted()) {
+                stream.cancel(true);
+            }
+        }
     }
 
     public Term term() {

@@ -51,7 +51,7 @@ public final class JobDefaults implements ApplicationListener<ApplicationReadyEv
     JobGuards guards() {
         return context.getBeanProvider(JobGuards.class).getIfAvailable(() -> {
             throw new IllegalStateException("a guarded job needs a database: add spring-boot-starter-jdbc or"
-                    + " spring-boot-starter-data-jpa, or use @LeaderScheduled without a guard");
+                    + " spring-boot-starter-data-jpa, or run the job without a guard");
         });
     }
 
@@ -61,7 +61,16 @@ public final class JobDefaults implements ApplicationListener<ApplicationReadyEv
                 && !SessionGuarding.of(context.getEnvironment()).coversAllJobs()) {
             return Optional.empty();
         }
-        return Optional.of(guards().sessions());
+        return Optional.of(sessions());
+    }
+
+    /** Returns the session guard. It throws if the application has no database, or one that cannot be guarded. */
+    public SessionGuard sessions() {
+        return guards().sessions();
+    }
+
+    public boolean areEnabled() {
+        return properties.enabled();
     }
 
     public GuardReports reports() {
@@ -79,7 +88,7 @@ public final class JobDefaults implements ApplicationListener<ApplicationReadyEv
         return annotation.spread() || properties.spread();
     }
 
-    ScheduleBuilder applyTo(ScheduleBuilder job) {
+    public ScheduleBuilder applyTo(ScheduleBuilder job) {
         job.enabled(properties.enabled()).lateTolerance(properties.lateTolerance());
         Optional.ofNullable(properties.timeLimit()).ifPresent(job::timeLimit);
         Binder.get(context.getEnvironment())

@@ -24,10 +24,8 @@ import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -103,8 +101,15 @@ public final class JobMethod implements RunWork {
             throw new IllegalArgumentException("with @Async on its method, class or interface a job would run"
                     + " outside of its term; it has a thread of its own anyway");
         }
-        if (sessionGuard != null && (suspends || Calls.isReactive(method.getReturnType()))) {
-            PARTLY_GUARDED.log("method=" + ClassUtils.getQualifiedMethodName(declared));
+        if (sessionGuard != null) {
+            warnIfPartlyGuarded(declared);
+        }
+    }
+
+    /** Warns if a method under the session guard goes on on other threads. */
+    public static void warnIfPartlyGuarded(Method method) {
+        if (KotlinDetector.isSuspendingFunction(method) || Calls.isReactive(method.getReturnType())) {
+            PARTLY_GUARDED.log("method=" + ClassUtils.getQualifiedMethodName(method));
         }
     }
 
@@ -195,11 +200,11 @@ public final class JobMethod implements RunWork {
                 ? Coroutines.runBlocking(current, continuation -> invoke(run, SuspendingRuns.withMdc(continuation)))
                 : invoke(run, run);
         if (result instanceof CompletionStage<?> stage) {
-            await(stage.toCompletableFuture());
+            Calls.awaitResult(stage.toCompletableFuture());
         } else if (result instanceof Future<?> future) {
-            await(future);
+            Calls.awaitResult(future);
         } else if (result != null && Calls.isReactive(result.getClass())) {
-            await(ReactiveCalls.subscribe(current, ReactiveRuns.inContext(result, observation)));
+            Calls.awaitResult(ReactiveCalls.subscribe(current, ReactiveRuns.inContext(result, observation)));
         }
     }
 
@@ -226,20 +231,5 @@ public final class JobMethod implements RunWork {
         return Stream.of(method.getParameterTypes())
                 .map(type -> offered.getOrDefault(type, other))
                 .toArray();
-    }
-
-    /**
-     * Waits for the job's result, and cancels it if this thread is interrupted. That happens when the term ends or the
-     * job's time limit passes.
-     */
-    private static void await(Future<?> result) throws Exception {
-        try {
-            result.get();
-        } catch (InterruptedException over) {
-            result.cancel(true);
-            throw over;
-        } catch (ExecutionException failed) {
-            ReflectionUtils.rethrowException(Objects.requireNonNull(failed.getCause()));
-        }
     }
 }

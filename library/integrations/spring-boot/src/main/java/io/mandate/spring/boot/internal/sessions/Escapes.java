@@ -52,7 +52,7 @@ public final class Escapes {
             "scheduled-method-not-guarded",
             "mandate.jobs.guarded does not cover @Scheduled with @LeaderOnly or @WithLock, so a replaced leader can"
                     + " commit",
-            "use @LeaderScheduled, or run the work in SessionGuard.on().call(CurrentTerm.get(), …)");
+            "use @LeaderOnly(guarded = true), or run the work in SessionGuard.on().call(CurrentTerm.get(), …)");
     private static final CallerWarning OWN_THREADS = new CallerWarning(
             Escapes.class,
             "job-may-use-own-threads",
@@ -64,7 +64,17 @@ public final class Escapes {
             "the session guard covers only JDBC, so a replaced leader can commit through this connection factory",
             "let jobs write through a DataSource");
 
+    private static final CallerWarning OWN_CALLS = new CallerWarning(
+            Escapes.class,
+            "own-calls-not-guarded",
+            "the job's runs are guarded, but its bean can have no proxy, so your own calls of the method run on any instance without the guard",
+            "if you call it, let neither its class nor any of its scheduled methods be final, private or static");
+
     private Escapes() {}
+
+    public static void warnOfOwnCalls(Method method) {
+        OWN_CALLS.log("method=" + ClassUtils.getQualifiedMethodName(method));
+    }
 
     /** Returns the term of the lock that this thread has taken from Mandate's provider for ShedLock. */
     public static Optional<Term> termOfLock() {

@@ -1,0 +1,97 @@
+package io.mandate.election.internal;
+
+import io.mandate.election.Term;
+import io.mandate.election.guard.Fence;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The terms of one candidate, as far back as one of them still has <em>lasting</em> work, which goes on after its term
+ * unless another instance has replaced it. A session fence lets the later terms inherit the sessions of such work
+ * instead of ending them (invariant E12). Thread-safe.
+ */
+public final class TermLineage {
+    private static final class Member {
+        final Term term;
+        boolean hasLasted;
+        int lastingCalls;
+
+        Member(Term term) {
+            this.term = term;
+        }
+
+        boolean lasts() {
+            return lastingCalls > 0 || (hasLasted && TermAccess.stateOf(term).hasTasks());
+        }
+    }
+
+    private final NavigableMap<Long, Member> members = new TreeMap<>();
+
+    /** The largest token with which another instance is known to have worked. */
+    private long foreignToken;
+
+    /** Adds the candidate's new term, and drops the terms that no lasting work needs. */
+    public synchronized void began(Term term) {
+        while (!members.isEmpty() && !goesOn(members.firstEntry().getValue())) {
+            members.pollFirstEntry();
+        }
+        members.put(term.token(), new Member(term));
+    }
+
+    /** Runs lasting work of a term. */
+    public <T extends @Nullable Object> T callLasting(Term term, Callable<T> work) throws Exception {
+        Member member;
+        synchronized (this) {
+            member = members.computeIfAbsent(term.token(), token -> new Member(term));
+            member.hasLasted = true;
+            member.lastingCalls++;
+        }
+        try {
+            return work.call();
+        } finally {
+            synchronized (this) {
+                member.lastingCalls--;
+            }
+        }
+    }
+
+    /** Notes that another instance has worked with this token. */
+    public synchronized void replacedBy(long token) {
+        foreignToken = Math.max(foreignToken, token);
+    }
+
+    public synchronized boolean isReplaced(Term term) {
+        return foreignToken > term.token();
+    }
+
+    /**
+     * Returns the term in whose name a term passes a fence: the fence's own term if that is an heir of the term's
+     * lasting work, and otherwise the term itself. A fence of another instance is noted, which must precede any write
+     * that replaces that fence.
+     */
+    public synchronized Term actingAt(Fence fence, Term term) {
+        Member holder = memberOf(fence);
+        Member own = members.get(term.token());
+        if (holder == null && !fence.equals(Fence.of(term))) {
+            replacedBy(fence.token());
+        }
+        return holder != null && fence.token() > term.token() && own != null && goesOn(own) ? holder.term : term;
+    }
+
+    /** Whether the fence is this candidate's, and may have admitted sessions of lasting work that goes on. */
+    public synchronized boolean isInherited(Fence fence) {
+        return memberOf(fence) != null
+                && members.headMap(fence.token(), true).values().stream().anyMatch(this::goesOn);
+    }
+
+    private @Nullable Member memberOf(Fence fence) {
+        Member member = members.get(fence.token());
+        return member != null && Fence.of(member.term).equals(fence) ? member : null;
+    }
+
+    private boolean goesOn(Member member) {
+        return member.lasts() && !isReplaced(member.term);
+    }
+}

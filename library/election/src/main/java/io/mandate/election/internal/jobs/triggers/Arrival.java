@@ -1,0 +1,77 @@
+package io.mandate.election.internal.jobs.triggers;
+
+import io.mandate.election.internal.elections.candidate.ElectionDriver;
+import io.mandate.election.internal.elections.history.TermHistory;
+import io.mandate.election.internal.time.Moment;
+import io.mandate.election.internal.time.Scheduler;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out whether a candidate has found a leader when it joined. One that has found none starts its triggered jobs as
+ * a process without an election would. A leader that was dead already does not count, although its key has stayed until
+ * its lease ended. Confined to the loop.
+ */
+public final class Arrival {
+    /** How much longer than a TTL the wait for a dead leader can take. */
+    private static final Duration EXPIRY_SLACK = Duration.ofMillis(1_500);
+
+    /** How long a leader that has left in order may take to record the end of its term. */
+    private static final long RECORDING_NANOS = 500_000_000;
+
+    private final ElectionDriver election;
+    private final Scheduler loop;
+    private @Nullable Moment waitsSince;
+    private @Nullable Duration waited;
+    private long firstToken;
+    private @Nullable CompletableFuture<Boolean> wasAlone;
+
+    public Arrival(ElectionDriver election) {
+        this.election = election;
+        this.loop = election.loop().scheduler();
+    }
+
+    /** Notes that another candidate is ahead in the queue. */
+    public void waits() {
+        if (waitsSince == null) {
+            waitsSince = loop.now();
+        }
+    }
+
+    public void termBegan(long token) {
+        if (firstToken == 0) {
+            firstToken = token;
+            waited = waitsSince == null ? null : Duration.ofNanos(loop.now().nanosSince(waitsSince));
+        }
+    }
+
+    /** Completes with whether the candidate has found no living leader. It must have had a term. */
+    CompletableFuture<Boolean> wasAlone() {
+        if (waited == null || waited.compareTo(election.ttl().plus(EXPIRY_SLACK)) > 0) {
+            return CompletableFuture.completedFuture(waited == null);
+        } else if (wasAlone == null) {
+            wasAlone = hasPredecessorDied()
+                    .thenCompose(seemsSo -> seemsSo ? askAgain() : CompletableFuture.completedFuture(false));
+        }
+        return wasAlone;
+    }
+
+    private CompletableFuture<Boolean> askAgain() {
+        CompletableFuture<Boolean> later = new CompletableFuture<>();
+        loop.execute(() -> loop.schedule(RECORDING_NANOS, () -> later.complete(true)));
+        return later.thenCompose(due -> hasPredecessorDied());
+    }
+
+    private CompletableFuture<Boolean> hasPredecessorDied() {
+        long own = firstToken;
+        return TermHistory.read(election.store(), election.options().name())
+                .thenApply(terms -> terms.stream()
+                        .filter(term -> term.token() < own)
+                        .findFirst()
+                        .filter(term -> term.to().isEmpty())
+                        .isPresent())
+                .exceptionally(unknown -> false)
+                .toCompletableFuture();
+    }
+}

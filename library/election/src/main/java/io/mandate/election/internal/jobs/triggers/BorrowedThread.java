@@ -1,0 +1,73 @@
+package io.mandate.election.internal.jobs.triggers;
+
+import io.mandate.election.Run;
+import io.mandate.election.internal.RunSignals;
+import io.mandate.election.internal.threads.InterruptibleRun;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.slf4j.MDC;
+
+/** Moves a run from its own thread, which then only waits, to a thread of a framework's scheduler. */
+public final class BorrowedThread {
+    private BorrowedThread() {}
+
+    /** As {@code FrameworkJobs.continueOn}. */
+    public static void run(Run run, Executor scheduler, Runnable task) throws Exception {
+        RunSignals signals =
+                RunSignals.of(run).orElseThrow(() -> new IllegalArgumentException("no schedule has begun " + run));
+        CompletableFuture<Boolean> arrived = new CompletableFuture<>();
+        CompletableFuture<Runnable> rest = new CompletableFuture<>();
+        CompletableFuture<Optional<Throwable>> ended = new CompletableFuture<>();
+        try {
+            try {
+                scheduler.execute(() -> {
+                    arrived.complete(true);
+                    rest.join().run();
+                });
+            } catch (RuntimeException rejected) {
+                signals.goesOn();
+                throw rejected;
+            }
+            arrived.get();
+            if (run.term().remaining().isZero()) {
+                throw new InterruptedException("the term has ended before the work began");
+            }
+            signals.goesOn();
+            Map<String, String> logged = Objects.requireNonNullElse(MDC.getCopyOfContextMap(), Map.of());
+            InterruptibleRun work = InterruptibleRun.continuing(
+                    () -> runLogged(task, logged), thrown -> ended.complete(Optional.ofNullable(thrown)));
+            rest.complete(() -> {
+                work.run();
+                ended.join().ifPresent(BorrowedThread::rethrow);
+            });
+        } finally {
+            rest.complete(() -> {});
+        }
+        CompletableFuture.anyOf(ended, signals.abandoned()).join();
+        if (!ended.isDone()) {
+            throw new InterruptedException("the framework has shut down without the run");
+        }
+        ended.join().ifPresent(BorrowedThread::rethrow);
+    }
+
+    /** Keeps the entries that the framework has put into its thread's MDC. */
+    private static void runLogged(Runnable task, Map<String, String> entries) {
+        entries.forEach(MDC::put);
+        try {
+            task.run();
+        } finally {
+            entries.keySet().forEach(MDC::remove);
+        }
+    }
+
+    private static void rethrow(Throwable thrown) {
+        if (thrown instanceof Error error) {
+            throw error;
+        }
+        throw thrown instanceof RuntimeException failure ? failure : new UndeclaredThrowableException(thrown);
+    }
+}

@@ -1,0 +1,119 @@
+package io.mandate.election.internal.jobs.triggers;
+
+import io.mandate.election.JobRun;
+import io.mandate.election.Schedule;
+import io.mandate.election.SkippedSlots;
+import io.mandate.election.internal.jobs.rules.JobStep;
+import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.internal.jobs.stored.JobRecord.Progress;
+import io.mandate.election.internal.jobs.stored.Repeat;
+import io.mandate.election.internal.jobs.stored.Times;
+import io.mandate.election.spi.trigger.JobTrigger;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides with a job's trigger which slot comes next. While one leader has the job, that is the trigger's answer for
+ * the last run, as in the framework's own scheduler. This class adds what only an election knows:
+ *
+ * <ul>
+ *   <li>A job that begins anew drops what was due before its start.
+ *   <li>A slot that was due while this instance was alive runs, however late. Further slots that are older than the
+ *       late tolerance when a term begins do not run.
+ *   <li>A leader that follows another one runs each of the fixed times since then, until it is on time.
+ *   <li>The slots of a pause do not run.
+ * </ul>
+ *
+ * @param started when the job was started on this instance
+ * @param taken when the present term has first asked
+ * @param beginsAnew whether the candidate has found no leader, and the job has not run since
+ * @param catchesUp whether the job's last leader was another instance, and the job has not been on time since
+ */
+record NextSlot(
+        JobTrigger trigger,
+        Duration lateTolerance,
+        Instant started,
+        Instant taken,
+        boolean beginsAnew,
+        boolean catchesUp) {
+    /**
+     * The most slots that are passed over one by one. Beyond that the job loses its rhythm, and the count is too low.
+     */
+    private static final int PASSED_MAX = 10_000;
+
+    /** Returns the job with its next slot, and without its past pauses. The job must not be paused or running. */
+    JobStep.Note of(JobRecord job) {
+        Progress progress = job.progress();
+        Optional<Instant> resumed = job.control().resumed();
+        if (progress.repeat().isPresent() && resumed.isEmpty() && !beginsAnew) {
+            return JobStep.Note.of(job);
+        }
+        Instant oldest = taken.minus(lateTolerance);
+        Instant next = proposed(job);
+        Instant floor;
+        if (trigger.hasFixedTimes()) {
+            boolean isOwed = !next.isBefore(started) && !hasRunInTerm(job);
+            floor = beginsAnew ? started : isOwed ? Instant.MIN : oldest;
+        } else {
+            floor = Instant.MIN;
+            next = Times.later(next, oldest);
+        }
+        floor = Times.later(floor, resumed.orElse(floor));
+        Instant first = next;
+        Instant last = next;
+        int passed = 0;
+        for (; !next.isAfter(floor); passed++) {
+            last = next;
+            Instant from = passed < PASSED_MAX ? next : floor;
+            next = after(from, from, from);
+        }
+        SkippedSlots.Reason reason = resumed.isPresent() ? SkippedSlots.Reason.PAUSED : SkippedSlots.Reason.MISSED;
+        JobRecord planned = job.with(job.control().withPauses(List.of()))
+                .with(progress.withRepeat(Optional.empty()).withNext(Optional.of(next)))
+                .with(job.totals().plusSkips(passed));
+        return new JobStep.Note(
+                planned,
+                Optional.empty(),
+                passed == 0 ? Optional.empty() : Optional.of(new SkippedSlots(first, last, passed, reason)),
+                Optional.empty());
+    }
+
+    private boolean hasRunInTerm(JobRecord job) {
+        return job.runs().anyMatch(run -> !run.requested() && !run.began().isBefore(taken));
+    }
+
+    /** Returns the next slot, before any is passed over. A stored slot that never comes is asked for again. */
+    private Instant proposed(JobRecord job) {
+        Progress progress = job.progress();
+        Optional<Instant> stored =
+                progress.repeat().map(Repeat::slot).or(progress::next).filter(Times.NEVER::isAfter);
+        Optional<JobRun> last = job.runs().filter(run -> !run.requested()).findFirst();
+        Instant slot = progress.through();
+        if (!trigger.hasFixedTimes() && (beginsAnew || (stored.isEmpty() && last.isEmpty()))) {
+            return trigger.first()
+                    .map(first -> Times.later(first, slot.plusMillis(1)))
+                    .orElse(Times.NEVER);
+        } else if (stored.isPresent()) {
+            return stored.get();
+        }
+        Instant began =
+                last.filter(run -> run.slot().equals(slot)).map(JobRun::began).orElse(slot);
+        if (trigger.hasFixedTimes() && catchesUp) {
+            Instant following = after(slot, slot, slot);
+            Duration took = last.flatMap(JobRun::duration).orElse(Duration.ZERO);
+            // A run that takes longer than its period would never catch up.
+            if (slot.plus(took).isBefore(following)) {
+                return following;
+            }
+        }
+        return after(slot, began, progress.idleSince());
+    }
+
+    private Instant after(Instant slot, Instant began, Instant ended) {
+        return trigger.after(slot, began, ended)
+                .map(next -> Times.earlier(Times.later(next, slot.plus(Schedule.PERIOD_MIN)), Times.NEVER))
+                .orElse(Times.NEVER);
+    }
+}

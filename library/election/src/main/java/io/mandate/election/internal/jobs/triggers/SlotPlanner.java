@@ -1,0 +1,93 @@
+package io.mandate.election.internal.jobs.triggers;
+
+import io.mandate.election.JobRun;
+import io.mandate.election.internal.elections.candidate.ElectionDriver;
+import io.mandate.election.internal.jobs.rules.JobPolicy;
+import io.mandate.election.internal.jobs.rules.JobStep;
+import io.mandate.election.internal.jobs.stored.JobRecord;
+import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.spi.retry.Causes;
+import io.mandate.election.spi.trigger.JobTrigger;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the trigger of one job on a worker thread, and remembers for {@link NextSlot} what the job's record does not
+ * show. Confined to the loop.
+ */
+public final class SlotPlanner {
+    private static final Logger LOG = LoggerFactory.getLogger(SlotPlanner.class);
+
+    private final ElectionDriver election;
+    private final Arrival arrival;
+    private final JobPolicy policy;
+    private final String fields;
+    private final Instant started;
+
+    private long token;
+    private Instant taken = Instant.MIN;
+    private boolean catchesUp;
+    private boolean isFirstTerm = true;
+    private boolean hasRun;
+
+    /** @param fields names the job in the log */
+    public SlotPlanner(ElectionDriver election, Arrival arrival, JobPolicy policy, String fields) {
+        this.election = election;
+        this.arrival = arrival;
+        this.policy = policy;
+        this.fields = fields;
+        this.started = now();
+    }
+
+    public void began(JobRun run) {
+        hasRun |= !run.requested();
+    }
+
+    /** Gives the answer on the loop, which is empty if the trigger has thrown. */
+    public void plan(JobRecord job, Consumer<Optional<JobStep.Note>> answer) {
+        Scheduler loop = election.loop().scheduler();
+        if (job.holder().token() != token) {
+            String here = election.options().candidate();
+            catchesUp = job.totals()
+                    .last()
+                    .filter(run -> run.candidate().equals(here))
+                    .isEmpty();
+            isFirstTerm = token == 0;
+            token = job.holder().token();
+            taken = now();
+        }
+        JobTrigger trigger = policy.trigger().orElseThrow();
+        boolean mayBeginAnew = isFirstTerm && !hasRun && trigger.restarts();
+        (mayBeginAnew ? arrival.wasAlone() : CompletableFuture.completedFuture(false))
+                .thenApplyAsync(
+                        anew -> {
+                            catchesUp &= !anew && now().isBefore(taken.plus(policy.lateTolerance()));
+                            return new NextSlot(trigger, policy.lateTolerance(), started, taken, anew, catchesUp);
+                        },
+                        loop::execute)
+                .thenApplyAsync(slot -> slot.of(job), election.candidate().workers())
+                .whenComplete((note, failure) -> loop.execute(() -> {
+                    if (failure != null) {
+                        LOG.error(
+                                "schedule-trigger-failed {} consequence=\"it is asked again in a minute\"",
+                                fields,
+                                Causes.unwrap(failure));
+                    } else if (note.changed()
+                            .progress()
+                            .next()
+                            .filter(now()::isBefore)
+                            .isPresent()) {
+                        catchesUp = false;
+                    }
+                    answer.accept(Optional.ofNullable(note));
+                }));
+    }
+
+    private Instant now() {
+        return election.loop().scheduler().now().wallTime();
+    }
+}

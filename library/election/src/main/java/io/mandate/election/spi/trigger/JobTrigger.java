@@ -1,0 +1,31 @@
+package io.mandate.election.spi.trigger;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A framework's rule for when a job is due next. The leader asks after each run and in each new term, and stores the
+ * answer, so its successor keeps the rhythm. The times are asked for on a worker thread, where the application's code
+ * may run; the other methods must return at once.
+ *
+ * @since 0.1
+ */
+public interface JobTrigger {
+    /** Describes the rule for operators. If the text changes, the job's times count from that change. */
+    String description();
+
+    /**
+     * Whether the rule names times of the clock, as a cron expression does, and not the distances between runs. A new
+     * leader then runs the times that the hand-over has missed, and those that do not run are counted as skipped.
+     */
+    boolean hasFixedTimes();
+
+    /** Whether the job begins anew if its candidate finds no leader. Otherwise it goes on from its last run. */
+    boolean restarts();
+
+    /** Returns when the first run of a job that begins anew is due; empty if never. */
+    Optional<Instant> first();
+
+    /** Returns when the run after the given one is due; empty if never. That run may have been on another instance. */
+    Optional<Instant> after(Instant slot, Instant began, Instant ended);
+}

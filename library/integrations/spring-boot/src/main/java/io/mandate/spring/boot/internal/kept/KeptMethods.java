@@ -1,0 +1,79 @@
+package io.mandate.spring.boot.internal.kept;
+
+import io.mandate.spring.boot.LeaderOnly;
+import io.mandate.spring.boot.LeaderTasks;
+import io.mandate.spring.boot.internal.annotations.LeaderOnlyMethods;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.Schedules;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Finds the uses of {@code @LeaderOnly(guarded = true)} and of {@link LeaderTasks} in the classes of beans. */
+public final class KeptMethods {
+    private KeptMethods() {}
+
+    /** Whether any bean uses one of them. No bean is created for the answer. */
+    public static boolean areUsed(ListableBeanFactory beans) {
+        return Stream.of(beans.getBeanNamesForType(Object.class, true, false))
+                .flatMap(name -> Stream.ofNullable(beans.getType(name, false)))
+                .map(ClassUtils::getUserClass)
+                .filter(type -> !type.getName().startsWith("org.springframework."))
+                .anyMatch(KeptMethods::areUsedBy);
+    }
+
+    private static boolean areUsedBy(Class<?> type) {
+        try {
+            return Stream.of(ReflectionUtils.getAllDeclaredMethods(type)).anyMatch(method -> isGuarded(method, type))
+                    || Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
+                            .anyMatch(KeptMethods::injectsTasks);
+        } catch (IllegalStateException | LinkageError | TypeNotPresentException memberOfMissingType) {
+            return false;
+        }
+    }
+
+    private static boolean injectsTasks(Class<?> type) {
+        Stream<Type> parameters = Stream.concat(
+                        Stream.of(type.getDeclaredConstructors()), Stream.of(type.getDeclaredMethods()))
+                .flatMap(member -> Stream.of(member.getGenericParameterTypes()));
+        return Stream.concat(Stream.of(type.getDeclaredFields()).map(Field::getGenericType), parameters)
+                .anyMatch(injected -> injected.getTypeName().contains(LeaderTasks.class.getName()));
+    }
+
+    public static boolean isGuarded(Method method, Class<?> type) {
+        LeaderOnly annotation = LeaderOnlyMethods.annotation(method, type);
+        return annotation != null && annotation.guarded();
+    }
+
+    /** Whether the method is a kept job. */
+    public static boolean isKept(Method method, Class<?> type) {
+        return isGuarded(method, type) && isScheduled(AopUtils.getMostSpecificMethod(method, type));
+    }
+
+    private static boolean isScheduled(Method method) {
+        return AnnotatedElementUtils.hasAnnotation(method, Scheduled.class)
+                || AnnotatedElementUtils.hasAnnotation(method, Schedules.class);
+    }
+
+    /**
+     * Whether the method is a kept job for which the bean must not get a proxy, because Spring could then not call it,
+     * or another scheduled method. The job's runs need no proxy; only the application's own calls do.
+     */
+    public static boolean isKeptWithoutProxy(Method method, Class<?> type) {
+        return isKept(method, type)
+                && (Modifier.isFinal(type.getModifiers())
+                        || Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
+                                .filter(KeptMethods::isScheduled)
+                                .anyMatch(each ->
+                                        (each.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL))
+                                                != 0));
+    }
+}

@@ -1,0 +1,168 @@
+package io.mandate.spring.boot.internal.kept;
+
+import io.mandate.spring.boot.LeaderOnly;
+import io.mandate.spring.boot.internal.annotations.LeaderOnlyMethods;
+import java.lang.reflect.Method;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.scheduling.config.ScheduledTask;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.scheduling.config.TaskManagementConfigUtils;
+
+/**
+ * Spring's processor of {@code @Scheduled}, with a registrar that gives the tasks of kept jobs to {@link KeptJobs}. So
+ * Spring itself reads the annotation, builds the task and chooses its scheduler.
+ */
+public final class KeptProcessor extends ScheduledAnnotationBeanPostProcessor {
+    private static final String BEAN = TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME;
+
+    private final Registrar registrar;
+
+    /** The name of the bean that this thread is processing. */
+    private static final ThreadLocal<String> BEAN_NAME = ThreadLocal.withInitial(() -> "");
+
+    /** How many schedules this thread has seen on each method of that bean. */
+    private static final ThreadLocal<Map<Method, Integer>> SCHEDULES = ThreadLocal.withInitial(HashMap::new);
+
+    public KeptProcessor() {
+        this(new Registrar());
+    }
+
+    private KeptProcessor(Registrar registrar) {
+        super(registrar);
+        this.registrar = registrar;
+    }
+
+    /** Puts this class in the place of Spring's processor, if the application has a kept job. */
+    public static void install(ConfigurableListableBeanFactory beans) {
+        if (beans instanceof BeanDefinitionRegistry registry
+                && registry.containsBeanDefinition(BEAN)
+                && beans.getType(BEAN, false) == ScheduledAnnotationBeanPostProcessor.class
+                && KeptMethods.areUsed(beans)) {
+            RootBeanDefinition definition = new RootBeanDefinition(KeptProcessor.class);
+            definition.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
+            registry.removeBeanDefinition(BEAN);
+            registry.registerBeanDefinition(BEAN, definition);
+        }
+    }
+
+    /** Whether a processor other than this one schedules the application's tasks. */
+    public static boolean isBypassed(ListableBeanFactory beans) {
+        return beans.containsBeanDefinition(BEAN) && !(beans.getBean(BEAN) instanceof KeptProcessor);
+    }
+
+    @Override
+    public void setBeanFactory(BeanFactory beans) {
+        super.setBeanFactory(beans);
+        registrar.jobs = () -> beans.getBean(KeptJobs.class);
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        BEAN_NAME.set(name.replaceFirst("^scopedTarget\\.", ""));
+        try {
+            return super.postProcessAfterInitialization(bean, name);
+        } finally {
+            BEAN_NAME.remove();
+            SCHEDULES.remove();
+        }
+    }
+
+    @Override
+    protected void processScheduled(Scheduled scheduled, Method method, Object bean) {
+        LeaderOnly annotation = LeaderOnlyMethods.annotation(method, AopProxyUtils.ultimateTargetClass(bean));
+        if (annotation == null || !annotation.guarded()) {
+            super.processScheduled(scheduled, method, bean);
+            return;
+        }
+        int number = SCHEDULES.get().merge(method, 1, Integer::sum);
+        String name = BEAN_NAME.get().replace('/', '_') + "." + method.getName() + (number == 1 ? "" : "." + number);
+        KeptTask task = new KeptTask(annotation.election(), name, method);
+        Set<ScheduledTask> before = getScheduledTasks();
+        Registrar.PROCESSING.set(task);
+        try {
+            super.processScheduled(scheduled, method, bean);
+        } finally {
+            Registrar.PROCESSING.remove();
+        }
+        if (registrar.getScheduler() == null) {
+            getScheduledTasks().stream()
+                    .filter(each -> !before.contains(each))
+                    .forEach(each -> registrar.waiting.put(each.getTask().getRunnable(), task));
+        }
+    }
+
+    /** Schedules with a {@link KeptScheduler}, and shows the application the scheduler that it has chosen. */
+    private static final class Registrar extends ScheduledTaskRegistrar {
+        /** The tasks of methods that were processed before there was a scheduler. */
+        final Map<Runnable, KeptTask> waiting = Collections.synchronizedMap(new IdentityHashMap<>());
+
+        /** The method that this thread is processing, whose task is scheduled at once if there is a scheduler. */
+        static final ThreadLocal<@Nullable KeptTask> PROCESSING = new ThreadLocal<>();
+
+        Supplier<KeptJobs> jobs = () -> {
+            throw new IllegalStateException("the processor has no bean factory");
+        };
+
+        private @Nullable TaskScheduler chosen;
+        private @Nullable ScheduledExecutorService fallback;
+
+        @Override
+        public void setTaskScheduler(TaskScheduler scheduler) {
+            chosen = scheduler;
+            super.setTaskScheduler(new KeptScheduler(scheduler, jobs, this::declarationOf));
+        }
+
+        @Override
+        public void setScheduler(@Nullable Object scheduler) {
+            super.setScheduler(scheduler);
+            chosen = null;
+            Optional.ofNullable(super.getScheduler()).ifPresent(this::setTaskScheduler);
+        }
+
+        @Override
+        public @Nullable TaskScheduler getScheduler() {
+            return chosen;
+        }
+
+        private Optional<KeptTask> declarationOf(Runnable task) {
+            return Optional.ofNullable(waiting.remove(task))
+                    .or(() -> Optional.ofNullable(PROCESSING.get()))
+                    .or(() -> jobs.get().wrappedIn(task));
+        }
+
+        /** Spring 6.0 leaves it to the registrar to create a scheduler if the application has none. */
+        @Override
+        protected void scheduleTasks() {
+            if (chosen == null) {
+                fallback = Executors.newSingleThreadScheduledExecutor();
+                setScheduler(fallback);
+            }
+            super.scheduleTasks();
+        }
+
+        @Override
+        public void destroy() {
+            super.destroy();
+            Optional.ofNullable(fallback).ifPresent(ScheduledExecutorService::shutdownNow);
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.mandate.spring.boot.internal.kept;
+
+import io.mandate.election.Run;
+import io.mandate.election.job.SessionGuard;
+import io.mandate.election.spi.FrameworkJobs;
+import io.mandate.spring.boot.internal.calls.TermScope;
+import io.mandate.spring.boot.internal.sessions.GuardReports;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Runs Spring's task for one run of a kept job, under the session guard. The run of a reactive method lasts until its
+ * stream has ended.
+ *
+ * @param isDeferred whether the task only subscribes to a stream
+ */
+record KeptRuns(Runnable task, boolean isDeferred, SessionGuard guard, GuardReports.Report report) {
+    /** Runs the task on a thread of Spring's scheduler, as a run that goes on after its term. */
+    void onScheduler(Run run, Executor threads, Runnable began) throws Exception {
+        TermScope scope = TermScope.ofKeptRun(run.term(), true, isDeferred);
+        FrameworkJobs.continueOn(run, threads, () -> {
+            began.run();
+            call(scope, observed -> FrameworkJobs.callLasting(observed, run.term(), Executors.callable(task)));
+        });
+        scope.awaitStream();
+    }
+
+    /** Runs the task on this thread for a check, whose terms all belong to one candidate, and so must not last. */
+    void inCheck(Run run) throws Exception {
+        TermScope scope = TermScope.ofKeptRun(run.term(), false, isDeferred);
+        call(scope, observed -> observed.call(run.term(), Executors.callable(task)));
+        scope.awaitStream();
+    }
+
+    private void call(TermScope scope, GuardReports.Work<Object> work) {
+        try {
+            scope.call(() -> report.observe(guard, work));
+        } catch (Exception failure) {
+            ReflectionUtils.rethrowRuntimeException(failure);
+        }
+    }
+}
