@@ -1,5 +1,11 @@
 package example.sessions;
 
+import io.mandate.election.Election;
+import java.util.function.Consumer;
+import io.mandate.election.spi.FrameworkJobs;
+import java.util.concurrent.FutureTask;
+import io.mandate.testkit.InMemoryStore;
+import io.mandate.election.Leadership;
 import static example.sessions.Rig.as;
 import static example.sessions.Rig.frozenInTransaction;
 import static example.sessions.Rig.insert;
@@ -216,7 +222,81 @@ abstract class SessionGuardContract {
         assertRefused(() -> as(1, () -> writing(old, ash)));
     }
 
-    private Connection writing(DataSource pool, String tenant) throws SQLException {
+    /** Runs lasting work in a term that has ended, and gives it the later terms of its candidate, and of another one. */
+private static void outlasting(Outlasting work) throws Exception {
+try (InMemoryStore store = SimulatedStore.inMemory();
+ Election own = Election.on(store.connect()).name("shop").candidate("own").shutdownHook(false).join();
+ Election other = Election.on(store.connect()).name("shop").candidate("other").shutdownHook(false).join()) {
+Term first = endedTermOf(own);
+FrameworkJobs.callLasting(SessionGuard.on(), first, () -> {
+work.run(later -> inTermOf(own, later), later -> inTermOf(other, later));
+return first;
+});
+}
+}
+
+private interface Outlasting {
+void run(Consumer<Rig.Work> inOwnTerm, Consumer<Rig.Work> inOthersTerm) throws Exception;
+}
+
+private static Term endedTermOf(Election candidate) {
+try (Leadership led = candidate.lead().join()) {
+return led.term();
+}
+}
+
+private static void inTermOf(Election candidate, Rig.Work work) {
+FutureTask<Term> elsewhere = new FutureTask<>(() -> {
+Term term = endedTermOf(candidate);
+as(SessionGuard.on(), term, work);
+return term;
+});
+new Thread(elsewhere).start();
+assertThat(elsewhere).succeedsWithin(Duration.ofMinutes(1));
+}
+
+@Test
+void laterTermsOfItsCandidateInheritLastingWorkUntilAnotherInstanceComes() throws Exception {
+outlasting((own, other) -> {
+try (Connection open = old.getConnection()) {
+open.setAutoCommit(false);
+run(open, insert(1, "old"));
+own.accept(() -> run(next, insert(2, "heir")));
+own.accept(() -> run(next, insert(3, "heir")));
+open.commit();
+}
+Connection again = old.getConnection();
+run(again, insert(4, "old"));
+again.setAutoCommit(false);
+run(again, insert(5, "old"));
+
+other.accept(() -> run(next, "SELECT 1"));
+
+assertEnded(again);
+own.accept(() -> run(next, insert(6, "heir")));
+assertRefused(() -> run(old, insert(7, "old")));
+});
+
+assertThat(rig.authors()).containsExactly("old", "heir", "heir", "old", "heir");
+}
+
+@Test
+void anHeirInOneSchemaDoesNotOpenAnotherThatAnotherInstanceHasUsed() throws Exception {
+String ash = createTenant();
+String birch = createTenant();
+outlasting((own, other) -> {
+writing(old, ash).close();
+other.accept(() -> writing(next, birch).close());
+own.accept(() -> {
+writing(next, ash).close();
+writing(next, birch).close();
+});
+
+assertRefused(() -> writing(old, birch));
+});
+}
+
+private Connection writing(DataSource pool, String tenant) throws SQLException {
         Connection connection = pool.getConnection();
         enter(connection, tenant);
         connection.setAutoCommit(false);

@@ -16,6 +16,8 @@ public abstract class RunSignals {
 
     private final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
 
+    private volatile boolean makesWay;
+
     /** Is told which piece a run is in. */
     public interface PieceLog {
         PieceLog NONE = new PieceLog() {};
@@ -79,6 +81,16 @@ public abstract class RunSignals {
     /** Completes when the run is to stop waiting for a framework's thread, because the framework has shut down. */
     public CompletableFuture<Boolean> abandoned() {
         return abandoned;
+    }
+
+    /** Notes that the run's instance hands over, or has lost its term. */
+    public final void makeWay() {
+        makesWay = true;
+    }
+
+    /** Whether the run must not begin to wait, because a run that waits has been withdrawn already. */
+    public final boolean makesWay() {
+        return makesWay;
     }
 
     public PieceLog pieces() {

@@ -5,6 +5,7 @@ import io.mandate.election.Schedule;
 import io.mandate.election.Term;
 import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.elections.runtime.ScheduleAccess;
+import io.mandate.election.internal.jdbc.sessions.GuardScope;
 import io.mandate.election.internal.jobs.rules.TriggerSlots;
 import io.mandate.election.internal.jobs.triggers.BorrowedThread;
 import io.mandate.election.job.SessionGuard;
@@ -27,7 +28,7 @@ public final class FrameworkJobs {
 
     /**
      * Returns the schedule of such a job. Its slots are at least {@link Schedule#PERIOD_MIN} apart. The job must keep
-     * the default policies, must have no partitions, and its work must call {@link #continueOn}.
+     * the default policies, and must have no partitions.
      */
     public static Schedule schedule(JobTrigger trigger) {
         return ScheduleAccess.of(new TriggerSlots(Objects.requireNonNull(trigger, "trigger")));
@@ -51,6 +52,14 @@ public final class FrameworkJobs {
     public static <T extends @Nullable Object> T callLasting(SessionGuard guard, Term term, Callable<T> work)
             throws Exception {
         return TermAccess.stateOf(term).lineage().callLasting(term, () -> guard.call(term, work));
+    }
+
+    /**
+     * Returns the variable that holds a thread's session guards. A framework that resumes work on another thread, as
+     * coroutines do, copies its value there, and restores the former value when the work is suspended.
+     */
+    public static ThreadLocal<?> guardsOfThread() {
+        return GuardScope.variable();
     }
 
     /** Whether a later leader on another instance is known to have used a guarded database, or to run the job. */

@@ -14,6 +14,7 @@ import io.mandate.verify.simulation.schedule.AttemptSimulation;
 import io.mandate.verify.simulation.schedule.RolloutSimulation;
 import io.mandate.verify.simulation.schedule.ScheduleSimulation;
 import io.mandate.verify.simulation.schedule.ShareSimulation;
+import io.mandate.verify.simulation.schedule.TriggerSimulation;
 import io.mandate.verify.simulation.schedule.TurnSimulation;
 import io.mandate.verify.simulation.shared.Outcome;
 import io.mandate.verify.simulation.shared.Trace;
@@ -39,6 +40,7 @@ enum SeededKind {
     ATTEMPTS,
     TURNS,
     SHARES,
+    TRIGGERS,
     CHANGES,
     PARTITIONS,
     LOAD,
@@ -129,6 +131,7 @@ enum SeededKind {
             case ROLLOUTS -> of(new RolloutSimulation(seed, trace).run().outcome());
             case ATTEMPTS -> of(new AttemptSimulation(seed, trace).run().outcome());
             case TURNS -> of(new TurnSimulation(seed, trace).run().outcome());
+            case TRIGGERS -> of(new TriggerSimulation(seed, trace).run());
             case SHARES -> of(new ShareSimulation(seed, trace).run().outcome());
             case CHANGES -> of(new ChangeSimulation(seed, trace).run().outcome());
             case LOAD -> of(new LoadSimulation(seed, trace).run().outcome());

@@ -7,6 +7,7 @@ import io.mandate.spring.boot.internal.annotations.Interception;
 import io.mandate.spring.boot.internal.annotations.LeaderOnlyMethods;
 import io.mandate.spring.boot.internal.annotations.LeaderWork;
 import io.mandate.spring.boot.internal.annotations.WithLockAdvisor;
+import io.mandate.spring.boot.internal.calls.Calls;
 import io.mandate.spring.boot.internal.jobs.JobDefaults;
 import io.mandate.spring.boot.internal.jobs.JobMethod;
 import io.mandate.spring.boot.internal.jobs.LeaderJob;
@@ -200,7 +201,9 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
                     "Correct that, or remove guarded = true from " + ClassUtils.getQualifiedMethodName(method) + ".");
         }
         Escapes.warnOfOtherWays(beans, name);
-        JobMethod.warnIfPartlyGuarded(method);
+        if (Calls.isReactive(method.getReturnType())) {
+            JobMethod.warnOfOtherThreads(method);
+        }
     }
 
     /** Checks a kept job, which is added when Spring schedules it. */

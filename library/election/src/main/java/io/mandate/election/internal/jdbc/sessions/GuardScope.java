@@ -45,6 +45,11 @@ public final class GuardScope {
         return scope == null ? NONE : scope;
     }
 
+    /** Returns the variable that holds each thread's scope, for a framework that moves work between threads. */
+    public static ThreadLocal<?> variable() {
+        return CURRENT;
+    }
+
     public boolean isActive() {
         return !guards.isEmpty();
     }

@@ -111,7 +111,7 @@ final class RunClock extends RunSignals {
         loop.execute(() -> beginWait(beforeWork ? Wait.BEFORE_WORK : Wait.WITHIN_WORK));
     }
 
-    /** Reports that the run waits for a place among the partitions of its candidate, or for a framework's thread. */
+    /** Reports that the run waits for a place among the partitions of its candidate, before it gets a thread. */
     void waitsForPlace() {
         phase.set(Phase.BEFORE_WORK);
         beginWait(Wait.BEFORE_WORK);

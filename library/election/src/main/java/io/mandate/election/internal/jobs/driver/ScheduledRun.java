@@ -99,11 +99,7 @@ final class ScheduledRun {
         job.reports.began(run);
         overrunAfter.ifPresent(wait ->
                 after(wait.toNanos(), () -> job.reports.stuck(run, "its next slot is overdue", thread.where())));
-        if (lasts()) {
-            signals.waitsForPlace();
-            slowness.check();
-            workers.execute(thread);
-        } else if (places.map(limited -> limited.take(atPlace)).orElse(true)) {
+        if (places.map(limited -> limited.take(atPlace)).orElse(true)) {
             work();
         } else {
             signals.waitsForPlace();
@@ -172,6 +168,7 @@ final class ScheduledRun {
      * @param drains whether the run will be interrupted at the drain timeout
      */
     void makeWay(boolean drains) {
+        signals.makeWay();
         if (signals.withdraw()) {
             thread.interrupt();
             leaveQueue();

@@ -149,7 +149,9 @@ final class Job {
      */
     void answered(Optional<Records.Answer> answer, @Nullable JobTerm term) {
         if (answer.isPresent() && state instanceof Outlasts outlasts) {
-            outlaster.answered(outlasts, answer.get(), term).ifPresentOrElse(this::enter, () -> takeRole(term));
+            outlaster
+                    .answered(outlasts, answer.get(), leader().term(), term)
+                    .ifPresentOrElse(this::enter, () -> takeRole(term));
             if (state instanceof Running) {
                 leader = new Leader(spec, Objects.requireNonNull(term), records, rules, step, mayBegin);
             }

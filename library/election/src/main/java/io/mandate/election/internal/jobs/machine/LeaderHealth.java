@@ -41,7 +41,7 @@ record LeaderHealth(JobState state, Optional<JobRecord> own, String election) {
         Optional<Instant> slot = own.flatMap(job -> job.progress().running())
                 .map(JobRun::slot)
                 .or(this::repeated)
-                .or(() -> own.flatMap(job -> job.progress().next()).filter(Times.NEVER::isAfter));
+                .or(() -> own.flatMap(job -> job.progress().next()).filter(Times.NO_SLOT::isAfter));
         return retryAt == null
                 ? new JobHealth(kind(), waitsFor(), slot, false)
                 : new JobHealth(kind(), "the store, which it asks again at " + retryAt.wallTime(), slot, true);
@@ -71,7 +71,9 @@ record LeaderHealth(JobState state, Optional<JobRecord> own, String election) {
                     : "the slot at ";
             return own.orElseThrow().control().paused() && !isForExtra(waiting)
                     ? "an operator to resume it"
-                    : waiting.until().equals(Times.NEVER) ? "nothing: it has no further slot" : what + waiting.until();
+                    : !waiting.until().isBefore(Times.NO_SLOT)
+                            ? "nothing: it has no further slot"
+                            : what + waiting.until();
         } else if (state instanceof Held) {
             return "the hand-over of election " + election;
         } else if (state instanceof Running) {

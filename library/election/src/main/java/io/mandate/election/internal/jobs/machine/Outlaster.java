@@ -58,17 +58,21 @@ record Outlaster(String name, Records records, JobRules rules, Step step) {
         return new Outlasting(run, step.after(POLL));
     }
 
-    /** @param term the candidate's present term; null if it has none */
-    Optional<JobState> answered(Outlasts state, Records.Answer answer, @Nullable JobTerm term) {
+    /**
+     * @param held the last term in which the candidate has held the job
+     * @param term the candidate's present term; null if it has none
+     */
+    Optional<JobState> answered(Outlasts state, Records.Answer answer, JobTerm held, @Nullable JobTerm term) {
+        LastingRuns runs = new LastingRuns(rules.attempts(), held.token());
         JobRecord job = records.job().orElse(null);
         JobRun run = state.run();
         if (state instanceof RecordingLate late) {
-            return job == null ? Optional.empty() : recorded(late, job, answer.written());
+            return job == null ? Optional.empty() : recorded(runs, late, job, answer.written());
         } else if (answer.written()) {
             return Optional.of(new Running(run.slot(), run, false));
         } else if (job == null) {
             return Optional.of(rest(run));
-        } else if (LastingRuns.isReplaced(job, run)) {
+        } else if (runs.isReplaced(job, run)) {
             step.add(new JobsEffect.Replaced(name, job.holder().token()));
             return Optional.of(new Late(run.slot(), true));
         } else if (term == null || !LastingRuns.isOpen(job, run) || job.holder().token() > term.token()) {
@@ -92,13 +96,13 @@ record Outlaster(String name, Records records, JobRules rules, Step step) {
         return new RecordingLate(run, hasBegun);
     }
 
-    private Optional<JobState> recorded(RecordingLate state, JobRecord job, boolean isWritten) {
+    private Optional<JobState> recorded(LastingRuns runs, RecordingLate state, JobRecord job, boolean isWritten) {
         if (isWritten) {
             step.add(new JobsEffect.TouchListing(name));
             return Optional.empty();
         }
-        JobStep.Note note = new LastingRuns(rules.attempts())
-                .ended(job, state.run(), state.hasBegun(), step.now().wallTime());
+        JobStep.Note note =
+                runs.ended(job, state.run(), state.hasBegun(), step.now().wallTime());
         if (note.changed().equals(job)) {
             return Optional.empty();
         }

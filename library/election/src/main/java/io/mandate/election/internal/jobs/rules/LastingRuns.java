@@ -6,25 +6,26 @@ import io.mandate.election.internal.jobs.stored.JobRecord.Totals;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What a job's record says of a run that has outlasted its term, and how that run's end changes the record. Pure. */
-public record LastingRuns(Attempts attempts) {
+/**
+ * What a job's record says of a run that has outlasted its term, and how that run's end changes the record. Pure.
+ *
+ * @param token the last term in which the run's candidate has held the job
+ */
+public record LastingRuns(Attempts attempts, long token) {
     /** Whether the record still shows the run as in progress, so that no other leader has counted it. */
     public static boolean isOpen(JobRecord job, JobRun run) {
         return job.progress().running().filter(stored -> isSame(stored, run)).isPresent();
     }
 
-    /** Whether another candidate has begun a run of the job since this one. */
-    public static boolean isReplaced(JobRecord job, JobRun run) {
-        return job.runs()
-                .findFirst()
-                .filter(latest -> !latest.candidate().equals(run.candidate()))
-                .isPresent();
+    /** Whether a later term has begun another run of the job. */
+    public boolean isReplaced(JobRecord job, JobRun run) {
+        return job.holder().token() > token
+                && job.runs().findFirst().filter(latest -> !isSame(latest, run)).isPresent();
     }
 
-    private static boolean isSame(JobRun one, JobRun other) {
-        return one.slot().equals(other.slot())
-                && one.attempt() == other.attempt()
-                && one.candidate().equals(other.candidate());
+    /** The candidates' names do not count, because two instances may have the same one. */
+    public static boolean isSame(JobRun one, JobRun other) {
+        return one.slot().equals(other.slot()) && one.attempt() == other.attempt();
     }
 
     /**
@@ -36,7 +37,8 @@ public record LastingRuns(Attempts attempts) {
         if (!isOpen(job, run)) {
             return JobStep.Note.of(isCutOff ? job : corrected(job, run));
         } else if (!hasBegun) {
-            return attempts.withdrawn(job, run, now, true);
+            // A later term may have begun the same attempt.
+            return job.holder().token() > token ? JobStep.Note.of(job) : attempts.withdrawn(job, run, now, true);
         }
         return isCutOff ? attempts.drained(job, run, now) : attempts.returned(job, run, Attempts.Obstacle.NONE, 1);
     }

@@ -18,7 +18,8 @@ import java.util.function.UnaryOperator;
  * oldest are skipped.
  */
 final class Timetable {
-    static final Instant NEVER = Times.NEVER;
+    /** Later than any time that a clock shows or a record holds. */
+    static final Instant NEVER = Instant.ofEpochSecond(1_000_000_000_000L);
 
     private final Schedule present;
     private final Progress progress;

@@ -45,7 +45,7 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
      * @param idleSince when the last run of a slot ended: a fixed delay counts from then
      * @param running the run that has begun, and whose end is not recorded
      * @param next the next slot, for readers that do not know the schedule. A job with a trigger has it nowhere else;
-     *     it is then empty until the trigger was asked, and {@link Times#NEVER} if the trigger names no time
+     *     it is then empty until the trigger was asked, and {@link Times#NO_SLOT} if the trigger names no time
      * @param stretches the earlier periods, which come before the holder's schedule. There are none unless slots are
      *     due from before a change of the schedule or a pause
      */
@@ -259,7 +259,7 @@ public record JobRecord(Holder holder, Control control, Progress progress, Total
                 holder.schedule,
                 control.paused(),
                 control.requested().isPresent(),
-                progress.next.filter(slot -> control.resumed().isEmpty() && !slot.equals(Times.NEVER)),
+                progress.next.filter(slot -> control.resumed().isEmpty() && !slot.equals(Times.NO_SLOT)),
                 progress.running,
                 totals.last,
                 totals.lastSuccess,

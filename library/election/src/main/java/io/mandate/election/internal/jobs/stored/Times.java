@@ -8,8 +8,8 @@ public final class Times {
     /** The bound of plausible times. It is far beyond any real clock, and keeps arithmetic from overflowing. */
     private static final long SECONDS_MAX = 100_000_000_000L;
 
-    /** Later than any time that a clock shows. */
-    public static final Instant NEVER = Instant.ofEpochSecond(1_000_000_000_000L);
+    /** The next slot of a job whose trigger names none. */
+    public static final Instant NO_SLOT = Instant.parse("5000-01-01T00:00:00Z");
 
     private Times() {}
 

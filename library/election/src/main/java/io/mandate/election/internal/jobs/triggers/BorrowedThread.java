@@ -19,6 +19,10 @@ public final class BorrowedThread {
     public static void run(Run run, Executor scheduler, Runnable task) throws Exception {
         RunSignals signals =
                 RunSignals.of(run).orElseThrow(() -> new IllegalArgumentException("no schedule has begun " + run));
+        signals.waits(true);
+        if (signals.makesWay()) {
+            throw new InterruptedException("the run was withdrawn before it had a thread");
+        }
         CompletableFuture<Boolean> arrived = new CompletableFuture<>();
         CompletableFuture<Runnable> rest = new CompletableFuture<>();
         CompletableFuture<Optional<Throwable>> ended = new CompletableFuture<>();

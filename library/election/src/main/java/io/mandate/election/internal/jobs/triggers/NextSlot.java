@@ -88,13 +88,13 @@ record NextSlot(
     private Instant proposed(JobRecord job) {
         Progress progress = job.progress();
         Optional<Instant> stored =
-                progress.repeat().map(Repeat::slot).or(progress::next).filter(Times.NEVER::isAfter);
+                progress.repeat().map(Repeat::slot).or(progress::next).filter(Times.NO_SLOT::isAfter);
         Optional<JobRun> last = job.runs().filter(run -> !run.requested()).findFirst();
         Instant slot = progress.through();
         if (!trigger.hasFixedTimes() && (beginsAnew || (stored.isEmpty() && last.isEmpty()))) {
             return trigger.first()
-                    .map(first -> Times.later(first, slot.plusMillis(1)))
-                    .orElse(Times.NEVER);
+                    .map(first -> Times.earlier(Times.later(first, slot.plusMillis(1)), Times.NO_SLOT))
+                    .orElse(Times.NO_SLOT);
         } else if (stored.isPresent()) {
             return stored.get();
         }
@@ -113,7 +113,7 @@ record NextSlot(
 
     private Instant after(Instant slot, Instant began, Instant ended) {
         return trigger.after(slot, began, ended)
-                .map(next -> Times.earlier(Times.later(next, slot.plus(Schedule.PERIOD_MIN)), Times.NEVER))
-                .orElse(Times.NEVER);
+                .map(next -> Times.earlier(Times.later(next, slot.plus(Schedule.PERIOD_MIN)), Times.NO_SLOT))
+                .orElse(Times.NO_SLOT);
     }
 }

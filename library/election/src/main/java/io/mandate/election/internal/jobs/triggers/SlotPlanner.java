@@ -4,6 +4,7 @@ import io.mandate.election.JobRun;
 import io.mandate.election.internal.elections.candidate.ElectionDriver;
 import io.mandate.election.internal.jobs.rules.JobPolicy;
 import io.mandate.election.internal.jobs.rules.JobStep;
+import io.mandate.election.internal.jobs.rules.LastingRuns;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.spi.retry.Causes;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +35,7 @@ public final class SlotPlanner {
     private boolean catchesUp;
     private boolean isFirstTerm = true;
     private boolean hasRun;
+    private @Nullable JobRun lastBegun;
 
     /** @param fields names the job in the log */
     public SlotPlanner(ElectionDriver election, Arrival arrival, JobPolicy policy, String fields) {
@@ -45,18 +48,19 @@ public final class SlotPlanner {
 
     public void began(JobRun run) {
         hasRun |= !run.requested();
+        lastBegun = run;
     }
 
     /** Gives the answer on the loop, which is empty if the trigger has thrown. */
     public void plan(JobRecord job, Consumer<Optional<JobStep.Note>> answer) {
         Scheduler loop = election.loop().scheduler();
         if (job.holder().token() != token) {
-            String here = election.options().candidate();
+            isFirstTerm = token == 0;
+            JobRun own = lastBegun;
             catchesUp = job.totals()
                     .last()
-                    .filter(run -> run.candidate().equals(here))
-                    .isEmpty();
-            isFirstTerm = token == 0;
+                    .map(run -> own == null || !LastingRuns.isSame(run, own))
+                    .orElse(isFirstTerm);
             token = job.holder().token();
             taken = now();
         }

@@ -1,5 +1,6 @@
 package io.mandate.spring.boot.internal.calls;
 
+import io.mandate.election.spi.FrameworkJobs;
 import java.util.function.Function;
 import kotlin.coroutines.Continuation;
 import kotlin.coroutines.CoroutineContext;
@@ -19,10 +20,23 @@ public final class Coroutines {
     }
 
     /** Adds the term to the context of the continuation, which is the last argument of a suspending function. */
-    @SuppressWarnings("unchecked") // Every continuation is resumed with an object.
     static void carry(TermScope current, Object[] arguments) {
+        carry(element(current), arguments);
+    }
+
+    /** Adds this thread's session guards to the context of the continuation. */
+    public static void carryGuards(Object[] arguments) {
+        carry(elementOf(FrameworkJobs.guardsOfThread()), arguments);
+    }
+
+    private static <T> CoroutineContext elementOf(ThreadLocal<T> variable) {
+        return ThreadContextElementKt.asContextElement(variable, variable.get());
+    }
+
+    @SuppressWarnings("unchecked") // Every continuation is resumed with an object.
+    private static void carry(CoroutineContext element, Object[] arguments) {
         Continuation<Object> caller = (Continuation<Object>) arguments[arguments.length - 1];
-        CoroutineContext context = caller.getContext().plus(element(current));
+        CoroutineContext context = caller.getContext().plus(element);
         arguments[arguments.length - 1] = new Continuation<Object>() {
             @Override
             public CoroutineContext getContext() {

@@ -101,16 +101,14 @@ public final class JobMethod implements RunWork {
             throw new IllegalArgumentException("with @Async on its method, class or interface a job would run"
                     + " outside of its term; it has a thread of its own anyway");
         }
-        if (sessionGuard != null) {
-            warnIfPartlyGuarded(declared);
+        if (sessionGuard != null && (suspends || Calls.isReactive(method.getReturnType()))) {
+            warnOfOtherThreads(declared);
         }
     }
 
-    /** Warns if a method under the session guard goes on on other threads. */
-    public static void warnIfPartlyGuarded(Method method) {
-        if (KotlinDetector.isSuspendingFunction(method) || Calls.isReactive(method.getReturnType())) {
-            PARTLY_GUARDED.log("method=" + ClassUtils.getQualifiedMethodName(method));
-        }
+    /** Warns of a method that continues on threads to which the session guard does not follow it. */
+    public static void warnOfOtherThreads(Method method) {
+        PARTLY_GUARDED.log("method=" + ClassUtils.getQualifiedMethodName(method));
     }
 
     boolean countsOnce() {

@@ -6,16 +6,19 @@ import io.mandate.election.spi.FrameworkJobs;
 import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.spring.boot.internal.AsyncCalls;
 import io.mandate.spring.boot.internal.calls.AdmissionAdvisor;
+import io.mandate.spring.boot.internal.calls.Coroutines;
 import io.mandate.spring.boot.internal.calls.TermScope;
 import io.mandate.spring.boot.internal.jobs.JobDefaults;
 import java.lang.reflect.Method;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.StaticMethodMatcherPointcutAdvisor;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.core.KotlinDetector;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
@@ -51,11 +54,17 @@ public final class GuardedCalls extends StaticMethodMatcherPointcutAdvisor {
         SessionGuard sessions = guard.get();
         if (SessionGuard.isActive()) {
             // Whether the work goes on after its term is up to the job that makes this call.
-            return sessions.call(term, () -> AsyncCalls.proceed(call)).orElse(null);
+            return sessions.call(term, () -> proceed(call)).orElse(null);
         } else if (TransactionSynchronizationManager.isActualTransactionActive()) {
             IN_TRANSACTION.log("method=" + ClassUtils.getQualifiedMethodName(call.getMethod()));
         }
-        return FrameworkJobs.callLasting(sessions, term, () -> AsyncCalls.proceed(call))
-                .orElse(null);
+        return FrameworkJobs.callLasting(sessions, term, () -> proceed(call)).orElse(null);
+    }
+
+    private static Optional<Object> proceed(MethodInvocation call) throws Exception {
+        if (KotlinDetector.isSuspendingFunction(call.getMethod())) {
+            Coroutines.carryGuards(call.getArguments());
+        }
+        return AsyncCalls.proceed(call);
     }
 }

@@ -71,7 +71,7 @@ public final class KeptMethods {
         return isKept(method, type)
                 && (Modifier.isFinal(type.getModifiers())
                         || Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
-                                .filter(KeptMethods::isScheduled)
+                                .filter(each -> !each.isSynthetic() && isScheduled(each))
                                 .anyMatch(each ->
                                         (each.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL))
                                                 != 0));

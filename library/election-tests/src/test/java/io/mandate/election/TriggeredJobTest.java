@@ -1,0 +1,248 @@
+package io.mandate.election;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.mandate.election.spi.FrameworkJobs;
+import io.mandate.election.spi.trigger.JobTrigger;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Jobs whose slots a framework's trigger names, and whose runs outlast their terms. */
+class TriggeredJobTest {
+    @AutoClose
+    private final VirtualFleet fleet = new VirtualFleet();
+
+    private final Jobs jobs = fleet.join("operator").jobs();
+    private Duration runsTake = Duration.ZERO;
+    private boolean wasInterrupted;
+    private boolean triggerFails;
+
+    /** Names each multiple of the period, or one period after each run, beginning with the initial delay. */
+    private final class Trigger implements JobTrigger {
+        final long seconds;
+        final boolean isCron;
+        final Instant first;
+
+        Trigger(long seconds, boolean isCron, long initialDelay) {
+            this.seconds = seconds;
+            this.isCron = isCron;
+            this.first = fleet.process("operator").now().wallTime().plusSeconds(initialDelay);
+        }
+
+        @Override
+        public String description() {
+            return seconds + " s";
+        }
+
+        @Override
+        public boolean hasFixedTimes() {
+            return isCron;
+        }
+
+        @Override
+        public boolean restarts() {
+            return true;
+        }
+
+        @Override
+        public Optional<Instant> first() {
+            return Optional.of(first);
+        }
+
+        @Override
+        public Optional<Instant> after(Instant slot, Instant began, Instant ended) {
+            if (triggerFails) {
+                throw new IllegalStateException("the settings cannot be read");
+            }
+            return Optional.of(
+                    isCron
+                            ? Schedule.fixedRate(Duration.ofSeconds(seconds)).next(ended, ended)
+                            : ended.plusSeconds(seconds));
+        }
+    }
+
+    private Election cron(String instance, long seconds) {
+        return deploy(instance, new Trigger(seconds, true, 0));
+    }
+
+    private Election delay(String instance, long seconds, long initialDelay) {
+        return deploy(instance, new Trigger(seconds, false, initialDelay));
+    }
+
+    private Election deploy(String instance, JobTrigger trigger) {
+        Election election = fleet.join(instance);
+        election.schedule(FrameworkJobs.schedule(trigger)).name("job").start((term, slot) -> {
+            Duration takes = runsTake;
+            runsTake = Duration.ZERO;
+            fleet.slowWork("job", takes).run(term, slot);
+            wasInterrupted |= Thread.interrupted();
+        });
+        return election;
+    }
+
+    private void freezeAt(long second, String instance, long seconds) {
+        fleet.at(
+                second,
+                () -> fleet.process(instance).pause(Duration.ofSeconds(seconds).toNanos()));
+    }
+
+    private JobStatus status() {
+        return fleet.soon(jobs.status("job"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theOnlyInstanceRunsItsJobAtEachStart(boolean crashes) {
+        Election first = delay("first", 3_600, 0);
+        fleet.runUntil(100);
+        if (crashes) {
+            fleet.process("first").kill();
+        } else {
+            fleet.soon(first.closeAsync());
+        }
+        delay("second", 3_600, 20);
+        fleet.runUntil(200);
+
+        assertThat(fleet.slotsOf("job")).containsExactly(0L, 120L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 30})
+    void aSuccessorKeepsEvenALongInitialDelay(long overlapSeconds) {
+        Election first = delay("first", 60, 7_200);
+        fleet.runUntil(100);
+        delay("second", 60, 7_200);
+        fleet.runUntil(100 + overlapSeconds);
+        fleet.soon(first.closeAsync());
+        fleet.runUntil(7_300);
+
+        assertThat(fleet.slotsOf("job")).containsExactly(7_200L, 7_260L);
+        assertThat(fleet.log.all())
+                .noneMatch(line -> line.contains("schedule-slot-ahead") || line.contains("asks-for-turn"));
+    }
+
+    @Test
+    void aRestartCountsTheCronSlotsOfItsDowntimeAndRunsNone() {
+        Election first = cron("first", 10);
+        fleet.runUntil(15);
+        fleet.soon(first.closeAsync());
+        fleet.runUntil(45);
+        cron("second", 10);
+        fleet.runUntil(55);
+
+        assertThat(fleet.slotsOf("job")).containsExactly(10L, 50L);
+        assertThat(status().skips()).isEqualTo(3);
+    }
+
+    @Test
+    void aNewLeaderRunsEachCronSlotThatACrashHasMissed() {
+        cron("first", 1);
+        fleet.runUntil(1);
+        cron("second", 1);
+        fleet.runUntil(30);
+        fleet.process("first").kill();
+        fleet.runUntil(61);
+
+        assertThat(fleet.slotsOf("job"))
+                .containsSequence(VirtualFleet.seconds(31, 60))
+                .doesNotHaveDuplicates();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {25, 7_205})
+    void theCronSlotsOfAPauseOfTheOnlyInstanceCollapseIntoOne(long seconds) {
+        cron("only", 10);
+        freezeAt(12, "only", seconds);
+        fleet.runUntil(seconds + 17);
+
+        assertThat(fleet.slotsOf("job")).containsExactly(10L, 20L, seconds + 15);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {12, 100})
+    void aRunOutlastsAnOutageOfTheStoreAndIsRecorded(long runSeconds) {
+        runsTake = Duration.ofSeconds(runSeconds);
+        delay("only", 3_600, 0);
+        fleet.at(2, () -> delay("follower", 3_600, 0));
+        freezeAt(4, "follower", 40);
+        fleet.at(4, () -> fleet.store.goAway(Duration.ofSeconds(20)));
+        fleet.runUntil(200);
+
+        assertThat(wasInterrupted).isFalse();
+        assertThat(fleet.slotsOf("job")).containsExactly(0L);
+        assertThat(status().lastRun().map(JobRun::result)).contains(JobRun.Result.SUCCEEDED);
+        assertThat(fleet.log.all()).noneMatch(line -> line.contains("unfinished") || line.contains("asks-for-turn"));
+    }
+
+    @Test
+    void aLateSuccessCorrectsWhatASuccessorHasCounted() {
+        runsTake = Duration.ofSeconds(60);
+        delay("first", 3_600, 0);
+        fleet.at(2, () -> delay("second", 3_600, 0));
+        freezeAt(20, "first", 20);
+        fleet.runUntil(100);
+
+        assertThat(fleet.log.all()).anyMatch(line -> line.contains("scheduled-run-unfinished"));
+        assertThat(wasInterrupted).isFalse();
+        assertThat(List.of(status().runs(), status().failures(), status().skips()))
+                .containsExactly(1L, 0L, 0L);
+        assertThat(fleet.soon(jobs.unfinished("job")).slots()).isEmpty();
+    }
+
+    @Test
+    void aRunIsInterruptedWhenASuccessorHasBegunAnother() {
+        runsTake = Duration.ofSeconds(60);
+        delay("first", 5, 0);
+        fleet.at(2, () -> delay("second", 5, 0));
+        freezeAt(20, "first", 20);
+        fleet.runUntil(100);
+
+        assertThat(wasInterrupted).isTrue();
+        assertThat(status().failures()).isOne();
+    }
+
+    @Test
+    void aPauseSkipsItsSlotsAndARequestRunsMeanwhile() {
+        cron("only", 10);
+        fleet.runUntil(15);
+        fleet.soon(jobs.pause("job"));
+        fleet.runUntil(33);
+        fleet.soon(jobs.runNow("job"));
+        fleet.runUntil(45);
+        fleet.soon(jobs.resume("job"));
+        fleet.runUntil(55);
+
+        assertThat(fleet.slotsOf("job")).containsExactly(10L, 33L, 50L);
+        assertThat(status().skips()).isEqualTo(3);
+    }
+
+    @Test
+    void aChangedTriggerCountsFromTheChange() {
+        Election first = cron("first", 3_600);
+        fleet.runUntil(100);
+        cron("second", 60);
+        fleet.runUntil(290);
+        fleet.soon(first.closeAsync());
+        fleet.runUntil(365);
+
+        assertThat(fleet.slotsOf("job")).containsExactly(300L, 360L);
+        assertThat(status().skips()).isZero();
+    }
+
+    @Test
+    void aTriggerThatThrowsIsAskedAgain() {
+        triggerFails = true;
+        delay("only", 10, 0);
+        fleet.runUntil(30);
+        triggerFails = false;
+        fleet.runUntil(65);
+
+        assertThat(fleet.slotsOf("job")).startsWith(0L).hasSizeGreaterThan(1);
+    }
+}
