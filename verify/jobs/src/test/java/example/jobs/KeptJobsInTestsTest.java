@@ -2,30 +2,34 @@ package example.jobs;
 
 import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Order;
-import java.util.concurrent.atomic.AtomicInteger;
-import io.mandate.spring.boot.test.AutoConfigureJobChecks;
-import org.springframework.beans.factory.annotation.Autowired;
-import org.junit.jupiter.api.ClassOrderer;
-import org.springframework.context.annotation.Configuration;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.scheduling.annotation.EnableScheduling;
-import org.springframework.context.annotation.Import;
-import org.springframework.jdbc.core.JdbcTemplate;
-import io.mandate.spring.boot.test.JobChecks;
+
 import io.mandate.spring.boot.LeaderOnly;
+import io.mandate.spring.boot.test.AutoConfigureJobChecks;
+import io.mandate.spring.boot.test.JobChecks;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.ClassOrderer;
 import org.junit.jupiter.api.Nested;
-import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.boot.test.context.SpringBootTest;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestClassOrder;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.stereotype.Component;
+
 /** An application's own tests of a job that keeps {@code @Scheduled}. */
 @Tag("integration")
 @TestClassOrder(ClassOrderer.OrderAnnotation.class)
 class KeptJobsInTestsTest {
     private static final String NAME = "spring.application.name=kept";
-    private static final String DATABASE = "spring.datasource.url=jdbc:h2:mem:kept-in-tests;DB_CLOSE_DELAY=-1;INIT=CREATE TABLE IF NOT EXISTS mail (id INT)";
+    private static final String DATABASE =
+            "spring.datasource.url=jdbc:h2:mem:kept-in-tests;DB_CLOSE_DELAY=-1;INIT=CREATE TABLE IF NOT EXISTS mail (id INT)";
 
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
@@ -36,7 +40,9 @@ class KeptJobsInTestsTest {
     @Component("mailer")
     static class Mailer {
         private final AtomicInteger runs = new AtomicInteger();
-        @Autowired JdbcTemplate jdbc;
+
+        @Autowired
+        JdbcTemplate jdbc;
 
         @Scheduled(cron = "${mails:* * * * * *}")
         @LeaderOnly(guarded = true)
@@ -63,27 +69,41 @@ class KeptJobsInTestsTest {
 
     @Nested
     @Order(1)
-    @SpringBootTest(classes = Application.class, properties = {NAME, DATABASE})
+    @SpringBootTest(
+            classes = Application.class,
+            properties = {NAME, DATABASE})
     class First extends RunsItsJob {}
 
     @Nested
     @Order(2)
-    @SpringBootTest(classes = Application.class, properties = {NAME, DATABASE, "other=context"})
+    @SpringBootTest(
+            classes = Application.class,
+            properties = {NAME, DATABASE, "other=context"})
     class Second extends RunsItsJob {}
 
     @Nested
     @Order(3)
-    @SpringBootTest(classes = Application.class, properties = {NAME, DATABASE})
+    @SpringBootTest(
+            classes = Application.class,
+            properties = {NAME, DATABASE})
     class FirstAgain extends RunsItsJob {}
 
     @Nested
     @Order(4)
     @AutoConfigureJobChecks
-    @SpringBootTest(classes = Application.class, properties = {"spring.application.name=checked", "mails=@yearly", "spring.datasource.url=jdbc:h2:mem:kept-checked;INIT=CREATE TABLE IF NOT EXISTS mail (id INT)"})
+    @SpringBootTest(
+            classes = Application.class,
+            properties = {
+                "spring.application.name=checked",
+                "mails=@yearly",
+                "spring.datasource.url=jdbc:h2:mem:kept-checked;INIT=CREATE TABLE IF NOT EXISTS mail (id INT)"
+            })
     class Checked {
         @Test
         void theCheckFindsTheJobAndItsFence(@Autowired JobChecks checks, @Autowired JdbcTemplate jdbc) {
-            var report = checks.verify("mailer.send", () -> jdbc.update("DELETE FROM mail"),
+            var report = checks.verify(
+                    "mailer.send",
+                    () -> jdbc.update("DELETE FROM mail"),
                     () -> assertThat(jdbc.queryForList("SELECT id FROM mail")).hasSize(1));
 
             assertThat(report.steps()).isPositive();

@@ -1,11 +1,5 @@
 package example.sessions;
 
-import io.mandate.election.Election;
-import java.util.function.Consumer;
-import io.mandate.election.spi.FrameworkJobs;
-import java.util.concurrent.FutureTask;
-import io.mandate.testkit.InMemoryStore;
-import io.mandate.election.Leadership;
 import static example.sessions.Rig.as;
 import static example.sessions.Rig.frozenInTransaction;
 import static example.sessions.Rig.insert;
@@ -15,13 +9,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import example.jobs.Database;
+import io.mandate.election.Election;
+import io.mandate.election.Leadership;
 import io.mandate.election.Term;
 import io.mandate.election.guard.StaleTokenException;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.job.Unguarded;
+import io.mandate.election.spi.FrameworkJobs;
 import io.mandate.election.spi.TimedLock;
 import io.mandate.election.spi.TimedLocks;
+import io.mandate.testkit.InMemoryStore;
 import io.mandate.testkit.SimulatedStore;
 import io.mandate.testkit.internal.StoppedTerm;
 import java.sql.Connection;
@@ -34,6 +32,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
@@ -222,81 +222,91 @@ abstract class SessionGuardContract {
         assertRefused(() -> as(1, () -> writing(old, ash)));
     }
 
-    /** Runs lasting work in a term that has ended, and gives it the later terms of its candidate, and of another one. */
-private static void outlasting(Outlasting work) throws Exception {
-try (InMemoryStore store = SimulatedStore.inMemory();
- Election own = Election.on(store.connect()).name("shop").candidate("own").shutdownHook(false).join();
- Election other = Election.on(store.connect()).name("shop").candidate("other").shutdownHook(false).join()) {
-Term first = endedTermOf(own);
-FrameworkJobs.callLasting(SessionGuard.on(), first, () -> {
-work.run(later -> inTermOf(own, later), later -> inTermOf(other, later));
-return first;
-});
-}
-}
+    /**
+     * Runs lasting work in a term that has ended, and gives it the later terms of its candidate, and of another one.
+     */
+    private static void outlasting(Outlasting work) throws Exception {
+        try (InMemoryStore store = SimulatedStore.inMemory();
+                Election own = Election.on(store.connect())
+                        .name("shop")
+                        .candidate("own")
+                        .shutdownHook(false)
+                        .join();
+                Election other = Election.on(store.connect())
+                        .name("shop")
+                        .candidate("other")
+                        .shutdownHook(false)
+                        .join()) {
+            Term first = endedTermOf(own);
+            FrameworkJobs.callLasting(SessionGuard.on(), first, () -> {
+                work.run(later -> inTermOf(own, later), later -> inTermOf(other, later));
+                return first;
+            });
+        }
+    }
 
-private interface Outlasting {
-void run(Consumer<Rig.Work> inOwnTerm, Consumer<Rig.Work> inOthersTerm) throws Exception;
-}
+    private interface Outlasting {
+        void run(Consumer<Rig.Work> inOwnTerm, Consumer<Rig.Work> inOthersTerm) throws Exception;
+    }
 
-private static Term endedTermOf(Election candidate) {
-try (Leadership led = candidate.lead().join()) {
-return led.term();
-}
-}
+    private static Term endedTermOf(Election candidate) {
+        try (Leadership led = candidate.lead().join()) {
+            return led.term();
+        }
+    }
 
-private static void inTermOf(Election candidate, Rig.Work work) {
-FutureTask<Term> elsewhere = new FutureTask<>(() -> {
-Term term = endedTermOf(candidate);
-as(SessionGuard.on(), term, work);
-return term;
-});
-new Thread(elsewhere).start();
-assertThat(elsewhere).succeedsWithin(Duration.ofMinutes(1));
-}
+    private static void inTermOf(Election candidate, Rig.Work work) {
+        FutureTask<Term> elsewhere = new FutureTask<>(() -> {
+            Term term = endedTermOf(candidate);
+            as(SessionGuard.on(), term, work);
+            return term;
+        });
+        new Thread(elsewhere).start();
+        assertThat(elsewhere).succeedsWithin(Duration.ofMinutes(1));
+    }
 
-@Test
-void laterTermsOfItsCandidateInheritLastingWorkUntilAnotherInstanceComes() throws Exception {
-outlasting((own, other) -> {
-try (Connection open = old.getConnection()) {
-open.setAutoCommit(false);
-run(open, insert(1, "old"));
-own.accept(() -> run(next, insert(2, "heir")));
-own.accept(() -> run(next, insert(3, "heir")));
-open.commit();
-}
-Connection again = old.getConnection();
-run(again, insert(4, "old"));
-again.setAutoCommit(false);
-run(again, insert(5, "old"));
+    @Test
+    void laterTermsOfItsCandidateInheritLastingWorkUntilAnotherInstanceComes() throws Exception {
+        outlasting((own, other) -> {
+            try (Connection open = old.getConnection()) {
+                open.setAutoCommit(false);
+                run(open, insert(1, "old"));
+                own.accept(() -> run(next, insert(2, "heir")));
+                own.accept(() -> run(next, insert(3, "heir")));
+                open.commit();
+            }
+            Connection again = old.getConnection();
+            run(again, insert(4, "old"));
+            again.setAutoCommit(false);
+            run(again, insert(5, "old"));
 
-other.accept(() -> run(next, "SELECT 1"));
+            other.accept(() -> run(next, "SELECT 1"));
 
-assertEnded(again);
-own.accept(() -> run(next, insert(6, "heir")));
-assertRefused(() -> run(old, insert(7, "old")));
-});
+            assertEnded(again);
+            own.accept(() -> run(next, insert(6, "heir")));
+            assertRefused(() -> run(old, insert(7, "old")));
+        });
 
-assertThat(rig.authors()).containsExactly("old", "heir", "heir", "old", "heir");
-}
+        assertThat(rig.authors()).containsExactly("old", "heir", "heir", "old", "heir");
+    }
 
-@Test
-void anHeirInOneSchemaDoesNotOpenAnotherThatAnotherInstanceHasUsed() throws Exception {
-String ash = createTenant();
-String birch = createTenant();
-outlasting((own, other) -> {
-writing(old, ash).close();
-other.accept(() -> writing(next, birch).close());
-own.accept(() -> {
-writing(next, ash).close();
-writing(next, birch).close();
-});
+    @Test
+    void anHeirInOneSchemaDoesNotOpenAnotherThatAnotherInstanceHasUsed() throws Exception {
+        String ash = createTenant();
+        String birch = createTenant();
+        outlasting((own, other) -> {
+            writing(old, ash).close();
+            other.accept(() -> writing(next, birch).close());
+            own.accept(() -> {
+                writing(next, ash).close();
+                writing(next, birch).close();
+            });
 
-assertRefused(() -> writing(old, birch));
-});
-}
+            assertRefused(() -> writing(old, birch));
+        });
+    }
 
-private Connection writing(DataSource pool, String tenant) throws SQLException {
+    private Connection writing(DataSource pool, String tenant) throws SQLException {
         Connection connection = pool.getConnection();
         enter(connection, tenant);
         connection.setAutoCommit(false);

@@ -37,9 +37,9 @@ public final class TermScope {
     }
 
     /** Returns the scope of a kept job's run, which no thread has entered. */
-    public static TermScope ofKeptRun(Term term, boolean lasts, boolean expectsStream) {
+    public static TermScope ofKeptRun(Term term, boolean expectsStream) {
         TermScope scope = new TermScope(term, null);
-        scope.lasts = lasts;
+        scope.lasts = true;
         scope.expectsStream = expectsStream;
         return scope;
     }

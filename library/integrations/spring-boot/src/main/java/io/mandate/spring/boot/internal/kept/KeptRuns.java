@@ -18,7 +18,7 @@ import org.springframework.util.ReflectionUtils;
 record KeptRuns(Runnable task, boolean isDeferred, SessionGuard guard, GuardReports.Report report) {
     /** Runs the task on a thread of Spring's scheduler, as a run that goes on after its term. */
     void onScheduler(Run run, Executor threads, Runnable began) throws Exception {
-        TermScope scope = TermScope.ofKeptRun(run.term(), true, isDeferred);
+        TermScope scope = TermScope.ofKeptRun(run.term(), isDeferred);
         FrameworkJobs.continueOn(run, threads, () -> {
             began.run();
             call(scope, observed -> FrameworkJobs.callLasting(observed, run.term(), Executors.callable(task)));
@@ -26,9 +26,12 @@ record KeptRuns(Runnable task, boolean isDeferred, SessionGuard guard, GuardRepo
         scope.awaitStream();
     }
 
-    /** Runs the task on this thread for a check, whose terms all belong to one candidate, and so must not last. */
+    /**
+     * Runs the task on this thread for a check, whose terms all belong to one candidate, so its sessions must not be
+     * inherited.
+     */
     void inCheck(Run run) throws Exception {
-        TermScope scope = TermScope.ofKeptRun(run.term(), false, isDeferred);
+        TermScope scope = TermScope.ofKeptRun(run.term(), isDeferred);
         call(scope, observed -> observed.call(run.term(), Executors.callable(task)));
         scope.awaitStream();
     }
