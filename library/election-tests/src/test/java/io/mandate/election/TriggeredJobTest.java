@@ -1,5 +1,10 @@
 package io.mandate.election;
 
+import io.mandate.election.Election;
+import io.mandate.election.JobRun;
+import io.mandate.election.JobStatus;
+import io.mandate.election.Jobs;
+import io.mandate.election.Schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.spi.FrameworkJobs;
@@ -11,6 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs whose slots a framework's trigger names, and whose runs outlast their terms. */
@@ -22,6 +28,7 @@ class TriggeredJobTest {
     private Duration runsTake = Duration.ZERO;
     private boolean wasInterrupted;
     private boolean triggerFails;
+    private boolean isDescribed = true;
 
     /** Names each multiple of the period, or one period after each run, beginning with the initial delay. */
     private final class Trigger implements JobTrigger {
@@ -37,7 +44,12 @@ class TriggeredJobTest {
 
         @Override
         public String description() {
-            return seconds + " s";
+            return isDescribed ? seconds + " s" : "unknown";
+        }
+
+        @Override
+        public boolean isDescribed() {
+            return isDescribed;
         }
 
         @Override
@@ -128,6 +140,18 @@ class TriggeredJobTest {
     }
 
     @Test
+    void aSuccessorWithAShorterInitialDelayDoesNotWaitForTheLongerOne() {
+        Election first = delay("first", 3_600, 86_400);
+        fleet.runUntil(100);
+        delay("second", 3_600, 50);
+        fleet.runUntil(130);
+        fleet.soon(first.closeAsync());
+        fleet.runUntil(200);
+
+        assertThat(fleet.slotsOf("job")).containsExactly(150L);
+    }
+
+    @Test
     void aRestartCountsTheCronSlotsOfItsDowntimeAndRunsNone() {
         Election first = cron("first", 10);
         fleet.runUntil(15);
@@ -152,6 +176,17 @@ class TriggeredJobTest {
         assertThat(fleet.slotsOf("job"))
                 .containsSequence(VirtualFleet.seconds(31, 60))
                 .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aLeaderThatDiesAsItsSuccessorJoinsLosesNoCronSlot() {
+        cron("first", 1);
+        fleet.runUntil(10);
+        cron("second", 1);
+        fleet.process("first").kill();
+        fleet.runUntil(31);
+
+        assertThat(fleet.slotsOf("job")).containsSequence(VirtualFleet.seconds(11, 30));
     }
 
     @ParameterizedTest
@@ -233,6 +268,31 @@ class TriggeredJobTest {
 
         assertThat(fleet.slotsOf("job")).containsExactly(300L, 360L);
         assertThat(status().skips()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3600, 3600", "60, 260"})
+    void aSuccessorChecksTheStoredSlotAgainstATriggerThatHasNoDescription(long seconds, long secondSlot) {
+        isDescribed = false;
+        Election first = delay("first", 3_600, 0);
+        fleet.runUntil(100);
+        delay("second", seconds, 0);
+        fleet.runUntil(200);
+        fleet.soon(first.closeAsync());
+        fleet.runUntil(3_605);
+
+        assertThat(fleet.slotsOf("job")).startsWith(0L, secondSlot);
+    }
+
+    @Test
+    void aNewJobDoesNotRunTheSlotsOfALeaderThatLacksIt() {
+        Election old = fleet.join("old");
+        old.runInEveryTerm(
+                term -> fleet.process("old").stallHere(Duration.ofMillis(9_500).toNanos()));
+        fleet.at(1, () -> cron("new", 1));
+        fleet.runUntil(12);
+
+        assertThat(fleet.slotsOf("job")).startsWith(10L);
     }
 
     @Test

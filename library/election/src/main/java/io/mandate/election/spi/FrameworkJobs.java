@@ -3,6 +3,7 @@ package io.mandate.election.spi;
 import io.mandate.election.Run;
 import io.mandate.election.Schedule;
 import io.mandate.election.Term;
+import io.mandate.election.TermEnd;
 import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.elections.runtime.ScheduleAccess;
 import io.mandate.election.internal.jdbc.sessions.GuardScope;
@@ -17,9 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Helpers for a job that stays with a framework's scheduler, which computes its times and runs it on its own threads.
- * Such a run <em>lasts</em>: the end of its term does not interrupt it, and the candidate's next term takes it over. It
- * is interrupted when another candidate begins a run of the job. When the framework {@linkplain ElectionShutdown shuts
- * down}, the run has as long as the framework waits for it. This class is thread-safe.
+ * Such a run <em>lasts</em>: the end of its term does not interrupt it, and the candidate's next term takes it over,
+ * with the sessions that it has under a {@link SessionGuard}. It is interrupted when another candidate begins a run of
+ * the job. When the framework {@linkplain ElectionShutdown shuts down}, the run has as long as the framework waits for
+ * it. This class is thread-safe.
  *
  * @since 0.1
  */
@@ -46,8 +48,8 @@ public final class FrameworkJobs {
     }
 
     /**
-     * As {@link SessionGuard#call}, but the candidate's later terms neither end nor refuse the sessions of the work and
-     * of its tasks, until another candidate has used one of their databases.
+     * As {@link SessionGuard#call}, for work outside such a run. The candidate's later terms neither end nor refuse the
+     * sessions of the work and of its tasks, until another candidate has used one of their databases.
      */
     public static <T extends @Nullable Object> T callLasting(SessionGuard guard, Term term, Callable<T> work)
             throws Exception {
@@ -62,8 +64,12 @@ public final class FrameworkJobs {
         return GuardScope.variable();
     }
 
-    /** Whether a later leader on another instance is known to have used a guarded database, or to run the job. */
+    /**
+     * Whether the term was given up, or a later leader on another instance is known to have used a guarded database or
+     * to run the job.
+     */
     public static boolean isReplaced(Term term) {
-        return TermAccess.stateOf(term).lineage().isReplaced(term);
+        return TermAccess.stateOf(term).lineage().isReplaced(term)
+                || (term.ended().isDone() && term.ended().join() == TermEnd.RESIGNED);
     }
 }

@@ -15,6 +15,13 @@ public interface JobTrigger {
     String description();
 
     /**
+     * Whether a change of the rule changes its description. Otherwise a new process checks the stored slot against it.
+     */
+    default boolean isDescribed() {
+        return true;
+    }
+
+    /**
      * Whether the rule names times of the clock, as a cron expression does, and not the distances between runs. A new
      * leader then runs the times that the hand-over has missed, and those that do not run are counted as skipped.
      */

@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -212,11 +213,15 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
             throw Interception.ignored(
                     LeaderOnly.class,
                     method,
-                    "its class was not known when Spring's scheduling was set up, or the application has its own ScheduledAnnotationBeanPostProcessor",
+                    "its class was not known when Spring's scheduling was set up,"
+                            + " or the application has its own ScheduledAnnotationBeanPostProcessor",
                     "Let its @Bean method return " + type.getName() + ", and use @EnableScheduling.");
-        } else if (!KeptMethods.isKeptWithoutProxy(method, type)) {
+        } else if (beans.containsSingleton(name)
+                && AopUtils.isAopProxy(beans.getBean(name))
+                && !KeptMethods.isKeptWithoutProxy(method, type)) {
             interception.require(LeaderOnly.class, name, type, method);
-        } else if (!Modifier.isPrivate(method.getModifiers())) {
+        } else if (beans.containsSingleton(name) && !Modifier.isPrivate(method.getModifiers())) {
+            // A mock has no proxy either, so this must not stop the start.
             Escapes.warnOfOwnCalls(method);
         }
         ApplicationCandidate candidate = candidate(annotation.election());

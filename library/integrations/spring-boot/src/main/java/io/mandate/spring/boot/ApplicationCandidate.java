@@ -50,7 +50,7 @@ public final class ApplicationCandidate {
      */
     private static final long INTERRUPTION_MILLIS_MAX = 100;
 
-    /** How long a guarded call at the start waits until a leader is known, and how often it looks. */
+    /** How long a guarded call waits until a leader is known, and how often it looks. */
     private static final Duration FIRST_LEADER_MAX = Duration.ofSeconds(10);
 
     private static final long FIRST_LEADER_POLL_MILLIS = 20;
@@ -70,8 +70,12 @@ public final class ApplicationCandidate {
     private volatile List<LeaderSchedule> schedules = List.of();
     private volatile @Nullable Election election;
     private volatile @Nullable TermCalls calls;
+    private volatile boolean campaigns;
 
-    /** Completes when a leader is known for the first time since the last start; complete while there was no start. */
+    /**
+     * Completes when the next term begins here, or another leader is found. It is complete while the candidate is
+     * stopped.
+     */
     private volatile CompletableFuture<Boolean> leaderKnown = CompletableFuture.completedFuture(true);
 
     ApplicationCandidate(String name, ApplicationEventPublisher events) {
@@ -127,6 +131,10 @@ public final class ApplicationCandidate {
         return jobs.stream().anyMatch(LeaderJob::isEnabled) || !beans.isEmpty();
     }
 
+    boolean campaigns() {
+        return campaigns;
+    }
+
     ElectionJobs keptJobs() {
         return kept;
     }
@@ -158,13 +166,16 @@ public final class ApplicationCandidate {
     }
 
     /**
-     * As {@link #admit}, but just after the start it waits until this or another instance leads. The only instance
-     * would otherwise skip the calls of its runners and tests.
+     * As {@link #admit}, but after the start or the loss of a term it waits until this or another instance leads. The
+     * only instance would otherwise skip calls, such as those of its runners and tests.
      */
     Optional<Admission> admitOnceKnown() {
         Election joined = election;
         CompletableFuture<Boolean> known = leaderKnown;
-        if (joined != null && !known.isDone()) {
+        TermCalls latest = calls;
+        if (joined != null
+                && !known.isDone()
+                && (latest == null || latest.term().remaining().isZero())) {
             lookForLeader(joined, known);
             known.completeOnTimeout(false, FIRST_LEADER_MAX.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
@@ -209,6 +220,7 @@ public final class ApplicationCandidate {
             throw new MandateConfigurationException(
                     refused, "Correct the properties mandate.* of election '" + name + "'.");
         }
+        campaigns = true;
         leaderKnown = new CompletableFuture<>();
         election = joined;
         stopBeansOfNoTerm();
@@ -228,6 +240,7 @@ public final class ApplicationCandidate {
     }
 
     CompletableFuture<Void> stop(Function<Election, CompletableFuture<Void>> close) {
+        campaigns = false;
         kept.left();
         leaderKnown.complete(false);
         return election().map(close).orElseGet(() -> CompletableFuture.completedFuture(null));
@@ -237,7 +250,9 @@ public final class ApplicationCandidate {
         TermScope current = TermScope.enter(term);
         TermCalls admitted = new TermCalls(term);
         calls = admitted;
-        leaderKnown.complete(true);
+        CompletableFuture<Boolean> awaited = leaderKnown;
+        leaderKnown = campaigns ? new CompletableFuture<>() : awaited;
+        awaited.complete(true);
         work.publish(term);
         boolean announced = false;
         try {

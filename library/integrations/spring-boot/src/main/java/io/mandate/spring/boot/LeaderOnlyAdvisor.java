@@ -1,8 +1,8 @@
 package io.mandate.spring.boot;
 
 import io.mandate.election.Term;
-import io.mandate.election.spi.FrameworkJobs;
 import io.mandate.election.spi.Frameworks;
+import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.spring.boot.internal.annotations.AnnotationTexts;
 import io.mandate.spring.boot.internal.annotations.LeaderOnlyMethods;
 import io.mandate.spring.boot.internal.calls.Admission;
@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.Lifecycle;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -35,6 +36,12 @@ import org.springframework.util.function.SingletonSupplier;
  */
 final class LeaderOnlyAdvisor extends AdmissionAdvisor {
     private static final long serialVersionUID = 1L;
+
+    private static final CallerWarning WITHOUT_ELECTION = new CallerWarning(
+            LeaderOnlyAdvisor.class,
+            "guarded-call-skipped",
+            "the application has not joined its election, so the call is skipped on every instance",
+            "call it between the start and the shutdown, or move its work to a method without @LeaderOnly");
 
     private final Supplier<ApplicationCandidates> candidates;
     private final AnnotationTexts texts;
@@ -103,7 +110,7 @@ final class LeaderOnlyAdvisor extends AdmissionAdvisor {
                     .or(() -> skip(method, annotation, candidate));
         }
         Term term = ofCaller.get();
-        if (TermScope.lasts(term, caller) && !FrameworkJobs.isReplaced(term)) {
+        if (TermScope.lasts(term, caller)) {
             // The run keeps the term itself, and at a shutdown only Spring decides how long to wait for it.
             return Optional.of(Admission.ofCaller(term));
         } else if (caller == null || !caller.cleansUp()) {
@@ -118,6 +125,8 @@ final class LeaderOnlyAdvisor extends AdmissionAdvisor {
     private Optional<Admission> skip(Method method, LeaderOnly annotation, ApplicationCandidate candidate) {
         if (annotation.required() || Calls.hasResult(method) || isCalledAtOnce(method)) {
             throw new NotLeaderException(method, candidate.name());
+        } else if (annotation.guarded() && !candidate.campaigns()) {
+            WITHOUT_ELECTION.log("method=" + ClassUtils.getQualifiedMethodName(method));
         }
         return Optional.empty();
     }

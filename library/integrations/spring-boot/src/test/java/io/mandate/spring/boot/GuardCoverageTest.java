@@ -21,6 +21,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
 import javax.sql.DataSource;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
@@ -42,6 +44,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -129,6 +132,25 @@ class GuardCoverageTest {
     record Import(Importer importer) {
         @LeaderScheduled(cron = "@daily", guarded = true)
         void run() {}
+    }
+
+    record OwnPool(ThreadPoolTaskExecutor bean, Executor own) {
+        @Autowired
+        OwnPool(ThreadPoolTaskExecutor bean) {
+            this(bean, new ThreadPoolTaskExecutor());
+        }
+
+        @LeaderScheduled(cron = "@daily", guarded = true)
+        void run() {}
+    }
+
+    @Test
+    void anExecutorOfSpringIsLoggedUnlessItIsABean(CapturedOutput log) {
+        instances.start("", Database.class, ThreadPoolTaskExecutor.class, OwnPool.class);
+
+        assertThat(log)
+                .contains("field=" + OwnPool.class.getName() + ".own")
+                .doesNotContain(OwnPool.class.getName() + ".bean");
     }
 
     @Test

@@ -8,7 +8,9 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.mandate.election.JobRun;
 import io.mandate.election.JobStatus;
 import io.mandate.election.Jobs;
+import io.mandate.election.LeaderSchedule;
 import io.mandate.election.job.SessionGuard;
+import io.mandate.election.store.LeaseStore;
 import io.mandate.spring.boot.Instances.Journal;
 import io.mandate.testkit.PausableStore;
 import java.time.Duration;
@@ -19,9 +21,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -29,22 +33,29 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.MDC;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.TriggerContext;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.config.FixedDelayTask;
 import org.springframework.scheduling.config.ScheduledTask;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
+import org.springframework.scheduling.support.CronTrigger;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -67,11 +78,12 @@ class KeptJobsTest {
     }
 
     /** Gives the jobs a place for their state, which a proxy would not show. */
-    static class Steps {
+    static class Steps implements Runnable {
         final List<String> done = new CopyOnWriteArrayList<>();
         final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
-        void awaitEnd() {
+        @Override
+        public void run() {
             done.add("began");
             try {
                 end.get();
@@ -146,7 +158,7 @@ class KeptJobsTest {
         void run() {
             transactions.executeWithoutResult(open -> {
                 invoices.issue("before");
-                steps.awaitEnd();
+                steps.run();
             });
             invoices.issue("after");
         }
@@ -197,7 +209,7 @@ class KeptJobsTest {
         @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.DAYS)
         @LeaderOnly(guarded = true)
         void busy() {
-            steps.awaitEnd();
+            steps.run();
         }
 
         @Scheduled(cron = "0 0 0 31 2 *")
@@ -371,9 +383,98 @@ class KeptJobsTest {
                 .contains("the feed is empty");
     }
 
+    @Component("starter")
+    static class Starter {
+        @Autowired
+        Worker worker;
+
+        @Scheduled(initialDelay = 0)
+        @LeaderOnly(guarded = true)
+        void run() {
+            worker.work();
+        }
+    }
+
+    static class Worker {
+        @Autowired
+        Steps steps;
+
+        @Autowired
+        Mailer mailer;
+
+        @Async
+        void work() {
+            steps.run();
+            mailer.send();
+            steps.done.add("returned");
+        }
+    }
+
+    static class Mailer {
+        @Autowired
+        Steps steps;
+
+        @LeaderOnly
+        void send() {
+            steps.done.add("sent");
+        }
+    }
+
     @Test
-    void kotlinFunctionsAreKept() {
-        ApplicationContext app = start("", KotlinKept.class, KotlinKeptSuspending.class);
+    void aTaskThatOutlivesItsRunIsNoLeader() {
+        ApplicationContext app = start("mandate.ttl=1s", Starter.class, Worker.class, Mailer.class);
+        Steps steps = app.getBean(Steps.class);
+        steps.await("began");
+        app.getBean(PausableStore.class).pause();
+        eventually("the term ends", () -> Journal.of(app).stream().anyMatch(line -> line.startsWith("lost")));
+
+        steps.end.complete(true);
+        steps.await("returned");
+        app.getBean(PausableStore.class).resume();
+
+        assertThat(steps.done).doesNotContain("sent");
+    }
+
+    static class OwnParts implements SchedulingConfigurer {
+        final SimpleAsyncTaskScheduler scheduler = new SimpleAsyncTaskScheduler();
+        final AtomicInteger decorated = new AtomicInteger();
+
+        @Autowired
+        LeaderTasks leader;
+
+        @Autowired
+        Steps steps;
+
+        @Override
+        public void configureTasks(ScheduledTaskRegistrar registrar) {
+            scheduler.setTaskDecorator(task -> decorated.incrementAndGet() == 1 ? () -> {} : task);
+            registrar.setTaskScheduler(scheduler);
+            registrar.addTriggerTask(leader.guarded("own", () -> steps.done.add("ran")), new CronTrigger("@yearly") {
+                @Override
+                public @Nullable Instant nextExecution(TriggerContext context) {
+                    return context.lastCompletion() == null ? Instant.now() : null;
+                }
+            });
+        }
+    }
+
+    @Test
+    void aSubclassOfATriggerCountsAndARunThatADecoratorDropsIsSubmittedAgain() {
+        ApplicationContext app = start("", OwnParts.class);
+
+        awaitRuns(jobs(app), "own", 1);
+        app.getBean(OwnParts.class).scheduler.close();
+
+        assertThat(app.getBean(Steps.class).done).containsExactly("ran");
+    }
+
+    @Test
+    void kotlinFunctionsAreKeptAlsoBeyondTheirTerm() {
+        ApplicationContext app = start("mandate.ttl=1s", KotlinKept.class, KotlinKeptSuspending.class, Invoices.class);
+        app.getBean(Steps.class).await("began");
+        loseTermAndLeadAgain(app);
+        eventually("the next term writes", () -> writes(app, "next term"));
+        app.getBean(Steps.class).end.complete(true);
 
         assertThat(awaitRuns(jobs(app), "kotlinKept.run", 1).failures()).isZero();
         assertThat(awaitRuns(jobs(app), "kotlinKeptSuspending.run", 1)
@@ -381,6 +482,46 @@ class KeptJobsTest {
                         .orElseThrow()
                         .failure())
                 .contains("after the suspension");
+    }
+
+    @Test
+    void aJobEndsWithItsBeanThoughThatHasAProxy() {
+        ConfigurableApplicationContext app = start("", Pair.class);
+        app.getBean(Steps.class).end.complete(true);
+        assertThat(app.getBean(ApplicationCandidates.class).in("").schedules()).hasSize(2);
+
+        ((DefaultListableBeanFactory) app.getBeanFactory()).destroySingleton("pair");
+        app.getBean(Pair.class);
+
+        assertThat(app.getBean(ScheduledTaskHolder.class).getScheduledTasks()).hasSize(2);
+        eventually(
+                "the new bean has the jobs",
+                () -> app.getBean(ApplicationCandidates.class).in("").schedules().stream()
+                        .map(LeaderSchedule::name)
+                        .sorted()
+                        .toList()
+                        .equals(List.of("pair.asked", "pair.busy")));
+    }
+
+    @Test
+    void aStandInForAJobOrItsSchedulerDoesNotStopTheStart() {
+        TaskScheduler mock = ProxyFactory.getProxy(TaskScheduler.class, (MethodInterceptor) call -> null);
+        Instances.runner()
+                .withBean(LeaseStore.class, instances.store::connect)
+                .withUserConfiguration(
+                        JobsAsTheyAreTest.Database.class, Steps.class, Worker.class, Mailer.class, OnlyCron.class)
+                .withInitializer(context -> {
+                    context.getBeanFactory().registerSingleton("starter", new Starter());
+                    context.getBeanFactory().registerSingleton("taskScheduler", mock);
+                })
+                .run(app -> assertThat(app).hasNotFailed());
+    }
+
+    @EnableScheduling
+    static class OnlyCron {
+        @Scheduled(cron = "@daily")
+        @LeaderOnly(guarded = true)
+        void run() {}
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.mandate.spring.boot
 import io.mandate.election.job.SessionGuard
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.withContext
+import org.springframework.jdbc.core.JdbcTemplate
 import org.springframework.scheduling.annotation.Scheduled
 
 class KotlinKept {
@@ -11,11 +12,18 @@ class KotlinKept {
     fun run() = check(SessionGuard.isActive())
 }
 
-open class KotlinKeptSuspending {
+open class KotlinKeptSuspending(
+    private val jdbc: JdbcTemplate,
+    private val wait: Runnable,
+) {
     @Scheduled(fixedRateString = "P1D")
     @LeaderOnly(guarded = true)
     open suspend fun run() {
-        withContext(Dispatchers.IO) { check(SessionGuard.isActive()) { "the guard has stayed behind" } }
+        withContext(Dispatchers.IO) {
+            check(SessionGuard.isActive()) { "the guard has stayed behind" }
+            wait.run()
+            jdbc.update("INSERT INTO invoice VALUES ('late')")
+        }
         error("after the suspension")
     }
 }

@@ -290,6 +290,14 @@ public final class JobReports implements JobLog {
                 LogText.escaped(where));
     }
 
+    void waitsForThread(JobRun run) {
+        LOG.warn(
+                "scheduled-run-waits-for-thread {} slot={} consequence=\"it runs on no instance\" remedy=\"{}\"",
+                fields,
+                run.slot(),
+                "find the task that occupies the scheduler, or give the scheduler more threads");
+    }
+
     void pieceLost() {
         monitors.accept(monitor -> monitor.pieceLost(job));
     }

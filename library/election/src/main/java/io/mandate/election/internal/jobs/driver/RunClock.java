@@ -32,6 +32,9 @@ final class RunClock extends RunSignals {
     /** A wait is marked in the job's record only after this time, because the mark costs two writes. */
     private static final long MARKED_AFTER_NANOS = 1_000_000_000;
 
+    /** Runs that are due together wait for a framework's one thread, and a crash would lose each that has no mark. */
+    private static final long LASTING_MARKED_AFTER_NANOS = 50_000_000;
+
     private enum Phase {
         WORKING,
         BEFORE_WORK,
@@ -133,10 +136,11 @@ final class RunClock extends RunSignals {
         since = loop.now();
         waits = kind;
         job.reports.waits();
-        timer = loop.schedule(MARKED_AFTER_NANOS, () -> {
-            isMarked = true;
-            notes.write(stored -> stored.with(kind));
-        });
+        timer = loop.schedule(
+                job.settings.policy().runsLast() ? LASTING_MARKED_AFTER_NANOS : MARKED_AFTER_NANOS, () -> {
+                    isMarked = true;
+                    notes.write(stored -> stored.with(kind));
+                });
     }
 
     @Override

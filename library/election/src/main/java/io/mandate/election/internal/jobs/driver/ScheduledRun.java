@@ -28,6 +28,9 @@ final class ScheduledRun {
     /** A run counts as stuck if it has not returned this long after its interruption. */
     private static final long STUCK_NANOS = 1_000_000_000;
 
+    /** How long a run may wait for a framework's thread before that is logged. */
+    private static final Duration THREAD_WAIT_LOGGED = Duration.ofMinutes(5);
+
     private static final String DRAINED = "the drain timeout has passed";
 
     private final OpenSchedule job;
@@ -88,7 +91,14 @@ final class ScheduledRun {
         MDC.put("mandate.token", Long.toString(shown.term().token()));
         signals.open(shown);
         try {
-            job.work.run(shown);
+            if (lasts()) {
+                term.lineage().callLasting(shown.term(), () -> {
+                    job.work.run(shown);
+                    return shown;
+                });
+            } else {
+                job.work.run(shown);
+            }
         } finally {
             signals.close(shown);
             MDC.setContextMap(Objects.requireNonNullElse(before, Map.of()));
@@ -99,6 +109,13 @@ final class ScheduledRun {
         job.reports.began(run);
         overrunAfter.ifPresent(wait ->
                 after(wait.toNanos(), () -> job.reports.stuck(run, "its next slot is overdue", thread.where())));
+        if (lasts()) {
+            after(THREAD_WAIT_LOGGED.toNanos(), () -> {
+                if (!signals.hasBegunWork()) {
+                    job.reports.waitsForThread(run);
+                }
+            });
+        }
         if (places.map(limited -> limited.take(atPlace)).orElse(true)) {
             work();
         } else {
@@ -131,10 +148,10 @@ final class ScheduledRun {
         interrupt("another instance runs the job");
     }
 
-    /** Interrupts a lasting run, and stops waiting for it, because its framework has shut down. */
+    /** Stops waiting for a lasting run, because its framework has shut down, and has interrupted it if it ever does. */
     void abandon() {
         if (!hasReturned) {
-            drainOverdue();
+            drained = true;
             after(STUCK_NANOS, () -> signals.abandoned().complete(true));
         }
     }

@@ -29,7 +29,8 @@ import java.util.Optional;
  * @param started when the job was started on this instance
  * @param taken when the present term has first asked
  * @param beginsAnew whether the candidate has found no leader, and the job has not run since
- * @param catchesUp whether the job's last leader was another instance, and the job has not been on time since
+ * @param catchesUp whether the job's last run was not this instance's, and the job has not been on time since
+ * @param hasRunHere whether this instance has begun a slot of the job
  */
 record NextSlot(
         JobTrigger trigger,
@@ -37,7 +38,8 @@ record NextSlot(
         Instant started,
         Instant taken,
         boolean beginsAnew,
-        boolean catchesUp) {
+        boolean catchesUp,
+        boolean hasRunHere) {
     /**
      * The most slots that are passed over one by one. Beyond that the job loses its rhythm, and the count is too low.
      */
@@ -91,15 +93,19 @@ record NextSlot(
                 progress.repeat().map(Repeat::slot).or(progress::next).filter(Times.NO_SLOT::isAfter);
         Optional<JobRun> last = job.runs().filter(run -> !run.requested()).findFirst();
         Instant slot = progress.through();
-        if (!trigger.hasFixedTimes() && (beginsAnew || (stored.isEmpty() && last.isEmpty()))) {
-            return trigger.first()
-                    .map(first -> Times.earlier(Times.later(first, slot.plusMillis(1)), Times.NO_SLOT))
-                    .orElse(Times.NO_SLOT);
-        } else if (stored.isPresent()) {
-            return stored.get();
-        }
         Instant began =
                 last.filter(run -> run.slot().equals(slot)).map(JobRun::began).orElse(slot);
+        boolean isNew = stored.isEmpty() && last.isEmpty();
+        if (!trigger.hasFixedTimes() && (beginsAnew || isNew)) {
+            return first(slot);
+        } else if (isNew && !beginsAnew) {
+            // The former leader's version may have run this work without a job, so the slots of its time are not owed.
+            Instant since = Times.later(slot, taken);
+            return after(since, since, since);
+        } else if (stored.isPresent()) {
+            boolean mayBeOutdated = stored.get().isAfter(taken) && !hasRunHere && !trigger.hasFixedTimes();
+            return mayBeOutdated ? checked(stored.get(), progress, last.map(run -> began)) : stored.get();
+        }
         if (trigger.hasFixedTimes() && catchesUp) {
             Instant following = after(slot, slot, slot);
             Duration took = last.flatMap(JobRun::duration).orElse(Duration.ZERO);
@@ -111,9 +117,35 @@ record NextSlot(
         return after(slot, began, progress.idleSince());
     }
 
+    /**
+     * Checks a slot that another process has stored, perhaps by an older rule. A changed rule counts from this term.
+     *
+     * @param began when the last run began; empty if the job has never run
+     */
+    private Instant checked(Instant stored, Progress progress, Optional<Instant> began) {
+        Instant slot = progress.through();
+        if (began.isEmpty()) {
+            // No description has the initial delay, which may have become shorter.
+            return trigger.isDescribed() ? Times.earlier(stored, first(slot)) : first(slot);
+        }
+        return trigger.isDescribed()
+                        || after(slot, began.get(), progress.idleSince()).equals(stored)
+                ? stored
+                : after(slot, began.get(), Times.later(progress.idleSince(), taken));
+    }
+
+    private Instant first(Instant through) {
+        return trigger.first()
+                .map(first -> Times.earlier(Times.later(first, through.plusMillis(1)), Times.NO_SLOT))
+                .orElse(Times.NO_SLOT);
+    }
+
     private Instant after(Instant slot, Instant began, Instant ended) {
+        Instant earliest = slot.plus(Schedule.PERIOD_MIN);
         return trigger.after(slot, began, ended)
-                .map(next -> Times.earlier(Times.later(next, slot.plus(Schedule.PERIOD_MIN)), Times.NO_SLOT))
+                .map(next -> Times.earlier(
+                        next.isAfter(slot) && trigger.hasFixedTimes() ? next : Times.later(next, earliest),
+                        Times.NO_SLOT))
                 .orElse(Times.NO_SLOT);
     }
 }

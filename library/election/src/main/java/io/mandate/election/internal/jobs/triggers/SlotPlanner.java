@@ -65,12 +65,19 @@ public final class SlotPlanner {
             taken = now();
         }
         JobTrigger trigger = policy.trigger().orElseThrow();
-        boolean mayBeginAnew = isFirstTerm && !hasRun && trigger.restarts();
+        boolean mayBeginAnew = isFirstTerm
+                && !hasRun
+                && trigger.restarts()
+                // A run since this start shows that the former leader was alive.
+                && job.runs()
+                        .noneMatch(run -> !run.requested()
+                                && run.ended().orElse(run.began()).isAfter(started));
         (mayBeginAnew ? arrival.wasAlone() : CompletableFuture.completedFuture(false))
                 .thenApplyAsync(
                         anew -> {
-                            catchesUp &= !anew && now().isBefore(taken.plus(policy.lateTolerance()));
-                            return new NextSlot(trigger, policy.lateTolerance(), started, taken, anew, catchesUp);
+                            catchesUp &= now().isBefore(taken.plus(policy.lateTolerance()));
+                            return new NextSlot(
+                                    trigger, policy.lateTolerance(), started, taken, anew, catchesUp, hasRun);
                         },
                         loop::execute)
                 .thenApplyAsync(slot -> slot.of(job), election.candidate().workers())

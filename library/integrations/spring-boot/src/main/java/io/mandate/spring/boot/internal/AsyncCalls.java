@@ -5,6 +5,7 @@ import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.election.spi.jdbc.TaskSubmission;
 import io.mandate.spring.boot.internal.calls.TermScope;
+import io.mandate.spring.boot.internal.kept.KeptMethods;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
@@ -207,7 +209,10 @@ public final class AsyncCalls {
     private static @Nullable Object handOver(MethodInvocation call) throws Throwable {
         TermScope scope = TermScope.INNERMOST.get();
         // The method of a kept job may be asynchronous itself, and must not be skipped if a hand-over has begun since.
-        Callable<Object> work = scope != null && TermScope.lasts(scope.term(), scope)
+        Callable<Object> work = scope != null
+                        && TermScope.lasts(scope.term(), scope)
+                        && KeptMethods.isKept(
+                                call.getMethod(), AopUtils.getTargetClass(Objects.requireNonNull(call.getThis())))
                 ? () -> scope.call(() -> proceed(call))
                 : () -> proceed(call);
         HandedOverTask rest = new HandedOverTask(work, GuardedRuns::handOver);

@@ -188,7 +188,11 @@ class GeneratedSchedulesTest {
                 .forEach(name -> entry.put(name, String.valueOf(task.getPropertyValue(name))));
         entry.computeIfPresent("trigger", (name, type) -> type.toString().replaceFirst("\\$\\$Lambda.*", ""));
         entry.computeIfPresent(
-                "runnable.target", (name, text) -> text.toString().startsWith("Shop$Jobs") ? text : "");
+                "runnable.target",
+                (name, text) -> text.toString().startsWith("Shop$Jobs")
+                        // Spring names a reactive method after its bean's proxy.
+                        ? text.toString().replaceFirst("\\$\\$SpringCGLIB\\$\\$\\d+", "")
+                        : "");
         if (task.isReadableProperty("lastExecution")) {
             entry.put("hasRun", task.getPropertyValue("lastExecution") != null);
         }

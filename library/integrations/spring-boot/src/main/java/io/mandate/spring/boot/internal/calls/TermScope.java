@@ -5,6 +5,7 @@ import io.mandate.election.job.JobPartition;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +22,8 @@ public final class TermScope {
 
     private boolean cleansUp;
 
-    /** Whether this is the scope of a kept job's run, which goes on after its term. */
-    private boolean lasts;
+    /** Whether this is the scope of a kept job's run, and that run may go on after its term. */
+    private BooleanSupplier lasts = () -> false;
 
     /** Whether this is the scope of a run whose task has yet to subscribe to the method's stream. */
     private boolean expectsStream;
@@ -37,16 +38,20 @@ public final class TermScope {
     }
 
     /** Returns the scope of a kept job's run, which no thread has entered. */
-    public static TermScope ofKeptRun(Term term, boolean expectsStream) {
+    public static TermScope ofKeptRun(Term term, BooleanSupplier lasts, boolean expectsStream) {
         TermScope scope = new TermScope(term, null);
-        scope.lasts = true;
+        scope.lasts = lasts;
         scope.expectsStream = expectsStream;
         return scope;
     }
 
-    /** Whether work of this term goes on after the term, because it belongs to a kept job's run. */
+    /**
+     * Whether work of this term goes on after the term, because it belongs to a kept job's run that nobody has
+     * replaced.
+     */
     public static boolean lasts(Term term, @Nullable TermScope innermost) {
-        return innermost != null && ((innermost.lasts && innermost.term == term) || lasts(term, innermost.outer));
+        return innermost != null
+                && ((innermost.term == term && innermost.lasts.getAsBoolean()) || lasts(term, innermost.outer));
     }
 
     /** Returns the future that the stream of a kept job has to complete. Only the run's first subscription gets it. */

@@ -66,7 +66,8 @@ public final class KeptJobs implements ApplicationListener<ContextClosedEvent>, 
         trigger.period()
                 .filter(period -> period.compareTo(Schedule.PERIOD_MIN) < 0)
                 .ifPresent(period -> LOG.warn(
-                        "job-period-too-short job={} period={} consequence=\"its runs begin at least {} ms apart\" remedy=\"{}\"",
+                        "job-period-too-short job={} period={} consequence=\"its runs begin at least {} ms apart\""
+                                + " remedy=\"{}\"",
                         LogText.word(declared.name()),
                         period,
                         Schedule.PERIOD_MIN.toMillis(),

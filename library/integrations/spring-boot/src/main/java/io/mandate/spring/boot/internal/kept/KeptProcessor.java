@@ -6,12 +6,15 @@ import java.lang.reflect.Method;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
@@ -25,14 +28,12 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
-import org.springframework.scheduling.config.TaskManagementConfigUtils;
 
 /**
  * Spring's processor of {@code @Scheduled}, with a registrar that gives the tasks of kept jobs to {@link KeptJobs}. So
  * Spring itself reads the annotation, builds the task and chooses its scheduler.
  */
 public final class KeptProcessor extends ScheduledAnnotationBeanPostProcessor {
-    private static final String BEAN = TaskManagementConfigUtils.SCHEDULED_ANNOTATION_PROCESSOR_BEAN_NAME;
 
     private final Registrar registrar;
 
@@ -41,6 +42,11 @@ public final class KeptProcessor extends ScheduledAnnotationBeanPostProcessor {
 
     /** How many schedules this thread has seen on each method of that bean. */
     private static final ThreadLocal<Map<Method, Integer>> SCHEDULES = ThreadLocal.withInitial(HashMap::new);
+
+    /**
+     * The proxies of beans with tasks, by their targets. Spring files tasks under the proxy, but destroys the target.
+     */
+    private final Map<Object, Object> proxies = Collections.synchronizedMap(new IdentityHashMap<>());
 
     public KeptProcessor() {
         this(new Registrar());
@@ -53,20 +59,25 @@ public final class KeptProcessor extends ScheduledAnnotationBeanPostProcessor {
 
     /** Puts this class in the place of Spring's processor, if the application has a kept job. */
     public static void install(ConfigurableListableBeanFactory beans) {
-        if (beans instanceof BeanDefinitionRegistry registry
-                && registry.containsBeanDefinition(BEAN)
-                && beans.getType(BEAN, false) == ScheduledAnnotationBeanPostProcessor.class
-                && KeptMethods.areUsed(beans)) {
+        List<String> springs = processors(beans)
+                .filter(name -> beans.getType(name, false) == ScheduledAnnotationBeanPostProcessor.class)
+                .toList();
+        if (beans instanceof BeanDefinitionRegistry registry && springs.size() == 1 && KeptMethods.areUsed(beans)) {
             RootBeanDefinition definition = new RootBeanDefinition(KeptProcessor.class);
             definition.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
-            registry.removeBeanDefinition(BEAN);
-            registry.registerBeanDefinition(BEAN, definition);
+            registry.removeBeanDefinition(springs.get(0));
+            registry.registerBeanDefinition(springs.get(0), definition);
         }
     }
 
     /** Whether a processor other than this one schedules the application's tasks. */
     public static boolean isBypassed(ListableBeanFactory beans) {
-        return beans.containsBeanDefinition(BEAN) && !(beans.getBean(BEAN) instanceof KeptProcessor);
+        return processors(beans).anyMatch(name -> !(beans.getBean(name) instanceof KeptProcessor));
+    }
+
+    /** Looks by type, because the name of Spring's processor differs between versions. */
+    private static Stream<String> processors(ListableBeanFactory beans) {
+        return Stream.of(beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false));
     }
 
     @Override
@@ -79,11 +90,26 @@ public final class KeptProcessor extends ScheduledAnnotationBeanPostProcessor {
     public Object postProcessAfterInitialization(Object bean, String name) {
         BEAN_NAME.set(name.replaceFirst("^scopedTarget\\.", ""));
         try {
-            return super.postProcessAfterInitialization(bean, name);
+            Object processed = super.postProcessAfterInitialization(bean, name);
+            Object target = AopProxyUtils.getSingletonTarget(bean);
+            if (target != null && super.requiresDestruction(bean)) {
+                proxies.put(target, bean);
+            }
+            return processed;
         } finally {
             BEAN_NAME.remove();
             SCHEDULES.remove();
         }
+    }
+
+    @Override
+    public boolean requiresDestruction(Object bean) {
+        return proxies.containsKey(bean) || super.requiresDestruction(bean);
+    }
+
+    @Override
+    public void postProcessBeforeDestruction(Object bean, String name) {
+        super.postProcessBeforeDestruction(Objects.requireNonNullElse(proxies.remove(bean), bean), name);
     }
 
     @Override

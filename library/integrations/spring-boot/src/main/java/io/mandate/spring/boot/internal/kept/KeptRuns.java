@@ -16,29 +16,28 @@ import org.springframework.util.ReflectionUtils;
  * @param isDeferred whether the task only subscribes to a stream
  */
 record KeptRuns(Runnable task, boolean isDeferred, SessionGuard guard, GuardReports.Report report) {
-    /** Runs the task on a thread of Spring's scheduler, as a run that goes on after its term. */
+    /** Runs the task on a thread of Spring's scheduler. */
     void onScheduler(Run run, Executor threads, Runnable began) throws Exception {
-        TermScope scope = TermScope.ofKeptRun(run.term(), isDeferred);
+        TermScope scope = TermScope.ofKeptRun(run.term(), () -> !FrameworkJobs.isReplaced(run.term()), isDeferred);
         FrameworkJobs.continueOn(run, threads, () -> {
             began.run();
-            call(scope, observed -> FrameworkJobs.callLasting(observed, run.term(), Executors.callable(task)));
+            call(scope);
         });
         scope.awaitStream();
     }
 
     /**
-     * Runs the task on this thread for a check, whose terms all belong to one candidate, so its sessions must not be
-     * inherited.
+     * Runs the task on this thread for a check, whose terms have ended, and whose leader must be stopped by the guard.
      */
     void inCheck(Run run) throws Exception {
-        TermScope scope = TermScope.ofKeptRun(run.term(), isDeferred);
-        call(scope, observed -> observed.call(run.term(), Executors.callable(task)));
+        TermScope scope = TermScope.ofKeptRun(run.term(), () -> true, isDeferred);
+        call(scope);
         scope.awaitStream();
     }
 
-    private void call(TermScope scope, GuardReports.Work<Object> work) {
+    private void call(TermScope scope) {
         try {
-            scope.call(() -> report.observe(guard, work));
+            scope.call(() -> report.observe(guard, observed -> observed.call(scope.term(), Executors.callable(task))));
         } catch (Exception failure) {
             ReflectionUtils.rethrowRuntimeException(failure);
         }

@@ -3,6 +3,8 @@ package io.mandate.spring.boot.internal.kept;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ScheduledFuture;
 import java.util.function.Function;
@@ -21,7 +23,8 @@ record KeptScheduler(
         implements TaskScheduler {
     @Override
     public Clock getClock() {
-        return springs.getClock();
+        // A mock has no clock.
+        return Objects.requireNonNullElse(springs.getClock(), Clock.system(ZoneId.systemDefault()));
     }
 
     @Override

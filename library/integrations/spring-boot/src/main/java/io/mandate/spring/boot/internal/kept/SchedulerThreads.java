@@ -1,12 +1,16 @@
 package io.mandate.spring.boot.internal.kept;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.Trigger;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -16,26 +20,36 @@ import org.springframework.util.ClassUtils;
  * @param task the task as Spring has built it, which may name a scheduler
  */
 record SchedulerThreads(TaskScheduler springs, Runnable task, boolean hasFixedDelay) {
-    private static final Duration NO_REPETITION = Duration.ofDays(36_500);
+    private static final Duration NEVER = Duration.ofDays(36_500);
+    private static final Duration RETRY_MAX = Duration.ofMinutes(1);
 
     /** Whether a task can name its scheduler, as it can since Spring 6.1. */
     private static final boolean HAS_QUALIFIERS = ClassUtils.hasMethod(SchedulingAwareRunnable.class, "getQualifier");
 
     void execute(Runnable run) {
-        if (hasFixedDelay) {
-            CompletableFuture<Future<?>> repetitions = new CompletableFuture<>();
-            repetitions.complete(springs.scheduleWithFixedDelay(
-                    new LikeTask(task, () -> {
-                        repetitions.join().cancel(false);
-                        run.run();
-                    }),
-                    NO_REPETITION));
-        } else {
-            AtomicBoolean isDue = new AtomicBoolean(true);
-            var unused = springs.schedule(
-                    new LikeTask(task, run),
-                    context -> isDue.getAndSet(false) ? context.getClock().instant() : null);
-        }
+        CompletableFuture<@Nullable Future<?>> repetitions = new CompletableFuture<>();
+        AtomicBoolean hasBegun = new AtomicBoolean();
+        Runnable once = new LikeTask(task, () -> {
+            if (hasBegun.compareAndSet(false, true)) {
+                repetitions.thenAccept(rest -> Optional.ofNullable(rest).ifPresent(future -> future.cancel(false)));
+                run.run();
+            }
+        });
+        repetitions.complete(
+                hasFixedDelay
+                        ? springs.scheduleWithFixedDelay(once, RETRY_MAX)
+                        : springs.schedule(once, untilBegun(hasBegun)));
+    }
+
+    /** Fires at once, and again with doubling pauses, because a decorator may fail before it calls the task. */
+    private static Trigger untilBegun(AtomicBoolean hasBegun) {
+        AtomicLong pauseSeconds = new AtomicLong();
+        return context -> hasBegun.get()
+                ? null
+                : context.getClock()
+                        .instant()
+                        .plusSeconds(pauseSeconds.getAndUpdate(
+                                last -> Math.min(Math.max(1, 2 * last), RETRY_MAX.toSeconds())));
     }
 
     /**
@@ -43,9 +57,10 @@ record SchedulerThreads(TaskScheduler springs, Runnable task, boolean hasFixedDe
      * scheduler starts the thread that keeps the JVM alive.
      */
     void resolve() {
-        Future<?> never = springs.schedule(
-                new LikeTask(task, () -> {}), springs.getClock().instant().plus(NO_REPETITION));
-        never.cancel(false);
+        Future<?> never =
+                springs.schedule(new LikeTask(task, () -> {}), Instant.now().plus(NEVER));
+        // A mock returns no future.
+        Optional.ofNullable(never).ifPresent(future -> future.cancel(false));
     }
 
     private record LikeTask(Runnable task, Runnable work) implements SchedulingAwareRunnable {

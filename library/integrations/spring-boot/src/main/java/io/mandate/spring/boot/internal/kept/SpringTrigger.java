@@ -20,6 +20,7 @@ import org.springframework.scheduling.support.SimpleTriggerContext;
 
 /** The times of a kept job, as Spring's scheduler computes them. Thread-safe. */
 final class SpringTrigger implements JobTrigger {
+
     private final String description;
     private final Trigger trigger;
     private final boolean hasFixedTimes;
@@ -52,7 +53,7 @@ final class SpringTrigger implements JobTrigger {
                     Objects.requireNonNullElse(periodic.getInitialDelayDuration(), Duration.ZERO),
                     periodic.getPeriodDuration(),
                     periodic.isFixedRate());
-        } else if (trigger instanceof CronTrigger cron) {
+        } else if (trigger.getClass() == CronTrigger.class && trigger instanceof CronTrigger cron) {
             // Spring has no getter for the zone.
             DirectFieldAccessor fields = new DirectFieldAccessor(cron);
             ZoneId own = fields.getPropertyValue("zoneId") instanceof ZoneId named ? named : zone;
@@ -107,6 +108,11 @@ final class SpringTrigger implements JobTrigger {
     @Override
     public String description() {
         return description;
+    }
+
+    @Override
+    public boolean isDescribed() {
+        return hasFixedTimes || period != null;
     }
 
     @Override

@@ -10,15 +10,22 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.stream.Stream;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.task.AsyncTaskExecutor;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -67,7 +74,8 @@ public final class Escapes {
     private static final CallerWarning OWN_CALLS = new CallerWarning(
             Escapes.class,
             "own-calls-not-guarded",
-            "the job's runs are guarded, but its bean can have no proxy, so your own calls of the method run on any instance without the guard",
+            "the job's runs are guarded, but its bean has no proxy,"
+                    + " so your own calls of the method run on any instance without the guard",
             "if you call it, let neither its class nor any of its scheduled methods be final, private or static");
 
     private Escapes() {}
@@ -119,18 +127,32 @@ public final class Escapes {
                 REACTIVE.log("bean=" + LogText.word(name));
             }
         }
-        for (Class<?> type : ownClassesOf(beans, jobBean)) {
+        ownClassesOf(beans, jobBean).forEach((name, type) -> {
             try {
-                ReflectionUtils.doWithFields(type, Escapes::warnOfExecutor, Escapes::isExecutor);
+                ReflectionUtils.doWithFields(type, Escapes::warnOfExecutor, field -> isExecutor(field, beans, name));
             } catch (IllegalStateException fieldOfMissingType) {
                 // The class cannot be examined, which must not stop the start.
             }
-        }
+        });
     }
 
-    private static boolean isExecutor(Field field) {
-        return ExecutorService.class.isAssignableFrom(field.getType())
-                && !field.getDeclaringClass().getName().startsWith("org.springframework.");
+    /** Whether a field of a bean has an executor that the guard does not follow, as one of Spring's that is no bean. */
+    private static boolean isExecutor(Field field, ConfigurableListableBeanFactory beans, String owner) {
+        if (field.getDeclaringClass().getName().startsWith("org.springframework.")
+                || !Executor.class.isAssignableFrom(field.getType())) {
+            return false;
+        } else if (ExecutorService.class.isAssignableFrom(field.getType())) {
+            return true;
+        }
+        Object bean = beans.getSingleton(owner);
+        Object target = bean == null ? null : Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(bean), bean);
+        Object value = field.getDeclaringClass().isInstance(target) && field.trySetAccessible()
+                ? ReflectionUtils.getField(field, target)
+                : null;
+        return (value instanceof ExecutorService || value instanceof AsyncTaskExecutor)
+                && !AopUtils.isAopProxy(value)
+                && Stream.of(beans.getBeanNamesForType(Executor.class, false, false))
+                        .noneMatch(name -> beans.getSingleton(name) == value);
     }
 
     private static void warnOfExecutor(Field field) {
@@ -141,8 +163,8 @@ public final class Escapes {
      * Returns the class of a bean, and those of the beans that it depends on which come from the same jar or folder.
      * Warns of the executors among the beans that these use.
      */
-    private static Set<Class<?>> ownClassesOf(ConfigurableListableBeanFactory beans, String first) {
-        Set<Class<?>> own = new HashSet<>();
+    private static Map<String, Class<?>> ownClassesOf(ConfigurableListableBeanFactory beans, String first) {
+        Map<String, Class<?>> own = new HashMap<>();
         Set<String> seen = new HashSet<>(List.of(first));
         Object origin = null;
         for (Deque<String> open = new ArrayDeque<>(seen); !open.isEmpty(); ) {
@@ -157,7 +179,7 @@ public final class Escapes {
             Object source = ClassUtils.getUserClass(type).getProtectionDomain().getCodeSource();
             origin = own.isEmpty() ? source : origin;
             if (Objects.equals(origin, source)) {
-                own.add(ClassUtils.getUserClass(type));
+                own.put(name, ClassUtils.getUserClass(type));
                 for (String dependency : beans.getDependenciesForBean(name)) {
                     if (seen.add(dependency)) {
                         open.add(dependency);
