@@ -28,8 +28,8 @@ import org.springframework.stereotype.Component;
 @TestClassOrder(ClassOrderer.OrderAnnotation.class)
 class KeptJobsInTestsTest {
     private static final String NAME = "spring.application.name=kept";
-    private static final String DATABASE =
-            "spring.datasource.url=jdbc:h2:mem:kept-in-tests;DB_CLOSE_DELAY=-1;INIT=CREATE TABLE IF NOT EXISTS mail (id INT)";
+    private static final String OPTIONS = ";DB_CLOSE_DELAY=-1;INIT=CREATE TABLE IF NOT EXISTS mail (id INT)";
+    private static final String DATABASE = "spring.datasource.url=jdbc:h2:mem:kept-in-tests" + OPTIONS;
 
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
@@ -96,7 +96,7 @@ class KeptJobsInTestsTest {
             properties = {
                 "spring.application.name=checked",
                 "mails=@yearly",
-                "spring.datasource.url=jdbc:h2:mem:kept-checked;INIT=CREATE TABLE IF NOT EXISTS mail (id INT)"
+                "spring.datasource.url=jdbc:h2:mem:kept-checked" + OPTIONS
             })
     class Checked {
         @Test
