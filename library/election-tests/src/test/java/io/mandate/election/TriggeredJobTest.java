@@ -1,10 +1,5 @@
 package io.mandate.election;
 
-import io.mandate.election.Election;
-import io.mandate.election.JobRun;
-import io.mandate.election.JobStatus;
-import io.mandate.election.Jobs;
-import io.mandate.election.Schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.spi.FrameworkJobs;

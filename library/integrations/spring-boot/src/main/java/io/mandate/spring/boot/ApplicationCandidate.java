@@ -8,11 +8,11 @@ import io.mandate.election.spi.retry.LogText;
 import io.mandate.spring.boot.internal.annotations.LeaderWork;
 import io.mandate.spring.boot.internal.calls.Admission;
 import io.mandate.spring.boot.internal.calls.Calls;
+import io.mandate.spring.boot.internal.calls.NextLeader;
 import io.mandate.spring.boot.internal.calls.TermCalls;
 import io.mandate.spring.boot.internal.calls.TermScope;
 import io.mandate.spring.boot.internal.jobs.LeaderJob;
 import io.mandate.spring.boot.internal.kept.ElectionJobs;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -50,11 +50,6 @@ public final class ApplicationCandidate {
      */
     private static final long INTERRUPTION_MILLIS_MAX = 100;
 
-    /** How long a guarded call waits until a leader is known, and how often it looks. */
-    private static final Duration FIRST_LEADER_MAX = Duration.ofSeconds(10);
-
-    private static final long FIRST_LEADER_POLL_MILLIS = 20;
-
     private final String name;
     private final ApplicationEventPublisher events;
     private final List<LeaderJob> jobs = new CopyOnWriteArrayList<>();
@@ -62,6 +57,7 @@ public final class ApplicationCandidate {
 
     private final LeaderWork work;
     private final ElectionJobs kept;
+    private final NextLeader nextLeader = new NextLeader();
     private final AtomicInteger keptMethods = new AtomicInteger();
 
     /** The beans that the present term has started, the last one first. Guarded by itself. */
@@ -70,13 +66,6 @@ public final class ApplicationCandidate {
     private volatile List<LeaderSchedule> schedules = List.of();
     private volatile @Nullable Election election;
     private volatile @Nullable TermCalls calls;
-    private volatile boolean campaigns;
-
-    /**
-     * Completes when the next term begins here, or another leader is found. It is complete while the candidate is
-     * stopped.
-     */
-    private volatile CompletableFuture<Boolean> leaderKnown = CompletableFuture.completedFuture(true);
 
     ApplicationCandidate(String name, ApplicationEventPublisher events) {
         this.name = name;
@@ -132,7 +121,7 @@ public final class ApplicationCandidate {
     }
 
     boolean campaigns() {
-        return campaigns;
+        return nextLeader.campaigns();
     }
 
     ElectionJobs keptJobs() {
@@ -165,37 +154,12 @@ public final class ApplicationCandidate {
         return Optional.ofNullable(calls).flatMap(TermCalls::admit);
     }
 
-    /**
-     * As {@link #admit}, but after the start or the loss of a term it waits until this or another instance leads. The
-     * only instance would otherwise skip calls, such as those of its runners and tests.
-     */
+    /** As {@link #admit}, but first waits for the {@link NextLeader} if none is known. */
     Optional<Admission> admitOnceKnown() {
-        Election joined = election;
-        CompletableFuture<Boolean> known = leaderKnown;
-        TermCalls latest = calls;
-        if (joined != null
-                && !known.isDone()
-                && (latest == null || latest.term().remaining().isZero())) {
-            lookForLeader(joined, known);
-            known.completeOnTimeout(false, FIRST_LEADER_MAX.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
-        }
+        nextLeader.await(() -> Optional.ofNullable(calls)
+                .filter(latest -> !latest.term().remaining().isZero())
+                .isPresent());
         return admit();
-    }
-
-    private static void lookForLeader(Election joined, CompletableFuture<Boolean> known) {
-        var unused = joined.leader()
-                .whenCompleteAsync(
-                        (leader, failure) -> {
-                            if (failure == null
-                                    && leader.filter(other -> !other.candidate().equals(joined.candidate()))
-                                            .isPresent()) {
-                                known.complete(true);
-                            } else if (!known.isDone()) {
-                                lookForLeader(joined, known);
-                            }
-                        },
-                        CompletableFuture.delayedExecutor(FIRST_LEADER_POLL_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     /**
@@ -220,8 +184,7 @@ public final class ApplicationCandidate {
             throw new MandateConfigurationException(
                     refused, "Correct the properties mandate.* of election '" + name + "'.");
         }
-        campaigns = true;
-        leaderKnown = new CompletableFuture<>();
+        nextLeader.campaignsIn(joined);
         election = joined;
         stopBeansOfNoTerm();
         schedules = jobs.stream().map(job -> job.startIn(joined)).toList();
@@ -240,9 +203,8 @@ public final class ApplicationCandidate {
     }
 
     CompletableFuture<Void> stop(Function<Election, CompletableFuture<Void>> close) {
-        campaigns = false;
+        nextLeader.campaignsIn(null);
         kept.left();
-        leaderKnown.complete(false);
         return election().map(close).orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
@@ -250,9 +212,7 @@ public final class ApplicationCandidate {
         TermScope current = TermScope.enter(term);
         TermCalls admitted = new TermCalls(term);
         calls = admitted;
-        CompletableFuture<Boolean> awaited = leaderKnown;
-        leaderKnown = campaigns ? new CompletableFuture<>() : awaited;
-        awaited.complete(true);
+        nextLeader.isKnown();
         work.publish(term);
         boolean announced = false;
         try {

@@ -225,8 +225,8 @@ final class Job {
     void stuck() {
         if (state instanceof Running running) {
             enter(new Running(running.due(), running.run(), true));
-        } else if (state instanceof Late late) {
-            enter(new Late(late.slot(), true));
+        } else if (!(state instanceof Outlasts)) {
+            enter(new Late(((Late) state).slot(), true));
         }
     }
 

@@ -7,7 +7,9 @@ import io.mandate.election.JobRun;
 import io.mandate.election.Schedule;
 import io.mandate.election.ScheduleHealth;
 import io.mandate.election.internal.Refusal;
+import io.mandate.election.internal.jobs.rules.JobRuns;
 import io.mandate.election.internal.jobs.rules.JobStep;
+import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.spi.Frameworks;
 import io.mandate.election.store.StoreException;
 import java.time.Duration;
@@ -324,7 +326,123 @@ class JobTransitionsTest {
                                     JobRun.Result.FAILED,
                                     Optional.of(new Refusal("file", 5, 9, "", false, StoreException.class))),
                     "Running Late Following",
-                    "Interrupt returnedUncounted refused Offer Release"));
+                    "Interrupt returnedUncounted refused Offer Release"),
+            new Story(
+                    "a trigger names each slot",
+                    script -> script.triggered()
+                            .open("a", true)
+                            .lead()
+                            .answerAll()
+                            .second(10)
+                            .answerAll()
+                            .finish("a")
+                            .answerAll(),
+                    "Following Reading Taking Planning Noting Waiting Beginning Claiming"
+                            + " Running RecordingEnd RecordingSlot Planning Noting Waiting",
+                    "Campaign WriteListing noted StartWork returned noted"),
+            new Story(
+                    "a run that outlasts its term is recorded without one",
+                    script -> script.lastingRun()
+                            .endTerm()
+                            .second(12)
+                            .answerAll()
+                            .finish("a")
+                            .answerAll(),
+                    "Running Outlasting Watching Outlasting RecordingLate Following",
+                    "Interrupt Release returned noted TouchListing"),
+            new Story(
+                    "the next term inherits a run",
+                    script -> script.lastingRun()
+                            .endTerm()
+                            .lead()
+                            .answerAll()
+                            .finish("a")
+                            .answer("a"),
+                    "Running Outlasting Watching Inheriting Running RecordingEnd RecordingSlot",
+                    "Interrupt Release returned"),
+            new Story(
+                    "a run is interrupted once a successor has begun another",
+                    script -> script.lastingRun()
+                            .endTerm()
+                            .edit(JobTransitionsTest::runElsewhere)
+                            .second(12)
+                            .answerAll()
+                            .finish("a")
+                            .answerAll(),
+                    "Running Outlasting Watching Late RecordingLate Following",
+                    "Interrupt Release Replaced returned"),
+            new Story(
+                    "a successor's run ends an inheritance",
+                    script -> inheriting(script)
+                            .edit(JobTransitionsTest::runElsewhere)
+                            .answerAll(),
+                    "Running Outlasting Watching Inheriting Late",
+                    "Interrupt Release Replaced"),
+            new Story(
+                    "a run that a successor has counted is not inherited",
+                    script -> inheriting(script)
+                            .edit(job -> job.with(job.progress().withRunning(Optional.empty())))
+                            .answerAll(),
+                    "Running Outlasting Watching Inheriting Outlasting",
+                    "Interrupt Release"),
+            new Story(
+                    "a run ends while its term changes again",
+                    script -> inheriting(script).endTerm().finish("a"),
+                    "Running Outlasting Watching Inheriting Watching RecordingLate",
+                    "Interrupt Release Release returned"),
+            new Story(
+                    "a run ends while it is inherited",
+                    script -> inheriting(script).finish("a").answerAll(),
+                    "Running Outlasting Watching Inheriting RecordingLate Reading" + " Taking Planning Noting Waiting",
+                    "Interrupt Release returned noted TouchListing noted"),
+            new Story(
+                    "a lasting run returns before its term's end is known",
+                    script -> script.lastingRun().expire().finish("a"),
+                    "Running RecordingLate",
+                    "returned"),
+            new Story(
+                    "a slot stays due if the term ends before its beginning is answered",
+                    script -> script.triggered()
+                            .leading("a")
+                            .second(10)
+                            .loseAnswer("a")
+                            .endTerm()
+                            .answerAll(),
+                    "Waiting Beginning RecordingLate Following",
+                    "storeFailed Release noted TouchListing"),
+            new Story(
+                    "a slot stays due if the term ends during its claim",
+                    script -> script.triggered()
+                            .leading("a")
+                            .second(10)
+                            .answer("a")
+                            .endTerm()
+                            .answerAll(),
+                    "Waiting Beginning Claiming RecordingLate Following",
+                    "Release noted TouchListing"),
+            new Story(
+                    "the end of a run is recorded after its term",
+                    script -> script.lastingRun().finish("a").endTerm().answerAll(),
+                    "Running RecordingEnd RecordingLate Following",
+                    "returned Release noted TouchListing"),
+            new Story(
+                    "a cut-off is recorded after its term",
+                    script -> script.lastingRun()
+                            .finish("a", JobRun.Result.CUT_OFF, Optional.empty())
+                            .endTerm()
+                            .answerAll(),
+                    "Running RecordingCutOff RecordingLate Following",
+                    "returnedUncounted noted Release noted TouchListing"));
+
+    private static Script inheriting(Script script) {
+        return script.lastingRun().endTerm().lead().answer("a").answer("a");
+    }
+
+    private static JobRecord runElsewhere(JobRecord job) {
+        Instant slot = Instant.ofEpochSecond(11);
+        JobRun run = JobRuns.running(new JobStep.Begin(slot, 1, false), "elsewhere", slot);
+        return job.heldBy("shop", Script.TOKEN + 1).with(job.progress().withRunning(Optional.of(run)));
+    }
 
     @ParameterizedTest
     @FieldSource("STORIES")

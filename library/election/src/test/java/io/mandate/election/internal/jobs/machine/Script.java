@@ -10,10 +10,12 @@ import io.mandate.election.internal.Refusal;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.jobs.rules.JobPolicy;
 import io.mandate.election.internal.jobs.rules.JobRuns;
+import io.mandate.election.internal.jobs.rules.JobStep;
 import io.mandate.election.internal.jobs.rules.WorkReport;
 import io.mandate.election.internal.jobs.stored.JobRecord;
 import io.mandate.election.internal.jobs.stored.JobRecordText;
 import io.mandate.election.internal.time.Moment;
+import io.mandate.election.spi.trigger.JobTrigger;
 import io.mandate.election.store.Entry;
 import io.mandate.election.store.StoreException;
 import java.lang.reflect.Proxy;
@@ -50,6 +52,7 @@ final class Script {
     private @Nullable Moment wakeAt;
     private Schedule schedule = Schedule.fixedRate(Duration.ofSeconds(10));
     private MissedRuns missedRuns = MissedRuns.LATEST;
+    private Optional<JobTrigger> trigger = Optional.empty();
     private long revision;
     private long leader = 3;
     private boolean termIsOver = true;
@@ -68,6 +71,20 @@ final class Script {
         return this;
     }
 
+    /** Gives the jobs a trigger, which the machine never calls: the script answers with the next tenth second. */
+    Script triggered() {
+        trigger = Optional.of((JobTrigger) Proxy.newProxyInstance(
+                JobTrigger.class.getClassLoader(), new Class<?>[] {JobTrigger.class}, (self, method, arguments) -> {
+                    throw new AssertionError(method);
+                }));
+        return with(MissedRuns.SKIP);
+    }
+
+    /** Lets job a begin a run that lasts. */
+    Script lastingRun() {
+        return triggered().leading("a").second(10).answerAll().forget();
+    }
+
     Script open(String job, boolean isReady) {
         Duration tolerance = Duration.ofSeconds(5);
         JobPolicy policy = new JobPolicy(
@@ -79,7 +96,7 @@ final class Script {
                 3,
                 false,
                 Duration.ofDays(7),
-                Optional.empty());
+                trigger);
         return on(new JobsEvent.Opened(
                 new JobSpec(job, job, job + "/slot", policy, Duration.ofSeconds(1), true, false, false, false),
                 isReady));
@@ -143,6 +160,15 @@ final class Script {
             });
         } else if (effect instanceof JobsEffect.FindLeader find) {
             asked(find.job(), find.attempt(), () -> new JobsEvent.LeaderFound(find.job(), find.attempt(), leader));
+        } else if (effect instanceof JobsEffect.Plan plan) {
+            JobRecord planned = plan.record()
+                    .with(plan.record()
+                            .progress()
+                            .withNext(Optional.of(schedule.next(now.wallTime(), now.wallTime()))));
+            asked(
+                    plan.job(),
+                    plan.attempt(),
+                    () -> new JobsEvent.Planned(plan.job(), plan.attempt(), Optional.of(JobStep.Note.of(planned))));
         } else if (effect instanceof JobsEffect.WakeAt wake) {
             wakeAt = wake.when();
         } else if (effect instanceof JobsEffect.Show show) {
