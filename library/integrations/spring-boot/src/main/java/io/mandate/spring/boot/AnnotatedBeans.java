@@ -225,7 +225,7 @@ final class AnnotatedBeans implements SmartInitializingSingleton {
             Escapes.warnOfOwnCalls(method);
         }
         ApplicationCandidate candidate = candidate(annotation.election());
-        if (defaults.areEnabled()) {
+        if (defaults.areEnabled() && KeptProcessor.isInstalled(beans)) {
             candidate.addKeptMethod();
         }
     }

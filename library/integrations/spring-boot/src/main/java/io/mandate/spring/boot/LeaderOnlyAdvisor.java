@@ -93,6 +93,7 @@ final class LeaderOnlyAdvisor extends AdmissionAdvisor {
             @Nullable TermScope caller,
             CallerTransactions transactions) {
         Optional<Term> ofCaller = TermScope.of(candidate.name(), caller)
+                .filter(term -> !TermScope.hasOutlived(term, caller))
                 // Admit a job's partition as the leader, except to lifecycle beans, which run only on the leader.
                 .or(() -> TermScope.ofPartitionIn(candidate.name(), caller)
                         .filter(partition -> !Lifecycle.class.isAssignableFrom(type)));

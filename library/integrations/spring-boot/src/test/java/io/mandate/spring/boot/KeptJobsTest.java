@@ -32,6 +32,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.MDC;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -41,6 +43,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.TriggerContext;
@@ -51,6 +54,7 @@ import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProc
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.config.FixedDelayTask;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
@@ -74,6 +78,11 @@ class KeptJobsTest {
         @Bean
         ThreadPoolTaskScheduler taskScheduler() {
             return new ThreadPoolTaskScheduler();
+        }
+
+        @Bean
+        SimpleAsyncTaskExecutor taskExecutor() {
+            return new SimpleAsyncTaskExecutor();
         }
     }
 
@@ -122,9 +131,13 @@ class KeptJobsTest {
         return eventually(job + " has run", () -> jobs.status(job).join(), status -> status.runs() >= runs);
     }
 
-    private static void loseTermAndLeadAgain(ApplicationContext app) {
+    private static void loseTerm(ApplicationContext app) {
         app.getBean(PausableStore.class).pause();
         eventually("the term ends", () -> Journal.of(app).stream().anyMatch(line -> line.startsWith("lost")));
+    }
+
+    private static void loseTermAndLeadAgain(ApplicationContext app) {
+        loseTerm(app);
         Journal.of(app).clear();
         app.getBean(PausableStore.class).resume();
         Journal.await(app, "gained shop");
@@ -338,12 +351,75 @@ class KeptJobsTest {
         code.steps.await("old true");
         assertThatThrownBy(() -> schedule.apply("second")).hasMessageContaining("give each its own");
         old.cancel(false);
-        schedule.apply("new");
+        ScheduledTask replacement = schedule.apply("new");
         code.steps.await("new true");
+        replacement.cancel();
         code.task("called").run();
 
         assertThat(code.steps.done).containsOnlyOnce("first true", "called true");
         assertThat(code.steps.done.lastIndexOf("old true")).isLessThan(code.steps.done.indexOf("new true"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCancellationInterruptsTheRunOnlyIfItSaysSo(boolean interrupts) {
+        ApplicationContext app = start("mandate.drain-timeout=1ms", Pair.class, Drained.class);
+        Steps steps = app.getBean(Steps.class);
+        steps.await("began");
+        steps.await("draining");
+
+        app.getBean(ScheduledTaskHolder.class).getScheduledTasks().forEach(task -> task.cancel(interrupts));
+        app.getBean(ApplicationCandidates.class).in("").schedules().forEach(LeaderSchedule::close);
+        if (!interrupts) {
+            steps.end.complete(true);
+        }
+
+        steps.await(interrupts ? "interrupted" : "ended");
+    }
+
+    @Component("newsletter")
+    static class Newsletter {
+        @Autowired
+        Steps steps;
+
+        @Autowired
+        Mailer mailer;
+
+        @Scheduled(initialDelay = 0)
+        @LeaderOnly(guarded = true)
+        void run() {
+            steps.run();
+            mailer.sendLater().join();
+        }
+    }
+
+    @Test
+    void anAsynchronousCallOfARunGoesOnWithoutATerm() {
+        ApplicationContext app = start("mandate.ttl=1s", Newsletter.class, Mailer.class);
+        Steps steps = app.getBean(Steps.class);
+        steps.await("began");
+        loseTerm(app);
+
+        steps.end.complete(true);
+
+        steps.await("sent");
+        app.getBean(PausableStore.class).resume();
+    }
+
+    static class Rewrapping implements SchedulingConfigurer {
+        @Override
+        public void configureTasks(ScheduledTaskRegistrar registrar) {
+            registrar.setCronTasksList(registrar.getCronTaskList().stream()
+                    .map(task -> new CronTask(task.getRunnable(), task.getExpression()))
+                    .toList());
+        }
+    }
+
+    @Test
+    void aTaskThatAConfigurerHasReplacedIsLogged(CapturedOutput log) {
+        start("", OnlyCron.class, Rewrapping.class);
+
+        assertThat(log).contains("scheduled-method-is-no-job");
     }
 
     @Component("streams")
@@ -418,15 +494,20 @@ class KeptJobsTest {
         void send() {
             steps.done.add("sent");
         }
+
+        @Async
+        @LeaderOnly
+        CompletableFuture<Boolean> sendLater() {
+            return CompletableFuture.completedFuture(steps.done.add("sent"));
+        }
     }
 
     @Test
     void aTaskThatOutlivesItsRunIsNoLeader() {
         ApplicationContext app = start("mandate.ttl=1s", Starter.class, Worker.class, Mailer.class);
         Steps steps = app.getBean(Steps.class);
-        steps.await("began");
-        app.getBean(PausableStore.class).pause();
-        eventually("the term ends", () -> Journal.of(app).stream().anyMatch(line -> line.startsWith("lost")));
+        awaitRuns(jobs(app), "starter.run", 1);
+        loseTerm(app);
 
         steps.end.complete(true);
         steps.await("returned");
@@ -501,6 +582,17 @@ class KeptJobsTest {
                         .sorted()
                         .toList()
                         .equals(List.of("pair.asked", "pair.busy")));
+    }
+
+    @Test
+    void theProcessorEndsTheJobsOfAnInjectedBean() {
+        ApplicationContext app = start("", Pair.class);
+        app.getBean(Steps.class).end.complete(true);
+
+        app.getBean(ScheduledAnnotationBeanPostProcessor.class)
+                .postProcessBeforeDestruction(app.getBean(Pair.class), "pair");
+
+        assertThat(app.getBean(ApplicationCandidates.class).in("").schedules()).isEmpty();
     }
 
     @Test

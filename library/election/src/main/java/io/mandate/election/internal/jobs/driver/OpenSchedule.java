@@ -71,7 +71,9 @@ final class OpenSchedule implements StartedSchedule {
         if (election.isClosed()) {
             return election.closeAsync();
         }
-        election.loop().scheduler().execute(() -> close.accept(this, true));
+        election.loop()
+                .scheduler()
+                .execute(() -> close.accept(this, !settings.policy().runsLast()));
         return whenClosed();
     }
 

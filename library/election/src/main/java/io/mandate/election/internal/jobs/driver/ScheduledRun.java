@@ -51,6 +51,7 @@ final class ScheduledRun {
     private boolean timedOut;
     private boolean drained;
     private boolean stuck;
+    private String whyCutOff = DRAINED;
 
     private boolean hasReturned;
 
@@ -145,13 +146,15 @@ final class ScheduledRun {
     void replacedBy(long token) {
         term.lineage().replacedBy(token);
         drained = true;
-        interrupt("another instance runs the job");
+        whyCutOff = "another instance runs the job";
+        interrupt(whyCutOff);
     }
 
     /** Stops waiting for a lasting run, because its framework has shut down, and has interrupted it if it ever does. */
     void abandon() {
         if (!hasReturned) {
             drained = true;
+            whyCutOff = "its scheduler has shut down without waiting for it";
             after(STUCK_NANOS, () -> signals.abandoned().complete(true));
         }
     }
@@ -271,7 +274,7 @@ final class ScheduledRun {
             String failure = "interrupted after " + job.settings.timeLimit().orElseThrow();
             return JobRuns.ended(worked, now, JobRun.Result.TIMED_OUT, failure);
         } else if ((drained || signals.hasYielded()) && stopped) {
-            return JobRuns.ended(worked, Optional.empty(), JobRun.Result.CUT_OFF, DRAINED);
+            return JobRuns.ended(worked, Optional.empty(), JobRun.Result.CUT_OFF, whyCutOff);
         } else if (thrown != null) {
             return JobRuns.ended(worked, now, JobRun.Result.FAILED, FailureText.of(thrown, job.settings.policy()));
         }

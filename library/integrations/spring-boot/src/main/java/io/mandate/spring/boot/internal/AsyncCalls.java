@@ -208,7 +208,7 @@ public final class AsyncCalls {
 
     private static @Nullable Object handOver(MethodInvocation call) throws Throwable {
         TermScope scope = TermScope.INNERMOST.get();
-        // The method of a kept job may be asynchronous itself, and must not be skipped if a hand-over has begun since.
+        // The method of a kept job may be asynchronous itself, and then lasts although its run has ended.
         Callable<Object> work = scope != null
                         && TermScope.lasts(scope.term(), scope)
                         && KeptMethods.isKept(

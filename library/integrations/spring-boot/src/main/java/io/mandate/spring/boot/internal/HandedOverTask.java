@@ -1,5 +1,6 @@
 package io.mandate.spring.boot.internal;
 
+import io.mandate.spring.boot.internal.calls.TermScope;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,10 @@ final class HandedOverTask implements Runnable {
     private final Callable<Object> guarded;
 
     HandedOverTask(Callable<Object> work, UnaryOperator<Callable<Object>> handOver) {
-        this.plain = () -> FORGOTTEN.get() == this ? NOTHING : work.call();
+        Callable<Object> inScope = TermScope.forTask()
+                .<Callable<Object>>map(scope -> () -> scope.call(work))
+                .orElse(work);
+        this.plain = () -> FORGOTTEN.get() == this ? NOTHING : inScope.call();
         this.guarded = handOver.apply(plain);
     }
 

@@ -29,6 +29,10 @@ public final class TermScope {
     private boolean expectsStream;
 
     private volatile @Nullable CompletableFuture<Void> stream;
+    private volatile boolean hasEnded;
+
+    /** Whether this is the scope of a task that a kept job's run has handed over. */
+    private boolean isOfTask;
 
     /** @param outer the caller's scope */
     TermScope(Term term, @Nullable TermScope outer) {
@@ -52,6 +56,41 @@ public final class TermScope {
     public static boolean lasts(Term term, @Nullable TermScope innermost) {
         return innermost != null
                 && ((innermost.term == term && innermost.lasts.getAsBoolean()) || lasts(term, innermost.outer));
+    }
+
+    /** Notes that the kept job's run has ended, so that its tasks no longer last beyond the term. */
+    public void end() {
+        hasEnded = true;
+    }
+
+    /**
+     * Returns the scope for a task that this thread hands over; empty outside a kept job. The task counts as the leader
+     * while the run lasts or the term is valid, so that a hand-over or a pause does not skip its calls.
+     */
+    public static Optional<TermScope> forTask() {
+        TermScope run = outermost(INNERMOST.get());
+        if (run == null || run.isOfTask || !run.lasts.getAsBoolean()) {
+            return Optional.ofNullable(run).filter(scope -> scope.isOfTask);
+        }
+        TermScope task = ofKeptRun(run.term, () -> !run.hasEnded && run.lasts.getAsBoolean(), false);
+        task.isOfTask = true;
+        return Optional.of(task);
+    }
+
+    /**
+     * Whether the work is a task that has outlived its run and this term, and so asks for admission as any caller does.
+     */
+    public static boolean hasOutlived(Term term, @Nullable TermScope innermost) {
+        TermScope first = outermost(innermost);
+        return first != null
+                && first.isOfTask
+                && first.term == term
+                && !lasts(term, innermost)
+                && term.remaining().isZero();
+    }
+
+    private static @Nullable TermScope outermost(@Nullable TermScope scope) {
+        return scope == null || scope.outer == null ? scope : outermost(scope.outer);
     }
 
     /** Returns the future that the stream of a kept job has to complete. Only the run's first subscription gets it. */

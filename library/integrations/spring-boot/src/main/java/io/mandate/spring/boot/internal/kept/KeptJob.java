@@ -2,7 +2,7 @@ package io.mandate.spring.boot.internal.kept;
 
 import io.mandate.election.Election;
 import io.mandate.election.LeaderSchedule;
-import io.mandate.election.RunWork;
+import io.mandate.election.Run;
 import io.mandate.election.ScheduleBuilder;
 import io.mandate.election.spi.FrameworkJobs;
 import java.time.Duration;
@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Delayed;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -20,14 +21,24 @@ final class KeptJob extends CompletableFuture<Object> implements ScheduledFuture
     final String name;
 
     private final SpringTrigger trigger;
-    private final RunWork work;
+    private final KeptRuns runs;
+    private final Executor threads;
     private final UnaryOperator<ScheduleBuilder> settings;
     private volatile @Nullable LeaderSchedule schedule;
 
-    KeptJob(String name, SpringTrigger trigger, RunWork work, UnaryOperator<ScheduleBuilder> settings) {
+    /** The thread that runs the task; null between runs. Guarded by this object. */
+    private @Nullable Thread running;
+
+    KeptJob(
+            String name,
+            SpringTrigger trigger,
+            KeptRuns runs,
+            Executor threads,
+            UnaryOperator<ScheduleBuilder> settings) {
         this.name = name;
         this.trigger = trigger;
-        this.work = work;
+        this.runs = runs;
+        this.threads = threads;
         this.settings = settings;
     }
 
@@ -37,7 +48,31 @@ final class KeptJob extends CompletableFuture<Object> implements ScheduledFuture
         }
         schedule = settings.apply(election.schedule(FrameworkJobs.schedule(trigger)))
                 .name(name)
-                .startRuns(work);
+                .startRuns(run -> runs.onScheduler(run, threads, task -> runHere(run, task)));
+    }
+
+    private void runHere(Run run, Runnable task) {
+        trigger.began(run);
+        setRunning(Thread.currentThread());
+        try {
+            task.run();
+        } finally {
+            setRunning(null);
+        }
+    }
+
+    private synchronized void setRunning(@Nullable Thread thread) {
+        running = thread;
+    }
+
+    @Override
+    public boolean cancel(boolean interrupts) {
+        synchronized (this) {
+            if (interrupts && running != null && !isDone()) {
+                running.interrupt();
+            }
+        }
+        return super.cancel(interrupts);
     }
 
     Optional<LeaderSchedule> schedule() {

@@ -83,11 +83,7 @@ public final class KeptJobs implements ApplicationListener<ContextClosedEvent>, 
                     defaults.reports().create(GuardReports.Form.SESSION));
             KeptJob job = jobs.add(
                     declared.name(),
-                    name -> new KeptJob(
-                            name,
-                            trigger,
-                            run -> runs.onScheduler(run, work -> submit(threads, work), () -> trigger.began(run)),
-                            defaults::applyTo));
+                    name -> new KeptJob(name, trigger, runs, run -> submit(threads, run), defaults::applyTo));
             defaults.reports().add(jobs.election, job.name, runs.report());
             context.getBeanProvider(JobObserver.class)
                     .ifAvailable(observer -> observer.declared(

@@ -1,5 +1,6 @@
 package io.mandate.spring.boot.internal.kept;
 
+import io.mandate.election.spi.retry.LogText;
 import io.mandate.spring.boot.LeaderOnly;
 import io.mandate.spring.boot.internal.annotations.LeaderOnlyMethods;
 import java.lang.reflect.Method;
@@ -8,7 +9,6 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
@@ -16,7 +16,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -35,6 +40,8 @@ import org.springframework.scheduling.config.ScheduledTaskRegistrar;
  */
 public final class KeptProcessor extends ScheduledAnnotationBeanPostProcessor {
 
+    private static final Logger LOG = LoggerFactory.getLogger(KeptProcessor.class);
+
     private final Registrar registrar;
 
     /** The name of the bean that this thread is processing. */
@@ -44,9 +51,10 @@ public final class KeptProcessor extends ScheduledAnnotationBeanPostProcessor {
     private static final ThreadLocal<Map<Method, Integer>> SCHEDULES = ThreadLocal.withInitial(HashMap::new);
 
     /**
-     * The proxies of beans with tasks, by their targets. Spring files tasks under the proxy, but destroys the target.
+     * Each proxy that only the guard has caused, by its target, and each such target by its proxy. Spring files tasks
+     * under one of the two, depending on its version, and would not end them when it is given the other.
      */
-    private final Map<Object, Object> proxies = Collections.synchronizedMap(new IdentityHashMap<>());
+    private final Map<Object, Object> twins = Collections.synchronizedMap(new IdentityHashMap<>());
 
     public KeptProcessor() {
         this(new Registrar());
@@ -75,6 +83,10 @@ public final class KeptProcessor extends ScheduledAnnotationBeanPostProcessor {
         return processors(beans).anyMatch(name -> !(beans.getBean(name) instanceof KeptProcessor));
     }
 
+    public static boolean isInstalled(ListableBeanFactory beans) {
+        return processors(beans).findAny().isPresent() && !isBypassed(beans);
+    }
+
     /** Looks by type, because the name of Spring's processor differs between versions. */
     private static Stream<String> processors(ListableBeanFactory beans) {
         return Stream.of(beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false));
@@ -92,8 +104,11 @@ public final class KeptProcessor extends ScheduledAnnotationBeanPostProcessor {
         try {
             Object processed = super.postProcessAfterInitialization(bean, name);
             Object target = AopProxyUtils.getSingletonTarget(bean);
-            if (target != null && super.requiresDestruction(bean)) {
-                proxies.put(target, bean);
+            if (target != null
+                    && (super.requiresDestruction(bean) || super.requiresDestruction(target))
+                    && isOnlyGuarded((Advised) bean)) {
+                twins.put(target, bean);
+                twins.put(bean, target);
             }
             return processed;
         } finally {
@@ -102,14 +117,28 @@ public final class KeptProcessor extends ScheduledAnnotationBeanPostProcessor {
         }
     }
 
+    /** Whether the bean would have no proxy without {@code @LeaderOnly(guarded = true)}. */
+    private static boolean isOnlyGuarded(Advised proxy) {
+        List<Advisor> advisors = Stream.of(proxy.getAdvisors())
+                .filter(advisor -> advisor != ExposeInvocationInterceptor.ADVISOR)
+                .toList();
+        // The other one admits the call.
+        return advisors.size() == 2 && advisors.stream().anyMatch(GuardedCalls.class::isInstance);
+    }
+
     @Override
     public boolean requiresDestruction(Object bean) {
-        return proxies.containsKey(bean) || super.requiresDestruction(bean);
+        return twins.containsKey(bean) || super.requiresDestruction(bean);
     }
 
     @Override
     public void postProcessBeforeDestruction(Object bean, String name) {
-        super.postProcessBeforeDestruction(Objects.requireNonNullElse(proxies.remove(bean), bean), name);
+        super.postProcessBeforeDestruction(bean, name);
+        Object twin = twins.remove(bean);
+        if (twin != null) {
+            twins.remove(twin);
+            super.postProcessBeforeDestruction(twin, name);
+        }
     }
 
     @Override
@@ -183,6 +212,12 @@ public final class KeptProcessor extends ScheduledAnnotationBeanPostProcessor {
                 setScheduler(fallback);
             }
             super.scheduleTasks();
+            List.copyOf(waiting.values())
+                    .forEach(task -> LOG.warn(
+                            "scheduled-method-is-no-job job={} consequence=\"{}\" remedy=\"{}\"",
+                            LogText.word(task.name()),
+                            "a SchedulingConfigurer has replaced or removed its task, so it may run twice, or without the guard",
+                            "wrap tasks by the scheduler's TaskDecorator, or wrap the replacement by LeaderTasks"));
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.mandate.spring.boot.internal.calls.TermScope;
 import io.mandate.spring.boot.internal.sessions.GuardReports;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -17,13 +18,14 @@ import org.springframework.util.ReflectionUtils;
  */
 record KeptRuns(Runnable task, boolean isDeferred, SessionGuard guard, GuardReports.Report report) {
     /** Runs the task on a thread of Spring's scheduler. */
-    void onScheduler(Run run, Executor threads, Runnable began) throws Exception {
+    void onScheduler(Run run, Executor threads, Consumer<Runnable> around) throws Exception {
         TermScope scope = TermScope.ofKeptRun(run.term(), () -> !FrameworkJobs.isReplaced(run.term()), isDeferred);
-        FrameworkJobs.continueOn(run, threads, () -> {
-            began.run();
-            call(scope);
-        });
-        scope.awaitStream();
+        try {
+            FrameworkJobs.continueOn(run, threads, () -> around.accept(() -> call(scope)));
+            scope.awaitStream();
+        } finally {
+            scope.end();
+        }
     }
 
     /**
