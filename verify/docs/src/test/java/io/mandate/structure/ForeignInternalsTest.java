@@ -27,9 +27,15 @@ class ForeignInternalsTest {
             "getDeclared(Field|Method|Constructor)",
             "\\.get(Method|Field)\\(\\s*\"|getClass\\(\\)\\s*\\.get(Method|Field)\\("));
 
-    /** These reflect only on the application's own methods, or on a public API that may be absent. */
+    /** These reflect only on the application's own classes, or on a public API that may be absent. */
     private static final List<String> HARMLESS = List.of(
-            "jobs/JobMethod", "pools/Pools", "internal/Proxies", "jdbc/PostgresDriver", "kubernetes/Connections");
+            "jobs/JobMethod",
+            "methods/KeptMethods",
+            "sessions/Escapes",
+            "pools/Pools",
+            "internal/Proxies",
+            "jdbc/PostgresDriver",
+            "kubernetes/Connections");
 
     @Test
     void theTableNamesExactlyTheClassesThatUseThem() throws IOException {

@@ -1,7 +1,6 @@
 package io.mandate.election.internal;
 
 import io.mandate.election.Term;
-import io.mandate.election.guard.Fence;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -67,28 +66,28 @@ public final class TermLineage {
     }
 
     /**
-     * Returns the term in whose name a term passes a fence: the fence's own term if that is an heir of the term's
-     * lasting work, and otherwise the term itself. A fence of another instance is noted, which must precede any write
-     * that replaces that fence.
+     * Returns the term in whose name a term passes the fence with this token and writer: the fence's own term if that
+     * is an heir of the term's lasting work, and otherwise the term itself. A fence of another instance is noted, which
+     * must precede any write that replaces that fence.
      */
-    public synchronized Term actingAt(Fence fence, Term term) {
-        Member holder = memberOf(fence);
+    public synchronized Term actingAt(long token, long writer, Term term) {
+        Member holder = memberOf(token, writer);
         Member own = members.get(term.token());
-        if (holder == null && !fence.equals(Fence.of(term))) {
-            replacedBy(fence.token());
+        if (holder == null && token != term.token()) {
+            replacedBy(token);
         }
-        return holder != null && fence.token() > term.token() && own != null && goesOn(own) ? holder.term : term;
+        return holder != null && token > term.token() && own != null && goesOn(own) ? holder.term : term;
     }
 
     /** Whether the fence is this candidate's, and may have admitted sessions of lasting work that goes on. */
-    public synchronized boolean isInherited(Fence fence) {
-        return memberOf(fence) != null
-                && members.headMap(fence.token(), true).values().stream().anyMatch(this::goesOn);
+    public synchronized boolean isInherited(long token, long writer) {
+        return memberOf(token, writer) != null
+                && members.headMap(token, true).values().stream().anyMatch(this::goesOn);
     }
 
-    private @Nullable Member memberOf(Fence fence) {
-        Member member = members.get(fence.token());
-        return member != null && Fence.of(member.term).equals(fence) ? member : null;
+    private @Nullable Member memberOf(long token, long writer) {
+        Member member = members.get(token);
+        return member != null && TermAccess.stateOf(member.term).origin().writer() == writer ? member : null;
     }
 
     private boolean goesOn(Member member) {

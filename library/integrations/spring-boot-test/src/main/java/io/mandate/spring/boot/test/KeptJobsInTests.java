@@ -1,7 +1,7 @@
 package io.mandate.spring.boot.test;
 
 import io.mandate.spring.boot.ApplicationCandidates;
-import io.mandate.spring.boot.internal.kept.KeptMethods;
+import io.mandate.spring.boot.internal.methods.KeptMethods;
 import java.util.List;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.context.ContextConfigurationAttributes;

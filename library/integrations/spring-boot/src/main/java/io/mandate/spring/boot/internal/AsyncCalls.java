@@ -5,7 +5,7 @@ import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.election.spi.jdbc.TaskSubmission;
 import io.mandate.spring.boot.internal.calls.TermScope;
-import io.mandate.spring.boot.internal.kept.KeptMethods;
+import io.mandate.spring.boot.internal.methods.KeptMethods;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.mandate.spring.boot.internal;
 import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.Unguarded;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
-import io.mandate.spring.boot.internal.kept.KeptMethods;
+import io.mandate.spring.boot.internal.methods.KeptMethods;
 import io.mandate.spring.boot.internal.sessions.Escapes;
 import io.mandate.spring.boot.internal.sessions.GuardReports;
 import java.lang.reflect.Method;

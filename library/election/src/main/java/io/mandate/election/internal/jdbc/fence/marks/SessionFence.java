@@ -410,7 +410,7 @@ public final class SessionFence {
                     && row.token()
                             == TermAccess.stateOf(term)
                                     .lineage()
-                                    .actingAt(row.fence(), term)
+                                    .actingAt(row.token(), row.fence().writer(), term)
                                     .token();
         }
     }

@@ -112,7 +112,7 @@ final class SessionTakeOver {
     void shutOut(FenceTable table) throws SQLException {
         FenceRow row = table.read("");
         if (row != null && row.election().equals(term.election()) && Eviction.precedes(row.fence(), term)) {
-            term = lineage.actingAt(row.fence(), own);
+            term = lineage.actingAt(row.token(), row.fence().writer(), own);
             raise(table, row, Fence.of(term));
             row = table.read(LATEST);
         }
@@ -182,7 +182,8 @@ final class SessionTakeOver {
     /** Raises the row. One that is inherited stays drained, and keeps its stamp, so its sessions go on. */
     private void raise(FenceTable table, FenceRow row, Fence wanted) throws SQLException {
         FenceVersion version = FenceVersion.of(row.version());
-        boolean needsDrain = version.isMarked() || !lineage.isInherited(row.fence());
+        boolean needsDrain = version.isMarked()
+                || !lineage.isInherited(row.token(), row.fence().writer());
         replace(table, row, wanted, new FenceVersion(wanted.writer(), needsDrain, version.stamp(), 0));
     }
 
@@ -192,7 +193,7 @@ final class SessionTakeOver {
      */
     private void requireAdmitted(FenceTable table, @Nullable FenceRow row) throws SQLException {
         Fence fence = row == null ? Fence.NONE : row.fence();
-        term = lineage.actingAt(fence, own);
+        term = lineage.actingAt(fence.token(), fence.writer(), own);
         SharedDatabase.requireOwn(table.resource(), fence, term);
         try {
             fence.admit(table.resource(), term);

@@ -3,6 +3,7 @@ package io.mandate.spring.boot.internal.annotations;
 import io.mandate.spring.boot.LeaderOnly;
 import io.mandate.spring.boot.MandateConfigurationException;
 import io.mandate.spring.boot.internal.calls.Calls;
+import io.mandate.spring.boot.internal.methods.LeaderOnlyMethods;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import java.lang.annotation.Annotation;

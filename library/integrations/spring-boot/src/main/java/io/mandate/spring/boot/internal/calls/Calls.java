@@ -18,7 +18,6 @@ import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Runs an intercepted {@code LeaderOnly} or {@code WithLock} call. It obtains an {@link Admission} from a {@link Gate},
@@ -188,21 +187,6 @@ public final class Calls {
             future.get();
         } catch (ExecutionException | InterruptedException over) {
             // Ignore the failure, because the caller has the same future and gets the failure from it.
-        }
-    }
-
-    /**
-     * Waits for a job's result, and cancels it if this thread is interrupted. That happens when the term ends or the
-     * job's time limit passes.
-     */
-    public static void awaitResult(Future<?> result) throws Exception {
-        try {
-            result.get();
-        } catch (InterruptedException over) {
-            result.cancel(true);
-            throw over;
-        } catch (ExecutionException failed) {
-            ReflectionUtils.rethrowException(Objects.requireNonNull(failed.getCause()));
         }
     }
 }

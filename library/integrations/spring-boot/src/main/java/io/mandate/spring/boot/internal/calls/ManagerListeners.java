@@ -1,7 +1,5 @@
 package io.mandate.spring.boot.internal.calls;
 
-import io.mandate.spring.boot.internal.LostSessions;
-import io.mandate.spring.boot.internal.SuspendedFence;
 import io.mandate.spring.boot.internal.calls.ThreadTransactions.Open;
 import java.util.ArrayList;
 import java.util.List;

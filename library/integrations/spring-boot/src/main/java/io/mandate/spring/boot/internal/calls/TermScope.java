@@ -107,7 +107,7 @@ public final class TermScope {
     /** Waits for the stream that the run has subscribed to, if any. An interruption cancels the stream. */
     public void awaitStream() throws Exception {
         if (stream != null) {
-            Calls.awaitResult(stream);
+            JobResults.await(stream);
         }
     }
 

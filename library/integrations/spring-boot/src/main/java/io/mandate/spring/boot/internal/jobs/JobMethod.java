@@ -11,6 +11,7 @@ import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.spring.boot.internal.annotations.Interception;
 import io.mandate.spring.boot.internal.calls.Calls;
 import io.mandate.spring.boot.internal.calls.Coroutines;
+import io.mandate.spring.boot.internal.calls.JobResults;
 import io.mandate.spring.boot.internal.calls.ReactiveCalls;
 import io.mandate.spring.boot.internal.calls.TermScope;
 import io.mandate.spring.boot.internal.sessions.GuardReports;
@@ -198,11 +199,11 @@ public final class JobMethod implements RunWork {
                 ? Coroutines.runBlocking(current, continuation -> invoke(run, SuspendingRuns.withMdc(continuation)))
                 : invoke(run, run);
         if (result instanceof CompletionStage<?> stage) {
-            Calls.awaitResult(stage.toCompletableFuture());
+            JobResults.await(stage.toCompletableFuture());
         } else if (result instanceof Future<?> future) {
-            Calls.awaitResult(future);
+            JobResults.await(future);
         } else if (result != null && Calls.isReactive(result.getClass())) {
-            Calls.awaitResult(ReactiveCalls.subscribe(current, ReactiveRuns.inContext(result, observation)));
+            JobResults.await(ReactiveCalls.subscribe(current, ReactiveRuns.inContext(result, observation)));
         }
     }
 

@@ -9,6 +9,7 @@ import io.mandate.spring.boot.internal.calls.AdmissionAdvisor;
 import io.mandate.spring.boot.internal.calls.Coroutines;
 import io.mandate.spring.boot.internal.calls.TermScope;
 import io.mandate.spring.boot.internal.jobs.JobDefaults;
+import io.mandate.spring.boot.internal.methods.KeptMethods;
 import java.lang.reflect.Method;
 import java.util.Objects;
 import java.util.Optional;

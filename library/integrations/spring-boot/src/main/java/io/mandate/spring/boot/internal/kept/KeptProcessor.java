@@ -2,7 +2,8 @@ package io.mandate.spring.boot.internal.kept;
 
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.spring.boot.LeaderOnly;
-import io.mandate.spring.boot.internal.annotations.LeaderOnlyMethods;
+import io.mandate.spring.boot.internal.methods.KeptMethods;
+import io.mandate.spring.boot.internal.methods.LeaderOnlyMethods;
 import java.lang.reflect.Method;
 import java.util.Collections;
 import java.util.HashMap;

@@ -21,6 +21,9 @@ import org.springframework.scheduling.support.SimpleTriggerContext;
 /** The times of a kept job, as Spring's scheduler computes them. Thread-safe. */
 final class SpringTrigger implements JobTrigger {
 
+    /** The field of a cron trigger with its zone, which has no getter. */
+    private static final String ZONE = "zoneId";
+
     private final String description;
     private final Trigger trigger;
     private final boolean hasFixedTimes;
@@ -53,10 +56,11 @@ final class SpringTrigger implements JobTrigger {
                     Objects.requireNonNullElse(periodic.getInitialDelayDuration(), Duration.ZERO),
                     periodic.getPeriodDuration(),
                     periodic.isFixedRate());
-        } else if (trigger.getClass() == CronTrigger.class && trigger instanceof CronTrigger cron) {
-            // Spring has no getter for the zone.
+        } else if (trigger.getClass() == CronTrigger.class
+                && trigger instanceof CronTrigger cron
+                && new DirectFieldAccessor(cron).isReadableProperty(ZONE)) {
             DirectFieldAccessor fields = new DirectFieldAccessor(cron);
-            ZoneId own = fields.getPropertyValue("zoneId") instanceof ZoneId named ? named : zone;
+            ZoneId own = fields.getPropertyValue(ZONE) instanceof ZoneId named ? named : zone;
             return new SpringTrigger(
                     "cron " + cron.getExpression() + " " + own,
                     new CronTrigger(cron.getExpression(), own),

@@ -1,4 +1,4 @@
-package io.mandate.spring.boot.internal;
+package io.mandate.spring.boot.internal.calls;
 
 import io.mandate.election.Term;
 import io.mandate.election.guard.GuardException;

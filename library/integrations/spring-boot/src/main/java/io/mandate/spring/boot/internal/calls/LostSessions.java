@@ -1,4 +1,4 @@
-package io.mandate.spring.boot.internal;
+package io.mandate.spring.boot.internal.calls;
 
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,6 @@
-package io.mandate.spring.boot.internal.kept;
+package io.mandate.spring.boot.internal.methods;
 
 import io.mandate.spring.boot.LeaderOnly;
-import io.mandate.spring.boot.LeaderTasks;
-import io.mandate.spring.boot.internal.annotations.LeaderOnlyMethods;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -17,8 +15,11 @@ import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Finds the uses of {@code @LeaderOnly(guarded = true)} and of {@link LeaderTasks} in the classes of beans. */
+/** Finds the uses of {@code @LeaderOnly(guarded = true)} and of {@code LeaderTasks} in the classes of beans. */
 public final class KeptMethods {
+    /** By its name, because that class uses this package. */
+    private static final String TASKS = "io.mandate.spring.boot.LeaderTasks";
+
     private KeptMethods() {}
 
     /** Whether any bean uses one of them. No bean is created for the answer. */
@@ -45,7 +46,7 @@ public final class KeptMethods {
                         Stream.of(type.getDeclaredConstructors()), Stream.of(type.getDeclaredMethods()))
                 .flatMap(member -> Stream.of(member.getGenericParameterTypes()));
         return Stream.concat(Stream.of(type.getDeclaredFields()).map(Field::getGenericType), parameters)
-                .anyMatch(injected -> injected.getTypeName().contains(LeaderTasks.class.getName()));
+                .anyMatch(injected -> injected.getTypeName().contains(TASKS));
     }
 
     public static boolean isGuarded(Method method, Class<?> type) {

@@ -1,4 +1,4 @@
-package io.mandate.spring.boot.internal.annotations;
+package io.mandate.spring.boot.internal.methods;
 
 import io.mandate.spring.boot.LeaderOnly;
 import java.lang.reflect.Method;
@@ -57,12 +57,12 @@ public final class LeaderOnlyMethods {
      * Whether the method is package-private in another package. The proxy cannot override such a method, because the
      * proxy is a subclass in the package of the bean's class.
      */
-    static boolean isHiddenFromProxy(Method method, Class<?> type) {
+    public static boolean isHiddenFromProxy(Method method, Class<?> type) {
         return (method.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) == 0
                 && !method.getDeclaringClass().getPackageName().equals(type.getPackageName());
     }
 
-    static boolean isRun(Method method, Class<?> type) {
+    public static boolean isRun(Method method, Class<?> type) {
         return method.getName().equals("run")
                 && (ApplicationRunner.class.isAssignableFrom(type) || CommandLineRunner.class.isAssignableFrom(type));
     }
