@@ -217,7 +217,7 @@ public final class KeptProcessor extends ScheduledAnnotationBeanPostProcessor {
                     .forEach(task -> LOG.warn(
                             "scheduled-method-is-no-job job={} consequence=\"{}\" remedy=\"{}\"",
                             LogText.word(task.name()),
-                            "a SchedulingConfigurer has replaced or removed its task, so it may run twice, or without the guard",
+                            "a configurer has replaced or removed its task, so it may run twice, or without the guard",
                             "wrap tasks by the scheduler's TaskDecorator, or wrap the replacement by LeaderTasks"));
         }
 
