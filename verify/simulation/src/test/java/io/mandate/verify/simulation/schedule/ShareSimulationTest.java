@@ -40,4 +40,14 @@ class ShareSimulationTest {
                 .allSatisfy(what ->
                         assertThat(counts.getOrDefault(what, 0L)).as(what).isGreaterThan(SEEDS / 5));
     }
+
+    /** In seed 2524 an instance starts while the job is being forgotten. In the others, one sleeps through that. */
+    @Test
+    void forgettingAJobLetsNoSlotRunAgain() {
+        LongStream.of(2524, 2632, 2710, 3326)
+                .forEach(seed -> assertThat(
+                                new ShareSimulation(seed).run().outcome().violation())
+                        .as("./dev seed shares %d", seed)
+                        .isNull());
+    }
 }
