@@ -9,6 +9,7 @@ import io.mandate.spring.boot.internal.calls.AdmissionAdvisor;
 import io.mandate.spring.boot.internal.calls.CallerTransactions;
 import io.mandate.spring.boot.internal.calls.Calls;
 import io.mandate.spring.boot.internal.calls.Gate;
+import io.mandate.spring.boot.internal.calls.KeptRun;
 import io.mandate.spring.boot.internal.calls.SharedAdmission;
 import io.mandate.spring.boot.internal.calls.TermScope;
 import io.mandate.spring.boot.internal.methods.KeptMethods;
@@ -93,7 +94,7 @@ final class LeaderOnlyAdvisor extends AdmissionAdvisor {
             @Nullable TermScope caller,
             CallerTransactions transactions) {
         Optional<Term> ofCaller = TermScope.of(candidate.name(), caller)
-                .filter(term -> !TermScope.hasOutlived(term, caller))
+                .filter(term -> !KeptRun.hasOutlived(term, caller))
                 // Admit a job's partition as the leader, except to lifecycle beans, which run only on the leader.
                 .or(() -> TermScope.ofPartitionIn(candidate.name(), caller)
                         .filter(partition -> !Lifecycle.class.isAssignableFrom(type)));
@@ -111,7 +112,7 @@ final class LeaderOnlyAdvisor extends AdmissionAdvisor {
                     .or(() -> skip(method, annotation, candidate));
         }
         Term term = ofCaller.get();
-        if (TermScope.lasts(term, caller)) {
+        if (KeptRun.lasts(term, caller)) {
             // The run keeps the term itself, and at a shutdown only Spring decides how long to wait for it.
             return Optional.of(Admission.ofCaller(term));
         } else if (caller == null || !caller.cleansUp()) {

@@ -6,31 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.mandate.election.JobRun;
-import io.mandate.election.JobStatus;
-import io.mandate.election.Jobs;
 import io.mandate.election.LeaderSchedule;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.store.LeaseStore;
-import io.mandate.spring.boot.Instances.Journal;
-import io.mandate.testkit.PausableStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,17 +31,13 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.task.SimpleAsyncTaskExecutor;
-import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.TriggerContext;
-import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
-import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.config.FixedDelayTask;
 import org.springframework.scheduling.config.ScheduledTask;
@@ -61,218 +45,16 @@ import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.support.CronTrigger;
 import org.springframework.stereotype.Component;
-import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.support.TransactionTemplate;
-import reactor.core.publisher.Mono;
 
-/** What a {@code @Scheduled} method with {@code @LeaderOnly(guarded = true)} has beyond Spring's own behaviour. */
-@Tag("integration")
-@Timeout(120)
+/** Which methods and tasks become kept jobs, and how they are called, cancelled and refused. */
 @ExtendWith(OutputCaptureExtension.class)
-class KeptJobsTest {
-    @AutoClose
-    private final Instances instances = new Instances();
-
-    @EnableScheduling
-    static class Scheduling {
-        @Bean
-        ThreadPoolTaskScheduler taskScheduler() {
-            return new ThreadPoolTaskScheduler();
-        }
-
-        @Bean
-        SimpleAsyncTaskExecutor taskExecutor() {
-            return new SimpleAsyncTaskExecutor();
-        }
-    }
-
-    /** Gives the jobs a place for their state, which a proxy would not show. */
-    static class Steps implements Runnable {
-        final List<String> done = new CopyOnWriteArrayList<>();
-        final CompletableFuture<Boolean> end = new CompletableFuture<>();
-
-        @Override
-        public void run() {
-            done.add("began");
-            try {
-                end.get();
-                done.add("ended");
-            } catch (InterruptedException | ExecutionException interrupted) {
-                done.add("interrupted");
-            }
-        }
-
-        void await(String step) {
-            eventually(step, () -> done, all -> all.contains(step));
-        }
-    }
-
-    private ConfigurableApplicationContext start(String properties, Class<?>... jobs) {
-        return instances.start(
-                properties,
-                Stream.concat(
-                                Stream.of(JobsAsTheyAreTest.Database.class, Scheduling.class, Steps.class),
-                                Stream.of(jobs))
-                        .toArray(Class<?>[]::new));
-    }
-
-    private static Jobs jobs(ApplicationContext app) {
-        return app.getBean(ApplicationCandidates.class)
-                .in("")
-                .election()
-                .orElseThrow()
-                .jobs();
-    }
-
-    private static JobStatus awaitRuns(Jobs jobs, String job, long runs) {
-        eventually(
-                job + " exists",
-                () -> jobs.list().join().stream().anyMatch(each -> each.name().equals(job)));
-        return eventually(job + " has run", () -> jobs.status(job).join(), status -> status.runs() >= runs);
-    }
-
-    private static void loseTerm(ApplicationContext app) {
-        app.getBean(PausableStore.class).pause();
-        eventually("the term ends", () -> Journal.of(app).stream().anyMatch(line -> line.startsWith("lost")));
-    }
-
-    private static void loseTermAndLeadAgain(ApplicationContext app) {
-        loseTerm(app);
-        Journal.of(app).clear();
-        app.getBean(PausableStore.class).resume();
-        Journal.await(app, "gained shop");
-    }
-
-    @Component("invoices")
-    static class Invoices {
-        @Autowired
-        JdbcTemplate jdbc;
-
-        @LeaderOnly(guarded = true)
-        public boolean issue(String name) {
-            jdbc.update("INSERT INTO invoice VALUES (?)", name);
-            return SessionGuard.isActive();
-        }
-    }
-
-    @Component("nightly")
-    static class Nightly {
-        @Autowired
-        Steps steps;
-
-        @Autowired
-        Invoices invoices;
-
-        @Autowired
-        TransactionTemplate transactions;
-
-        @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.DAYS)
-        @LeaderOnly(guarded = true)
-        void run() {
-            transactions.executeWithoutResult(open -> {
-                invoices.issue("before");
-                steps.run();
-            });
-            invoices.issue("after");
-        }
-
-        @Bean
-        static TransactionTemplate template(PlatformTransactionManager manager) {
-            return new TransactionTemplate(manager);
-        }
-    }
-
-    @Test
-    void aRunAndItsTransactionOutlastTheTermOfTheOnlyInstance() {
-        ApplicationContext app = start("mandate.ttl=1s", Invoices.class, Nightly.class);
-        Steps steps = app.getBean(Steps.class);
-        steps.await("began");
-
-        loseTermAndLeadAgain(app);
-        eventually("the next term writes", () -> writes(app, "next term"));
-        steps.end.complete(true);
-
-        assertThat(awaitRuns(jobs(app), "nightly.run", 1).failures()).isZero();
-        assertThat(steps.done).containsExactly("began", "ended");
-        assertThat(app.getBean(JdbcTemplate.class).queryForList("SELECT name FROM invoice", String.class))
-                .containsExactlyInAnyOrder("before", "next term", "after");
-    }
-
-    private static boolean writes(ApplicationContext app, String name) {
-        try {
-            return app.getBean(Invoices.class).issue(name);
-        } catch (NotLeaderException between) {
-            return false;
-        }
-    }
-
+class KeptJobsTest extends KeptJobsFixture {
     @Test
     void aGuardedCallAtTheStartWaitsForTheElectionAndAFollowerRefusesIt() {
         ApplicationContext leader = start("", Invoices.class);
         assertThat(writes(leader, "first")).isTrue();
 
         assertThat(writes(start("", Invoices.class), "second")).isFalse();
-    }
-
-    @Component("pair")
-    static class Pair {
-        @Autowired
-        Steps steps;
-
-        @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.DAYS)
-        @LeaderOnly(guarded = true)
-        void busy() {
-            steps.run();
-        }
-
-        @Scheduled(cron = "0 0 0 31 2 *")
-        @LeaderOnly(guarded = true)
-        void asked() {
-            steps.done.add("asked");
-        }
-    }
-
-    /** Shows when the drain timeout has passed. */
-    @Component("drained")
-    static class Drained {
-        @Autowired
-        Steps steps;
-
-        @LeaderScheduled(fixedDelay = "1d", initialDelay = "0s")
-        void run() {
-            steps.done.add("draining");
-            assertThatThrownBy(new CompletableFuture<>()::get).isInstanceOf(InterruptedException.class);
-            steps.done.add("drained");
-        }
-    }
-
-    @Test
-    void aShutdownWaitsForARunBeyondTheDrainTimeoutAndLeavesAWaitingOneToTheSuccessor() {
-        ConfigurableApplicationContext old = start("mandate.drain-timeout=2s", Pair.class, Drained.class);
-        Steps steps = old.getBean(Steps.class);
-        steps.await("began");
-        steps.await("draining");
-        ApplicationContext next = start("", Pair.class);
-        Jobs jobs = jobs(next);
-        awaitRuns(jobs, "pair.asked", 0);
-        jobs.runNow("pair.asked").join();
-        eventually(
-                "it waits for the thread",
-                () -> jobs.unfinished("pair.asked").join().waitsForConnection());
-
-        CompletableFuture<Void> closed = CompletableFuture.runAsync(old::close);
-        steps.await("drained");
-        eventually(
-                "it is withdrawn",
-                () -> jobs.status("pair.asked").join().running().isEmpty());
-        assertThat(Journal.of(next)).isEmpty();
-        steps.end.complete(true);
-        closed.join();
-
-        next.getBean(Steps.class).await("asked");
-        assertThat(steps.done).containsExactlyInAnyOrder("began", "draining", "drained", "ended");
-        assertThat(awaitRuns(jobs, "pair.busy", 1).failures()).isZero();
-        assertThat(next.getBean(Steps.class).done).containsExactly("asked");
     }
 
     @Test
@@ -377,35 +159,6 @@ class KeptJobsTest {
         steps.await(interrupts ? "interrupted" : "ended");
     }
 
-    @Component("newsletter")
-    static class Newsletter {
-        @Autowired
-        Steps steps;
-
-        @Autowired
-        Mailer mailer;
-
-        @Scheduled(initialDelay = 0)
-        @LeaderOnly(guarded = true)
-        void run() {
-            steps.run();
-            mailer.sendLater().join();
-        }
-    }
-
-    @Test
-    void anAsynchronousCallOfARunGoesOnWithoutATerm() {
-        ApplicationContext app = start("mandate.ttl=1s", Newsletter.class, Mailer.class);
-        Steps steps = app.getBean(Steps.class);
-        steps.await("began");
-        loseTerm(app);
-
-        steps.end.complete(true);
-
-        steps.await("sent");
-        app.getBean(PausableStore.class).resume();
-    }
-
     static class Rewrapping implements SchedulingConfigurer {
         @Override
         public void configureTasks(ScheduledTaskRegistrar registrar) {
@@ -420,100 +173,6 @@ class KeptJobsTest {
         start("", OnlyCron.class, Rewrapping.class);
 
         assertThat(log).contains("scheduled-method-is-no-job");
-    }
-
-    @Component("streams")
-    static class Streams {
-        @Autowired
-        Steps steps;
-
-        @Scheduled(fixedRate = 1, timeUnit = TimeUnit.DAYS)
-        @LeaderOnly(guarded = true)
-        Mono<Void> run() {
-            steps.done.add("began");
-            return Mono.fromFuture(steps.end, true).then(Mono.error(new IllegalStateException("the feed is empty")));
-        }
-
-        @Async
-        @Scheduled(fixedRate = 1, timeUnit = TimeUnit.DAYS)
-        @LeaderOnly(guarded = true)
-        void later() {
-            steps.done.add("later " + SessionGuard.isActive());
-        }
-    }
-
-    @Test
-    void aReactiveRunLastsUntilItsStreamEndsAndAnAsynchronousOneIsGuarded() {
-        ApplicationContext app = start("mandate.ttl=1s", Streams.class);
-        Steps steps = app.getBean(Steps.class);
-        steps.await("began");
-        steps.await("later true");
-
-        loseTermAndLeadAgain(app);
-        steps.end.complete(true);
-
-        assertThat(awaitRuns(jobs(app), "streams.run", 1)
-                        .lastRun()
-                        .orElseThrow()
-                        .failure())
-                .contains("the feed is empty");
-    }
-
-    @Component("starter")
-    static class Starter {
-        @Autowired
-        Worker worker;
-
-        @Scheduled(initialDelay = 0)
-        @LeaderOnly(guarded = true)
-        void run() {
-            worker.work();
-        }
-    }
-
-    static class Worker {
-        @Autowired
-        Steps steps;
-
-        @Autowired
-        Mailer mailer;
-
-        @Async
-        void work() {
-            steps.run();
-            mailer.send();
-            steps.done.add("returned");
-        }
-    }
-
-    static class Mailer {
-        @Autowired
-        Steps steps;
-
-        @LeaderOnly
-        void send() {
-            steps.done.add("sent");
-        }
-
-        @Async
-        @LeaderOnly
-        CompletableFuture<Boolean> sendLater() {
-            return CompletableFuture.completedFuture(steps.done.add("sent"));
-        }
-    }
-
-    @Test
-    void aTaskThatOutlivesItsRunIsNoLeader() {
-        ApplicationContext app = start("mandate.ttl=1s", Starter.class, Worker.class, Mailer.class);
-        Steps steps = app.getBean(Steps.class);
-        awaitRuns(jobs(app), "starter.run", 1);
-        loseTerm(app);
-
-        steps.end.complete(true);
-        steps.await("returned");
-        app.getBean(PausableStore.class).resume();
-
-        assertThat(steps.done).doesNotContain("sent");
     }
 
     static class OwnParts implements SchedulingConfigurer {
@@ -547,22 +206,6 @@ class KeptJobsTest {
         app.getBean(OwnParts.class).scheduler.close();
 
         assertThat(app.getBean(Steps.class).done).containsExactly("ran");
-    }
-
-    @Test
-    void kotlinFunctionsAreKeptAlsoBeyondTheirTerm() {
-        ApplicationContext app = start("mandate.ttl=1s", KotlinKept.class, KotlinKeptSuspending.class, Invoices.class);
-        app.getBean(Steps.class).await("began");
-        loseTermAndLeadAgain(app);
-        eventually("the next term writes", () -> writes(app, "next term"));
-        app.getBean(Steps.class).end.complete(true);
-
-        assertThat(awaitRuns(jobs(app), "kotlinKept.run", 1).failures()).isZero();
-        assertThat(awaitRuns(jobs(app), "kotlinKeptSuspending.run", 1)
-                        .lastRun()
-                        .orElseThrow()
-                        .failure())
-                .contains("after the suspension");
     }
 
     @Test
@@ -600,10 +243,9 @@ class KeptJobsTest {
         TaskScheduler mock = ProxyFactory.getProxy(TaskScheduler.class, (MethodInterceptor) call -> null);
         Instances.runner()
                 .withBean(LeaseStore.class, instances.store::connect)
-                .withUserConfiguration(
-                        JobsAsTheyAreTest.Database.class, Steps.class, Worker.class, Mailer.class, OnlyCron.class)
+                .withUserConfiguration(JobsAsTheyAreTest.Database.class, Steps.class, OnlyCron.class)
                 .withInitializer(context -> {
-                    context.getBeanFactory().registerSingleton("starter", new Starter());
+                    context.getBeanFactory().registerSingleton("pair", new Pair());
                     context.getBeanFactory().registerSingleton("taskScheduler", mock);
                 })
                 .run(app -> assertThat(app).hasNotFailed());

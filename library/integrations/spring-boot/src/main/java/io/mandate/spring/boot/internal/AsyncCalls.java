@@ -4,6 +4,7 @@ import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.election.spi.jdbc.TaskSubmission;
+import io.mandate.spring.boot.internal.calls.KeptRun;
 import io.mandate.spring.boot.internal.calls.TermScope;
 import io.mandate.spring.boot.internal.methods.KeptMethods;
 import java.time.Duration;
@@ -210,7 +211,7 @@ public final class AsyncCalls {
         TermScope scope = TermScope.INNERMOST.get();
         // The method of a kept job may be asynchronous itself, and then lasts although its run has ended.
         Callable<Object> work = scope != null
-                        && TermScope.lasts(scope.term(), scope)
+                        && KeptRun.lasts(scope.term(), scope)
                         && KeptMethods.isKept(
                                 call.getMethod(), AopUtils.getTargetClass(Objects.requireNonNull(call.getThis())))
                 ? () -> scope.call(() -> proceed(call))

@@ -123,7 +123,7 @@ public final class Calls {
         try {
             TermScope current = new TermScope(admission.term(), caller);
             Object result = proceedAndKeep(call, current, admission);
-            goesOn = !current.cleansUp() && follow(result, admission, TermScope.lasts(admission.term(), caller));
+            goesOn = !current.cleansUp() && follow(result, admission, KeptRun.lasts(admission.term(), caller));
             return result;
         } finally {
             if (!goesOn) {

@@ -43,8 +43,7 @@ public final class ReactiveCalls {
         Flux<Object> admitted = Flux.deferContextual(context -> {
             // Spring calls a scheduled method once, and subscribes for each run.
             TermScope ofSubscriber = TermScope.INNERMOST.get();
-            Optional<CompletableFuture<Void>> ofRun =
-                    Optional.ofNullable(ofSubscriber).flatMap(TermScope::takeStream);
+            Optional<CompletableFuture<Void>> ofRun = KeptRun.takeStream(ofSubscriber);
             TermScope caller = ofRun.isPresent() ? ofSubscriber : context.getOrDefault(TermScope.class, ofThread);
             CallerTransactions ofContext =
                     Calls.TRANSACTIONS ? ReactiveTransactions.of(context) : CallerTransactions.NONE;
@@ -117,7 +116,7 @@ public final class ReactiveCalls {
         Term term = current.term();
         AtomicBoolean cut = new AtomicBoolean();
         // Never cancel clean-up work, because a listener for the term's end runs when the term is already over.
-        Mono<Boolean> over = current.cleansUp() || TermScope.lasts(term, current)
+        Mono<Boolean> over = current.cleansUp() || KeptRun.lasts(term, current)
                 ? Mono.never()
                 : Mono.create(sink -> sink.onDispose(TermEnds.whenOver(term, () -> sink.success(true))::run));
         // Signal the term's end by a value, because takeUntilOther would not cancel the work on an error.

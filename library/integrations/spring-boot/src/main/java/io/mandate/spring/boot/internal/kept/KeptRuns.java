@@ -3,7 +3,7 @@ package io.mandate.spring.boot.internal.kept;
 import io.mandate.election.Run;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.FrameworkJobs;
-import io.mandate.spring.boot.internal.calls.TermScope;
+import io.mandate.spring.boot.internal.calls.KeptRun;
 import io.mandate.spring.boot.internal.sessions.GuardReports;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -19,12 +19,12 @@ import org.springframework.util.ReflectionUtils;
 record KeptRuns(Runnable task, boolean isDeferred, SessionGuard guard, GuardReports.Report report) {
     /** Runs the task on a thread of Spring's scheduler. */
     void onScheduler(Run run, Executor threads, Consumer<Runnable> around) throws Exception {
-        TermScope scope = TermScope.ofKeptRun(run.term(), () -> !FrameworkJobs.isReplaced(run.term()), isDeferred);
+        KeptRun kept = new KeptRun(run.term(), () -> !FrameworkJobs.isReplaced(run.term()), isDeferred);
         try {
-            FrameworkJobs.continueOn(run, threads, () -> around.accept(() -> call(scope)));
-            scope.awaitStream();
+            FrameworkJobs.continueOn(run, threads, () -> around.accept(() -> call(run, kept)));
+            kept.awaitStream();
         } finally {
-            scope.end();
+            kept.end();
         }
     }
 
@@ -32,14 +32,14 @@ record KeptRuns(Runnable task, boolean isDeferred, SessionGuard guard, GuardRepo
      * Runs the task on this thread for a check, whose terms have ended, and whose leader must be stopped by the guard.
      */
     void inCheck(Run run) throws Exception {
-        TermScope scope = TermScope.ofKeptRun(run.term(), () -> true, isDeferred);
-        call(scope);
-        scope.awaitStream();
+        KeptRun kept = new KeptRun(run.term(), () -> true, isDeferred);
+        call(run, kept);
+        kept.awaitStream();
     }
 
-    private void call(TermScope scope) {
+    private void call(Run run, KeptRun kept) {
         try {
-            scope.call(() -> report.observe(guard, observed -> observed.call(scope.term(), Executors.callable(task))));
+            kept.call(() -> report.observe(guard, observed -> observed.call(run.term(), Executors.callable(task))));
         } catch (Exception failure) {
             ReflectionUtils.rethrowRuntimeException(failure);
         }
