@@ -49,6 +49,8 @@ spec:
             - server
             - --default-name=$(POD)
             - --default-advertise-client-urls=http://$(POD).$(DOMAIN):2379
+            # Probes have a port of their own, which answers when clients hold all connections.
+            - --default-listen-metrics-urls=http://0.0.0.0:2381
             - --default-listen-peer-urls=http://0.0.0.0:2380
             - --default-initial-advertise-peer-urls=http://$(POD).$(DOMAIN):2380
             - --default-initial-cluster=mandate-0=http://mandate-0.$(DOMAIN):2380
@@ -73,20 +75,22 @@ spec:
               containerPort: 2379
             - name: peer
               containerPort: 2380
+            - name: monitoring
+              containerPort: 2381
           # Five minutes to read the data. /livez needs no majority: a restart would not bring one back.
           startupProbe:
-            httpGet: {path: /livez, port: client}
+            httpGet: {path: /livez, port: monitoring}
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 150
           livenessProbe:
-            httpGet: {path: /livez, port: client}
+            httpGet: {path: /livez, port: monitoring}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           # Ready: it has caught up with a majority. One election does not fail three probes.
           readinessProbe:
-            httpGet: {path: /readyz, port: client}
+            httpGet: {path: /readyz, port: monitoring}
             periodSeconds: 3
             timeoutSeconds: 3
             failureThreshold: 3

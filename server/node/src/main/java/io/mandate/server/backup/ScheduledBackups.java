@@ -77,9 +77,15 @@ public final class ScheduledBackups implements AutoCloseable {
     private boolean spools;
 
     /**
-     * Creates the scheduler, and checks the directory. If the check hangs, the node starts anyway.
+     * Whether the directory has been created and cleaned. It is not created again, because a share that is unmounted
+     * later would otherwise be replaced in silence by a directory on the node's own disk.
+     */
+    private boolean isPrepared;
+
+    /**
+     * Creates the scheduler, and checks the directory. If the check fails or hangs, the node starts anyway.
      *
-     * @throws IOException if the directory cannot be used
+     * @throws IOException if the thread is interrupted
      */
     public ScheduledBackups(BackupSchedule schedule, List<? extends Replica> replicas, TextMetrics metrics)
             throws IOException {
@@ -124,6 +130,7 @@ public final class ScheduledBackups implements AutoCloseable {
                     .filter(time -> !time.isAfter(now))
                     .findFirst()
                     .orElse(Instant.EPOCH);
+            isPrepared = true;
             return latest;
         } finally {
             progress.idle();
@@ -136,11 +143,11 @@ public final class ScheduledBackups implements AutoCloseable {
         } catch (TimeoutException hangs) {
             LOG.warn("snapshot-dir-not-checked directory={} cause=\"it does not answer\"", schedule.directory());
         } catch (ExecutionException failed) {
-            close();
-            throw new IOException(
-                    "cannot use --snapshot-dir "
-                            + DiskFault.reason(failed.getCause() == null ? failed : failed.getCause()),
-                    failed);
+            LOG.warn(
+                    "snapshot-dir-unusable directory={} cause={} effect=\"the node serves, and tries again at each"
+                            + " backup\"",
+                    schedule.directory(),
+                    Quoted.of(DiskFault.reason(failed.getCause() == null ? failed : failed.getCause())));
         } catch (InterruptedException interrupted) {
             close();
             Thread.currentThread().interrupt();
@@ -204,6 +211,9 @@ public final class ScheduledBackups implements AutoCloseable {
                 .allMatch(
                         keyspace -> keyspace.revision() == 1 && keyspace.auth().equals(AuthState.INITIAL))) {
             return false;
+        }
+        if (!isPrepared) {
+            prepare();
         }
         Path file = fileOf(now);
         begin("open");

@@ -17,6 +17,9 @@ public final class DescriptorReserve {
     /** The descriptors that clients leave free, as in etcd. */
     public static final int BEYOND_CLIENTS = 150;
 
+    /** The descriptors that connections to a monitoring address leave free. */
+    public static final int BEYOND_MONITORS = 110;
+
     /** The descriptors that connections to the peer port leave free. */
     public static final int BEYOND_PEERS = 75;
 

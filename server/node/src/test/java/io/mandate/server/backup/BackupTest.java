@@ -258,6 +258,26 @@ class BackupTest {
         }
     }
 
+    @Test
+    void aDirectoryThatIsAwayAtTheStartGetsBackupsOnceItIsBack() throws IOException {
+        Path share = Files.createFile(directory.resolve("share"));
+        BackupSchedule schedule = new BackupSchedule(share.resolve("store"), Duration.ofHours(1), 2, Duration.ZERO);
+        try (RaftHost host = new RaftHost(member("data"));
+                LoggedLines lines = LoggedLines.of(ScheduledBackups.class);
+                ScheduledBackups backups = new ScheduledBackups(schedule, host.replicas(), new TextMetrics())) {
+            host.start();
+            host.replicas().get(0).propose(put()).join();
+            assertThat(lines.await("WARN snapshot-dir-unusable", 1).get(0)).contains(share.toString());
+            assertThatThrownBy(() -> backups.save(Instant.now())).isInstanceOf(IOException.class);
+
+            Files.delete(share);
+            assertThat(backups.save(Instant.now())).isTrue();
+
+            Files.move(share, directory.resolve("unmounted"));
+            assertThatThrownBy(() -> backups.save(Instant.now())).isInstanceOf(IOException.class);
+        }
+    }
+
     /** An interrupt closes the file that the thread uses, and so waits for the call that hangs. */
     @Test
     void aNodeThatStopsDoesNotInterruptABackup() throws IOException {

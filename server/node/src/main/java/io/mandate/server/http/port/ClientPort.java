@@ -170,7 +170,7 @@ public final class ClientPort implements AutoCloseable {
                 HttpConnection.Site served = address.monitoring
                         ? forMonitoring(site, new JsonGateway(services, meters, content.messageBytesMax(), memory))
                         : site;
-                port.servers.add(builder(address.socket, services, content, limits, memory, connections)
+                port.servers.add(builder(address, services, content, limits, memory, connections)
                         .protocolNegotiator(new ProtocolSniffer(address, served, connections))
                         .addStreamTracerFactory(meters)
                         .bossEventLoopGroup(acceptor)
@@ -201,14 +201,14 @@ public final class ClientPort implements AutoCloseable {
     }
 
     private static NettyServerBuilder builder(
-            SocketAddress address,
+            Address address,
             List<ServerServiceDefinition> services,
             Content content,
             PortLimits limits,
             PortMemory memory,
             OpenConnections connections) {
-        boolean isFile = address instanceof UnixDomainSocketAddress;
-        return NettyServerBuilder.forAddress(address)
+        boolean isFile = address.socket instanceof UnixDomainSocketAddress;
+        return NettyServerBuilder.forAddress(address.socket)
                 .addServices(services.stream()
                         .map(service -> RequestParser.before(service, content.messageBytesMax(), memory))
                         .toList())
@@ -216,7 +216,7 @@ public final class ClientPort implements AutoCloseable {
                 .decompressorRegistry(DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
                 .channelFactory(() -> AcceptGate.on(
                         isFile ? new NioServerDomainSocketChannel() : new NioServerSocketChannel(),
-                        DescriptorReserve.BEYOND_CLIENTS,
+                        address.monitoring ? DescriptorReserve.BEYOND_MONITORS : DescriptorReserve.BEYOND_CLIENTS,
                         (from, reason) -> {
                             connections.countRefusal();
                             content.refusals().add(Refusals.Kind.TOO_MANY_CONNECTIONS, from, reason);

@@ -11,6 +11,12 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Tracks the open connections, and refuses those beyond the limit. Thread-safe. */
 final class OpenConnections {
+    /**
+     * The connections beyond the limit that only monitoring addresses admit. A supervisor would otherwise kill a node
+     * that works, because its clients leave no room for the probes.
+     */
+    private static final int SPARE_FOR_MONITORS = 40;
+
     private final int max;
     private final AtomicInteger count = new AtomicInteger();
     private final Set<Channel> open = ConcurrentHashMap.newKeySet();
@@ -24,8 +30,8 @@ final class OpenConnections {
     }
 
     /** Adds the connection until it closes; false if the limit is reached. */
-    boolean admit(Channel connection) {
-        if (count.incrementAndGet() > max) {
+    boolean admit(Channel connection, boolean isOfMonitor) {
+        if (count.incrementAndGet() > max + (isOfMonitor ? SPARE_FOR_MONITORS : 0)) {
             count.decrementAndGet();
             refused.increment();
             return false;

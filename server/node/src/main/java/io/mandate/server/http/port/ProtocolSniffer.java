@@ -84,7 +84,7 @@ final class ProtocolSniffer implements InternalProtocolNegotiator.ProtocolNegoti
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            if (!connections.admit(context.channel())) {
+            if (!connections.admit(context.channel(), address.monitoring())) {
                 refuse(
                         context,
                         Refusals.Kind.TOO_MANY_CONNECTIONS,

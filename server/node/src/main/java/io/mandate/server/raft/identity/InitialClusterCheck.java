@@ -91,30 +91,26 @@ final class InitialClusterCheck {
                     + " these data, name those members in --initial-cluster, each with its own peer URL. If the others"
                     + " are gone, or all URLs have changed, start one node with --force-new-cluster");
         }
-        if (isOfSeparateStore(flags, former, stored)) {
-            throw new IdentityException("data directory " + flags.dataDirectory() + " belongs to " + former
-                    + ", one of the members " + stored.list() + ", but the flags describe a store of one node, "
-                    + flags.node() + " at " + ownUrl + ". The node would join those members, and its writes would"
-                    + " change their data. To move the member here, name all members in --initial-cluster. To use a"
-                    + " copy of the directory as a separate store, start the copy with --force-new-cluster");
-        }
         LOG.info("node-renamed from={} to={}", Quoted.of(former), Quoted.of(flags.node()));
     }
 
     /**
-     * Whether a renamed node of a larger cluster has flags for a single-node store, which name only itself at a new
-     * peer URL. This is allowed, as the move of a member, if the node keeps the cluster token and has
-     * {@code --initial-cluster-state existing}.
+     * Whether the directory is that of a member of a larger cluster, but the flags have neither this member's peer URL
+     * nor any other's. They are then the flags of a copy, or of a member whose {@code --initial-*} flags were removed.
      */
-    private static boolean isOfSeparateStore(ReplicaOptions flags, String former, Members stored) {
-        return flags.others().isEmpty()
-                && stored.list().size() > 1
-                && stored.at(flags.peerUrl(flags.ownAddress())).isEmpty()
-                && !(flags.joinExisting() && tokenOf(former).equals(tokenOf(flags.node())));
+    static boolean mayBeCopy(ReplicaOptions flags, Identity identity, Members stored) {
+        String ownUrl = flags.peerUrl(flags.ownAddress());
+        return stored.list().size() > 1
+                && !namesAnother(flags, identity, stored)
+                && stored.find(identity.options().memberId())
+                        .filter(self -> !Members.isSameUrl(self.peerUrl(), ownUrl))
+                        .isPresent();
     }
 
-    private static String tokenOf(String node) {
-        return node.substring(Math.max(0, node.lastIndexOf(ReplicaOptions.OF_CLUSTER)));
+    static boolean namesAnother(ReplicaOptions flags, Identity identity, Members members) {
+        return flags.others().values().stream()
+                .flatMap(address -> members.at(flags.peerUrl(address)).stream())
+                .anyMatch(member -> member.id() != identity.options().memberId());
     }
 
     /**

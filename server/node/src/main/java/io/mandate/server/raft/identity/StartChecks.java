@@ -49,14 +49,17 @@ public final class StartChecks {
     }
 
     /**
-     * Connects to the other members. A node that bootstraps a cluster, or was renamed, waits for their responses.
+     * Connects to the other members, unless only the log can tell whether the flags name any of them. A node that
+     * bootstraps a cluster, or was renamed, waits for their responses.
      *
      * @throws IdentityException if a member rejects the new directory, or belongs to another cluster than the renamed
      *     node
      */
     public void connectAndRequireAccepted() {
         transport.addListener(copy);
-        transport.connect();
+        if (identity.isFresh() || InitialClusterCheck.namesAnother(flags, identity, Members.initial(options))) {
+            transport.connect();
+        }
         if (bootstraps) {
             handshake.requireAccepted(options);
         }
@@ -72,7 +75,25 @@ public final class StartChecks {
      */
     public void requireOwnDirectory(Members stored) {
         InitialClusterCheck.requireOwnDirectory(flags, identity, stored);
+        if (InitialClusterCheck.mayBeCopy(flags, identity, stored)) {
+            withholdUrl(stored);
+        }
+        transport.connect();
         handshake.requireNotReplaced(options);
+    }
+
+    /**
+     * Leaves it to the network whether this node is the member. Its URL cannot tell, because a member may be reached by
+     * a name, or through address translation. A copy then gets no message, and so never serves.
+     */
+    private void withholdUrl(Members stored) {
+        transport.withholdUrl();
+        LOG.warn(
+                "node-may-be-copy own={} listed={} effect=\"it serves only if the members reach it at the listed URL\""
+                        + " remedy=\"to use a copy as a separate store, start it with --force-new-cluster; to move"
+                        + " the member here, run 'mandate member update'\"",
+                flags.peerUrl(flags.ownAddress()),
+                stored.peerUrls().get(options.memberId()));
     }
 
     /** Completes with the reason if a member refuses this node as a copy of a running one, also after the start. */

@@ -50,7 +50,6 @@ final class PeerEndpoint {
     /** The destination of a call. */
     private record Destination(int group, int kind) {}
 
-    private final PeerHello hello;
     private final PeerRules rules;
     private final @Nullable PortTls security;
     private final EventLoop eventLoop;
@@ -69,6 +68,7 @@ final class PeerEndpoint {
     private final List<PeerListener> listeners = new CopyOnWriteArrayList<>();
     private final TransportMeters meters;
     private final LineBudget lines = new LineBudget();
+    private volatile PeerHello hello;
     private volatile CallHandler joinHandler =
             request -> CompletableFuture.failedFuture(new TransportException("this node is starting"));
     private volatile MessageReceiver receiver = (from, messages) -> {};
@@ -233,6 +233,11 @@ final class PeerEndpoint {
 
     PeerHello hello() {
         return hello;
+    }
+
+    void withholdUrl() {
+        PeerHello own = hello;
+        hello = new PeerHello(own.versions(), own.clusterId(), own.memberId(), own.groups(), own.incarnation(), "");
     }
 
     @Nullable

@@ -28,6 +28,9 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
     /** The outgoing connections, by member id. The map is changed on the event loop only. */
     private final Map<Long, PeerLink> links = new ConcurrentHashMap<>();
 
+    /** Whether {@link #connect} has been called. Used on the event loop. */
+    private boolean connects;
+
     /**
      * Creates a transport; {@link #listen} opens its port, {@link #connect} connects to the others.
      *
@@ -77,9 +80,19 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
         port.listen(address);
     }
 
-    /** Connects to all other members, and again whenever a connection is lost. */
+    /** Keeps this node's peer URL out of its hello, so that the members look for it only at the URL they have. */
+    public void withholdUrl() {
+        endpoint.withholdUrl();
+    }
+
+    /** Connects to all other members, and again whenever a connection is lost. Further calls do nothing. */
     public void connect() {
-        endpoint.eventLoop().execute(() -> links.values().forEach(PeerLink::connect));
+        endpoint.eventLoop().execute(() -> {
+            if (!connects) {
+                connects = true;
+                links.values().forEach(PeerLink::connect);
+            }
+        });
     }
 
     private PeerLink addLink(long member, List<InetSocketAddress> addresses) {
@@ -103,10 +116,12 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
         port.retain(others.keySet());
         others.forEach((member, addresses) -> {
             PeerLink known = links.get(member);
-            if (known == null) {
+            if (known != null) {
+                known.useAddresses(addresses);
+            } else if (connects) {
                 addLink(member, addresses).connect();
             } else {
-                known.useAddresses(addresses);
+                addLink(member, addresses);
             }
         });
     }

@@ -107,8 +107,9 @@ public final class PortFixture implements AutoCloseable {
         while (replicas.size() < groups) {
             replicas.add(new MemoryReplica());
         }
-        List<ClientPort.Address> addresses =
-                List.of(new ClientPort.Address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), true, null));
+        ClientPort.Address any =
+                new ClientPort.Address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), true, null);
+        List<ClientPort.Address> addresses = List.of(any, any.forMonitoring());
         ClientPort.Content content = new ClientPort.Content(
                 List.of(new CountingKv().bindService(), new IdleWatch().bindService()),
                 true,
@@ -153,7 +154,15 @@ public final class PortFixture implements AutoCloseable {
 
     /** A connection for raw bytes. */
     public RawConnection connect() throws IOException {
-        RawConnection connection = new RawConnection(address());
+        return connect(address());
+    }
+
+    RawConnection connectForMonitoring() throws IOException {
+        return connect((InetSocketAddress) port.addresses().get(1));
+    }
+
+    private RawConnection connect(InetSocketAddress address) throws IOException {
+        RawConnection connection = new RawConnection(address);
         clients.add(connection::close);
         return connection;
     }

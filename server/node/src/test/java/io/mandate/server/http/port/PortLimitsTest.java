@@ -49,6 +49,19 @@ class PortLimitsTest {
     }
 
     @Test
+    void probesAreAnsweredWhenClientsHoldAllConnectionsAndHaveALimitToo() throws Exception {
+        try (PortFixture port = new PortFixture(new PortLimits(1, 10, 1_024, 1_024, LONG, LONG))) {
+            assertThat(port.connect().get("/version").response()).startsWith("HTTP/1.1 200 OK");
+            assertThat(port.connect().rest()).isIn("", "!");
+
+            for (int probe = 0; probe < 40; probe++) {
+                assertThat(port.connectForMonitoring().get("/livez").response()).startsWith("HTTP/1.1 200 OK");
+            }
+            assertThat(port.connectForMonitoring().rest()).isIn("", "!");
+        }
+    }
+
+    @Test
     void aConnectionWithoutADetectableProtocolIsClosedAfterTheTimeout() throws Exception {
         HeldTimers loop = new HeldTimers();
         try (PortFixture port = new PortFixture(new PortLimits(10, 10, 1_024, 1_024, HeldTimers.TIMEOUT, LONG), loop)) {

@@ -3,9 +3,14 @@ package io.mandate.server.raft.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.server.LoggedLines;
 import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.ReplicaOptions;
+import io.mandate.server.raft.identity.StartChecks;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -13,9 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** A cluster has stopped, and a later one with another token uses the same addresses. */
+/** A member's directory is started with other flags than those with which it has served. */
 @Tag("integration")
 class RenamedNodeTest {
     @TempDir
@@ -41,33 +46,47 @@ class RenamedNodeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aCopyWhoseFlagsDescribeAStoreOfItsOwnDoesNotJoinTheCluster(boolean joinExisting) {
+    @CsvSource({"member-3, false", "member-3, true", "test, false", "test, true"})
+    void flagsThatNameNoOtherMemberServeOnlyAtTheMembersAddress(String name, boolean joinExisting) throws IOException {
         try (TestCluster cluster = new TestCluster(directory, 3, 200).startAll()) {
             cluster.put(0, "k", "real");
             cluster.stop(3);
             ReplicaOptions member = cluster.options(3, false);
-            InetSocketAddress elsewhere =
-                    new InetSocketAddress(member.listenAddress().getAddress(), 0);
-            ReplicaOptions test = new ReplicaOptions(
-                    "test of cluster test",
-                    5,
-                    6,
-                    Map.of(6L, InetSocketAddress.createUnresolved("localhost", 1)),
-                    elsewhere,
-                    member.dataDirectory(),
-                    joinExisting,
-                    member.settings(),
-                    "http",
-                    null);
+            InetSocketAddress own = member.listenAddress();
 
-            assertThatThrownBy(() -> cluster.start(3, test))
-                    .isInstanceOf(IdentityException.class)
-                    .hasMessageContaining("describe a store of one node");
+            try (ServerSocket elsewhere = new ServerSocket(0, 1, own.getAddress());
+                    LoggedLines lines = LoggedLines.of(StartChecks.class)) {
+                InetSocketAddress announced = (InetSocketAddress) elsewhere.getLocalSocketAddress();
+                InetSocketAddress listen = new InetSocketAddress(own.getAddress(), 0);
+                cluster.start(3, alone(member, name, joinExisting, announced, listen));
+                lines.await("WARN node-may-be-copy", 1);
 
-            cluster.start(3, false);
+                // The members try each URL that they know within half a second.
+                elsewhere.setSoTimeout(2_000);
+                assertThatThrownBy(elsewhere::accept).isInstanceOf(SocketTimeoutException.class);
+                cluster.stop(3);
+            }
+
+            // The member itself may be reached through address translation.
+            cluster.start(
+                    3, alone(member, name, joinExisting, InetSocketAddress.createUnresolved("localhost", 1), own));
             assertThat(TestCluster.readWhileLeadersMove(cluster.get(3), "k")).isEqualTo("real");
         }
+    }
+
+    private static ReplicaOptions alone(
+            ReplicaOptions member, String name, boolean joinExisting, InetSocketAddress url, InetSocketAddress listen) {
+        return new ReplicaOptions(
+                name,
+                5,
+                6,
+                Map.of(6L, url),
+                listen,
+                member.dataDirectory(),
+                joinExisting,
+                member.settings(),
+                "http",
+                null);
     }
 
     private static ReplicaOptions ofLaterCluster(ReplicaOptions earlier) {

@@ -551,6 +551,7 @@ class PeerTransportTest {
                 .toList();
 
         client.endpoint().eventLoop().execute(() -> client.changeMembers(Map.of((long) ports.get(1), addresses)));
+        client.connect();
 
         assertThat(events.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).startsWith("refused");
         assertThat(events.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).isEqualTo("connected");

@@ -27,7 +27,10 @@ final class Testbed implements AutoCloseable {
     private final List<Disk> disks = new ArrayList<>();
     private @Nullable Clients clients;
 
-    /** The nodes' logs stay in the directory. */
+    /** Whether the nodes have a monitoring address. */
+ final boolean isMonitored;
+
+ /** The nodes' logs stay in the directory. */
     Testbed(Workshop workshop, Scenario scenario, Path directory, Journal journal) {
         this.workshop = workshop;
         this.random = new SplittableRandom(scenario.seed()).split();
@@ -38,7 +41,11 @@ final class Testbed implements AutoCloseable {
         if (scenario.groups() > 1) {
             flags.addAll(List.of("--groups", Integer.toString(scenario.groups())));
         }
-        ServerBinary first = (scenario.upgrades() ? Subject.RELEASED : workshop.subject()).binary(scenario.size());
+        if (!scenario.upgrades()) {
+ // The oldest release has no such address.
+ flags.addAll(List.of("--listen-metrics-urls", ProcessFaults.monitoringUrl("0.0.0.0"))); }
+ this.isMonitored = !scenario.upgrades();
+ ServerBinary first = (scenario.upgrades() ? Subject.RELEASED : workshop.subject()).binary(scenario.size());
         this.cluster =
                 ProcessCluster.at(first, Network.hosts(scenario.nodes()), directory, flags.toArray(String[]::new));
         for (int index = 0; index < scenario.nodes(); index++) {
