@@ -26,6 +26,7 @@ class ClosedConnectionsTest {
     private final CompletableFuture<CasStore.ConnectionListener> holder = new CompletableFuture<>();
     private CompletableFuture<Leadership> next;
     private boolean unreachable;
+    private int polls;
 
     private final class Reporting extends InMemoryCasStore {
         Reporting() {
@@ -41,6 +42,7 @@ class ClosedConnectionsTest {
 
         @Override
         public CompletionStage<Set<String>> closedAmong(Set<String> connections) {
+            polls++;
             return unreachable
                     ? CompletableFuture.failedFuture(new StoreException("unreachable"))
                     : CompletableFuture.completedFuture(Set.copyOf(ClosedConnectionsTest.this.closed));
@@ -77,6 +79,19 @@ class ClosedConnectionsTest {
 
         assertThat(isReplacedWithin(150)).isFalse();
         assertThat(isReplacedWithin(70)).isTrue();
+    }
+
+    @Test
+    void onlyTheLeadersConnectionIsPolledQuickly() {
+        for (int waiting = 0; waiting < 4; waiting++) {
+            assertThat(campaign(new VirtualScheduler(time, "waiting-" + waiting), 150))
+                    .isNotDone();
+        }
+        polls = 0;
+
+        time.runFor(Duration.ofSeconds(60));
+
+        assertThat(polls / 60).as("polls in a second").isBetween(19, 25);
     }
 
     @Test

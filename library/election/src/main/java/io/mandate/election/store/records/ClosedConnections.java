@@ -160,7 +160,10 @@ final class ClosedConnections {
     private long pauseNanos(List<LeaseRecord> bound) {
         long nanos = POLL_NANOS_MAX;
         for (LeaseRecord lease : bound) {
-            nanos = Math.min(nanos, lease.connection().graceMillis() * NANOS_PER_MILLI / POLLS_PER_GRACE);
+            // Each candidate observes a lease, but only a leader's death leaves work undone.
+            if (lease.isOf(Holder.LEADING)) {
+                nanos = Math.min(nanos, lease.connection().graceMillis() * NANOS_PER_MILLI / POLLS_PER_GRACE);
+            }
         }
         nanos = Math.max(nanos, Math.max(POLL_NANOS_MIN, 2 * records.latencyNanos()));
         for (Observed lease : observed.values()) {
