@@ -30,6 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The command as the launcher starts it, in a bare environment: without a UTF-8 locale, a writable place or addresses
@@ -123,6 +125,54 @@ class LaunchedCommandTest {
         assertThat(outcome.err())
                 .contains("term-began election=variables candidate=\"a token=999\" token=")
                 .contains("--user and --password do not reach the command");
+    }
+
+    @Test
+    @Tag("servers")
+    void aFilterGetsVariablesThatNoShellTakes() throws Exception {
+        ShellScript.Outcome outcome = run(Map.of(), """
+                $mandate lock filter $store -- env price.factor=3 $mandate guard update price -- printenv price.factor
+                cat price
+                """);
+        assertThat(outcome.lines()).as(outcome.err()).endsWith("3");
+    }
+
+    @Test
+    @Tag("servers")
+    void aCommandReadsProcessSubstitutionAndHasNoSignalBlocked() throws Exception {
+        ShellScript.Outcome outcome = run(Map.of(), """
+                echo rows | $mandate lock pipes $store -- grep -h -e rows -e SigBlk /dev/fd/7 /proc/self/status 7<&0
+                """);
+        assertThat(outcome.lines()).as(outcome.err()).containsExactly("rows", "SigBlk:\t0000000000000000");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 0, ended", "--leave-running, 0, lives", "--leave-running, 1, ended"})
+    @Tag("servers")
+    void aDaemonOutlivesALockOnlyIfAskedAndIsNamedOtherwise(String flag, int exitCode, String fate) throws Exception {
+        ShellScript.Outcome outcome = run(Map.of("flag", flag, "code", "" + exitCode), """
+                $mandate lock restart $store $flag -- \\
+                    sh -c 'setsid sleep 600 >&- 2>&- & echo $! >daemon; exit $code' || true
+                cat daemon
+                if grep -qs '^State:.[^Z]' /proc/$(cat daemon)/status; then echo lives; else echo ended; fi
+                kill $(cat daemon)
+                """);
+        assertThat(outcome.lines()).as(outcome.err()).endsWith(fate);
+        assertThat(outcome.err()
+                        .contains("ending-process-left-behind pid="
+                                + outcome.lines().get(0)))
+                .isEqualTo(fate.equals("ended"));
+    }
+
+    @Test
+    @Tag("servers")
+    void anArchiveThatTheJvmRejectsIsNamedOnlyOnATerminal() throws Exception {
+        ShellScript.Outcome outcome = run(Map.of("TERM", "xterm"), """
+                stale=-Dmandate.sharedJvmOptions=-XX:SharedArchiveFile=/opt/stale.jsa
+                MANDATE_JAVA_OPTS=$stale $mandate --version
+                MANDATE_JAVA_OPTS="$stale -Dmandate.terminal.error=true" $mandate --version
+                """);
+        assertThat(outcome.err()).containsOnlyOnce("stale.jsa: run 'mandate prepare'");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.mandate.cli.drivers;
 
 import io.mandate.cli.connect.Driver;
+import io.mandate.cli.environment.CallerEnvironment;
 import io.mandate.cli.exit.FetchException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,6 +75,7 @@ record DriverFetch(Installation installation, String maven) {
         }
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(project.toFile()).inheritIO();
+        CallerEnvironment.restore(builder);
         // Even in batch mode, Debian's Maven prints codes that reset the colours, also into a file.
         builder.environment().merge("MAVEN_OPTS", "-Djansi.noreset=true", (given, added) -> given + " " + added);
         Process process;

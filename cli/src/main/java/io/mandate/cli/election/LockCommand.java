@@ -31,7 +31,10 @@ import picocli.CommandLine.Spec;
             "Hold a lock while a command runs, or until interrupted.",
             "",
             "The command gets MANDATE_TOKEN and the other variables of 'mandate run' in its environment, and is "
-                    + "stopped before the lock is lost."
+                    + "stopped before the lock is lost. Processes that it leaves behind, even daemons, are named and ended "
+                    + "before the lock is released, unless you give --leave-running.",
+            "",
+            "The command inherits no file descriptor above 2, but on Linux an argument such as <(sort a) works."
         },
         footer = {"", "Exit codes: the command's own; 1 the lock was not acquired within --wait; 4 it was lost."},
         mixinStandardHelpOptions = true)
@@ -62,6 +65,12 @@ public final class LockCommand implements Callable<Integer> {
                     "How long the command may take to end after SIGTERM, while the lock lasts (${DEFAULT-VALUE}).")
     private Duration grace;
 
+    @Option(
+            names = "--leave-running",
+            description = "If the command exits with 0, let the processes live that it has started, such as a "
+                    + "restarted service. They hold no lock.")
+    private boolean leavesRunning;
+
     @Parameters(index = "0", paramLabel = "NAME", description = "The lock's name.")
     private String name;
 
@@ -71,6 +80,9 @@ public final class LockCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         SupervisedCommand supervised = command == null ? null : candidate.supervise(command, grace);
+        if (supervised != null && leavesRunning) {
+            supervised.leaveRunning();
+        }
         try (OpenStore open = candidate.store.open(name);
                 DistributedLock lock = candidate.join(open, name, this::lock)) {
             Optional<LockHandle> acquired;

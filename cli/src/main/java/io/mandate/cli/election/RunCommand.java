@@ -73,7 +73,8 @@ public final class RunCommand implements Callable<Integer> {
     @Option(
             names = "--once",
             description = "End, with exit code 4, when the election is lost while the command runs (default: campaign "
-                    + "again).")
+                    + "again). Each caller still runs the command, one after the other; so this is no line "
+                    + "for each host's crontab: run the cron daemon under 'mandate run' instead.")
     private boolean once;
 
     @Option(

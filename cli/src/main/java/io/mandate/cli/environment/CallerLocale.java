@@ -18,7 +18,7 @@ public final class CallerLocale {
     private CallerLocale() {}
 
     /** Restores the caller's locale in the environment of a process that is about to start. */
-    public static void restore(Map<String, String> environment) {
+    static void restore(Map<String, String> environment) {
         String replaced = System.getProperty(PROPERTY);
         if (replaced == null) {
             return;

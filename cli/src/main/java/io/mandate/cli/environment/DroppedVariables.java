@@ -30,7 +30,7 @@ public final class DroppedVariables {
     }
 
     /** Unpacks the variables into the environment of a process that is about to start. */
-    public static void restore(Map<String, String> environment) {
+    static void restore(Map<String, String> environment) {
         String packed = environment.remove(PACKED);
         if (packed == null) {
             return;

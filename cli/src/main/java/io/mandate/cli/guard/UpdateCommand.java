@@ -1,6 +1,7 @@
 package io.mandate.cli.guard;
 
-import io.mandate.cli.environment.CallerLocale;
+import io.mandate.cli.environment.CallerEnvironment;
+import io.mandate.cli.environment.CallerPipes;
 import io.mandate.cli.exit.SettingException;
 import io.mandate.election.guard.GuardException;
 import java.io.IOException;
@@ -66,8 +67,9 @@ final class UpdateCommand implements Callable<Integer> {
     }
 
     private Process start() {
-        ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
-        CallerLocale.restore(builder.environment());
+        ProcessBuilder builder =
+                new ProcessBuilder(CallerPipes.reachable(command)).redirectError(ProcessBuilder.Redirect.INHERIT);
+        CallerEnvironment.restore(builder);
         try {
             return builder.start();
         } catch (IOException notStarted) {

@@ -1,5 +1,6 @@
 package io.mandate.cli.node;
 
+import io.mandate.cli.environment.ClassArchive;
 import io.mandate.cli.exit.ExitCode;
 import io.mandate.cli.exit.NodeException;
 import io.mandate.cli.logging.Logging;
@@ -14,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
 
 /** Runs one node in this process. */
 final class NodeRun {
@@ -26,6 +28,9 @@ final class NodeRun {
 
     /** Runs a node until it is stopped by SIGTERM or SIGINT, or removed from its cluster, and returns the exit code. */
     static int untilStopped(NodeOptions options) {
+        ClassArchive.unused()
+                .ifPresent(name -> LoggerFactory.getLogger(NodeRun.class)
+                        .info("class-archive-unused file={} remedy=\"{}\"", name, ClassArchive.REMEDY));
         CompletableFuture<Integer> end = new CompletableFuture<>();
         Node node;
         try {

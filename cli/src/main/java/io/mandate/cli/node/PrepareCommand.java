@@ -42,14 +42,14 @@ import picocli.CommandLine.Command;
 
 /**
  * {@code mandate prepare}: runs nodes and clients once, so that the JVM loads their classes. The launcher makes the JVM
- * write these classes to an archive at its exit. A later start maps the archive instead of reading and verifying some
+ * list these classes, and then archives them. A later start maps the archive instead of reading and verifying some
  * thousand classes again.
  */
 @Command(
         name = "prepare",
         description = {
             "Write an archive of this installation's classes, with which it starts faster on this JVM.",
-            "Run this once after unpacking, and again after a change of the JVM. It takes some seconds. "
+            "Run this once after unpacking, and again after a copy, a move or a change of the JVM. It takes some seconds. "
                     + "In a clone of the source code it runs by itself."
         },
         mixinStandardHelpOptions = true)

@@ -1,9 +1,9 @@
 package io.mandate.cli.supervise;
 
-import io.mandate.cli.environment.CallerJvmOptions;
-import io.mandate.cli.environment.CallerLocale;
-import io.mandate.cli.environment.DroppedVariables;
+import io.mandate.cli.environment.CallerEnvironment;
+import io.mandate.cli.environment.CallerPipes;
 import io.mandate.cli.exit.SettingException;
+import io.mandate.election.spi.retry.LogText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
@@ -32,6 +32,7 @@ final class CommandProcesses implements AutoCloseable {
      */
     static final String RUN = "MANDATE_RUN";
 
+    private static final int LOGGED_MAX = 100;
     private static final long POLL_MILLIS = 10;
     private static final long KILL_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -69,10 +70,9 @@ final class CommandProcesses implements AutoCloseable {
         boolean isTied = tools.setpriv().isPresent();
         Optional<Watchdog> watchdog = Watchdog.start(tools, run, orphansTimeout, isTied, releaser);
         String signal = watchdog.isPresent() ? "TERM" : "KILL";
-        ProcessBuilder builder = new ProcessBuilder(tools.start(command, signal, inSession)).inheritIO();
-        DroppedVariables.restore(builder.environment());
-        CallerLocale.restore(builder.environment());
-        CallerJvmOptions.restore(builder.environment());
+        ProcessBuilder builder =
+                new ProcessBuilder(tools.start(CallerPipes.reachable(command), signal, inSession)).inheritIO();
+        CallerEnvironment.restore(builder);
         builder.environment().putAll(environment);
         // Append the id, so that the processes of a nested run are ended when either run ends.
         builder.environment().merge(RUN, run, (outer, inner) -> outer + ":" + inner);
@@ -132,8 +132,28 @@ final class CommandProcesses implements AutoCloseable {
         }
         kill(running);
         process.waitFor();
+        leave();
+    }
+
+    /** Stops supervising, so that the processes which still run outlive this one. */
+    void leave() {
         ended = true;
         watchdog.ifPresent(Watchdog::ended);
+    }
+
+    /** Logs each process that the command has left behind, and that is about to be ended. */
+    void logLeftBehind() {
+        List<Long> left = follow().stream().sorted().toList();
+        left.stream()
+                .limit(LOGGED_MAX)
+                .forEach(id -> LOG.warn(
+                        "ending-process-left-behind pid={} program={} of={} remedy=\"{}\"",
+                        id,
+                        LogText.word(ProcessHandle.of(id)
+                                .flatMap(each -> each.info().command())
+                                .orElse("unknown")),
+                        left.size(),
+                        "wait for it in the command, or use 'mandate lock --leave-running'"));
     }
 
     private void kill(Set<Long> known) throws InterruptedException {

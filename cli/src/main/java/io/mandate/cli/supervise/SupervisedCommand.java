@@ -61,6 +61,7 @@ public final class SupervisedCommand {
     private final Duration ttl;
     private final Duration grace;
     private final Duration earlyTakeOver;
+    private boolean leavesRunning;
 
     /**
      * Describes the command without starting it.
@@ -74,6 +75,11 @@ public final class SupervisedCommand {
         this.command = command;
         this.ttl = ttl;
         this.grace = grace;
+    }
+
+    /** Lets the processes live that are left when the command exits by itself with the code 0. */
+    public void leaveRunning() {
+        leavesRunning = true;
     }
 
     /**
@@ -92,7 +98,12 @@ public final class SupervisedCommand {
                 Duration.ofNanos(earlyTakeOver.isZero() ? leftNanos : Math.min(leftNanos, earlyTakeOver.toNanos() / 3));
         try (CommandProcesses processes = CommandProcesses.start(command, environment, killedTimeout, releaser)) {
             End end = await(processes, term, stopNanos);
-            if (end == End.TERM_OVER) {
+            if (end == End.EXITED && leavesRunning && processes.command().exitValue() == 0) {
+                processes.leave();
+                return new Result(end, 0);
+            } else if (end == End.EXITED) {
+                processes.logLeftBehind();
+            } else if (end == End.TERM_OVER) {
                 LOG.warn(
                         "stopping-command pid={} token={} remaining-millis={}",
                         processes.command().pid(),
