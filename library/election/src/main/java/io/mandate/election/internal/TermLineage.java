@@ -56,6 +56,11 @@ public final class TermLineage {
         }
     }
 
+    public synchronized boolean hasLastingWork(Term term) {
+        Member member = members.get(term.token());
+        return member != null && member.lasts();
+    }
+
     /** Notes that another instance has worked with this token. */
     public synchronized void replacedBy(long token) {
         foreignToken = Math.max(foreignToken, token);

@@ -36,7 +36,7 @@ public interface TermState {
         return new TermLineage();
     }
 
-    /** Whether a task that was {@linkplain #awaited handed over} is unfinished. */
+    /** Whether a task that was {@linkplain #awaited handed over} is unfinished, even if it is not due yet. */
     default boolean hasTasks() {
         return false;
     }

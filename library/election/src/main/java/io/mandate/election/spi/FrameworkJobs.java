@@ -7,11 +7,13 @@ import io.mandate.election.TermEnd;
 import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.elections.runtime.ScheduleAccess;
 import io.mandate.election.internal.jdbc.sessions.GuardScope;
+import io.mandate.election.internal.jdbc.sessions.LastingWork;
 import io.mandate.election.internal.jobs.rules.TriggerSlots;
 import io.mandate.election.internal.jobs.triggers.BorrowedThread;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.trigger.JobTrigger;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -48,12 +50,34 @@ public final class FrameworkJobs {
     }
 
     /**
-     * As {@link SessionGuard#call}, for work outside such a run. The candidate's later terms neither end nor refuse the
-     * sessions of the work and of its tasks, until another candidate has used one of their databases.
+     * As {@link SessionGuard#call}, for lasting work, within such a run or outside one. The candidate's later terms
+     * neither end nor refuse the sessions of the work and of its tasks, until another candidate has used one of their
+     * databases.
      */
     public static <T extends @Nullable Object> T callLasting(SessionGuard guard, Term term, Callable<T> work)
             throws Exception {
-        return TermAccess.stateOf(term).lineage().callLasting(term, () -> guard.call(term, work));
+        return TermAccess.stateOf(term)
+                .lineage()
+                .callLasting(
+                        term, () -> guard.call(term, () -> GuardScope.current().callLasting(term, work)));
+    }
+
+    /**
+     * Returns the term of the {@link #callLasting} to which this thread belongs, also as a task that was handed over.
+     * The result is empty outside such work, and once the term {@linkplain #isReplaced is replaced}.
+     */
+    public static Optional<Term> lastingTerm() {
+        return GuardScope.current().lasting().map(LastingWork::term).filter(term -> !isReplaced(term));
+    }
+
+    /** Whether this thread runs a task of lasting work that has returned. */
+    public static boolean hasOutlivedItsWork() {
+        return GuardScope.current().lasting().filter(LastingWork::isOutlived).isPresent();
+    }
+
+    /** Whether a term has lasting work or tasks of it, on any thread. */
+    public static boolean hasLastingWork(Term term) {
+        return TermAccess.stateOf(term).lineage().hasLastingWork(term);
     }
 
     /**

@@ -4,6 +4,7 @@ import io.mandate.election.Election;
 import io.mandate.election.LeaderSchedule;
 import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
+import io.mandate.election.spi.FrameworkJobs;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.spring.boot.internal.annotations.LeaderWork;
 import io.mandate.spring.boot.internal.calls.Admission;
@@ -120,8 +121,8 @@ public final class ApplicationCandidate {
         return jobs.stream().anyMatch(LeaderJob::isEnabled) || !beans.isEmpty();
     }
 
-    boolean campaigns() {
-        return nextLeader.campaigns();
+    boolean knowsLeader() {
+        return nextLeader.isOtherKnown();
     }
 
     ElectionJobs keptJobs() {
@@ -154,12 +155,28 @@ public final class ApplicationCandidate {
         return Optional.ofNullable(calls).flatMap(TermCalls::admit);
     }
 
-    /** As {@link #admit}, but first waits for the {@link NextLeader} if none is known. */
-    Optional<Admission> admitOnceKnown() {
-        nextLeader.await(() -> Optional.ofNullable(calls)
-                .filter(latest -> !latest.term().remaining().isZero())
-                .isPresent());
-        return admit();
+    /**
+     * Admits a call that the guard protects, and that the only instance must not skip. It first waits for the
+     * {@link NextLeader} if none is known. If that wait fails, a task of lasting work goes on under its old term. A
+     * leader that hands over admits calls while it waits for lasting work, whose own threads may be making them.
+     */
+    Optional<Admission> admitGuarded() {
+        nextLeader.await(() -> validTerm().isPresent());
+        return admit().or(() -> validTerm()
+                .filter(FrameworkJobs::hasLastingWork)
+                .or(() -> lastingTerm().filter(old -> !knowsLeader()))
+                .map(Admission::ofCaller));
+    }
+
+    private Optional<Term> validTerm() {
+        return Optional.ofNullable(calls)
+                .map(TermCalls::term)
+                .filter(term -> !term.remaining().isZero());
+    }
+
+    /** Returns the term of this election whose lasting work this thread does, unless that term is replaced. */
+    Optional<Term> lastingTerm() {
+        return FrameworkJobs.lastingTerm().filter(term -> term.election().equals(name));
     }
 
     /**
@@ -212,7 +229,7 @@ public final class ApplicationCandidate {
         TermScope current = TermScope.enter(term);
         TermCalls admitted = new TermCalls(term);
         calls = admitted;
-        nextLeader.isKnown();
+        nextLeader.leadsHere(term.token());
         work.publish(term);
         boolean announced = false;
         try {

@@ -1,6 +1,7 @@
 package io.mandate.spring.boot;
 
 import io.mandate.election.Term;
+import io.mandate.election.spi.FrameworkJobs;
 import io.mandate.election.spi.Frameworks;
 import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.spring.boot.internal.annotations.AnnotationTexts;
@@ -38,11 +39,11 @@ import org.springframework.util.function.SingletonSupplier;
 final class LeaderOnlyAdvisor extends AdmissionAdvisor {
     private static final long serialVersionUID = 1L;
 
-    private static final CallerWarning WITHOUT_ELECTION = new CallerWarning(
+    private static final CallerWarning WITHOUT_LEADER = new CallerWarning(
             LeaderOnlyAdvisor.class,
             "guarded-call-skipped",
-            "the application has not joined its election, so the call is skipped on every instance",
-            "call it between the start and the shutdown, or move its work to a method without @LeaderOnly");
+            "no leader is known, so the call may be skipped on every instance",
+            "call it between the start and the shutdown; on a job's own threads, use SessionGuard.handOver");
 
     private final Supplier<ApplicationCandidates> candidates;
     private final AnnotationTexts texts;
@@ -93,8 +94,13 @@ final class LeaderOnlyAdvisor extends AdmissionAdvisor {
             ApplicationCandidate candidate,
             @Nullable TermScope caller,
             CallerTransactions transactions) {
+        Optional<Term> lasting = candidate.lastingTerm();
+        if (lasting.isPresent() && !FrameworkJobs.hasOutlivedItsWork()) {
+            // The work keeps the term itself, and at a shutdown only Spring decides how long to wait for it.
+            return lasting.map(Admission::ofCaller);
+        }
         Optional<Term> ofCaller = TermScope.of(candidate.name(), caller)
-                .filter(term -> !KeptRun.hasOutlived(term, caller))
+                .or(() -> lasting.filter(term -> !term.remaining().isZero()))
                 // Admit a job's partition as the leader, except to lifecycle beans, which run only on the leader.
                 .or(() -> TermScope.ofPartitionIn(candidate.name(), caller)
                         .filter(partition -> !Lifecycle.class.isAssignableFrom(type)));
@@ -107,13 +113,15 @@ final class LeaderOnlyAdvisor extends AdmissionAdvisor {
             // be skipped.
             return transactions
                     .again(candidate)
-                    .or(() -> (annotation.guarded() ? candidate.admitOnceKnown() : candidate.admit())
+                    .or(() -> (annotation.guarded() || lasting.isPresent()
+                                    ? candidate.admitGuarded()
+                                    : candidate.admit())
                             .map(first -> SharedAdmission.of(candidate, first, false)))
                     .or(() -> skip(method, annotation, candidate));
         }
         Term term = ofCaller.get();
         if (KeptRun.lasts(term, caller)) {
-            // The run keeps the term itself, and at a shutdown only Spring decides how long to wait for it.
+            // The stream of a reactive run has the scope of the run, but not its guard.
             return Optional.of(Admission.ofCaller(term));
         } else if (caller == null || !caller.cleansUp()) {
             // Work of a term that is over must not go on with the token of a later term.
@@ -127,8 +135,8 @@ final class LeaderOnlyAdvisor extends AdmissionAdvisor {
     private Optional<Admission> skip(Method method, LeaderOnly annotation, ApplicationCandidate candidate) {
         if (annotation.required() || Calls.hasResult(method) || isCalledAtOnce(method)) {
             throw new NotLeaderException(method, candidate.name());
-        } else if (annotation.guarded() && !candidate.campaigns()) {
-            WITHOUT_ELECTION.log("method=" + ClassUtils.getQualifiedMethodName(method));
+        } else if (annotation.guarded() && !candidate.knowsLeader()) {
+            WITHOUT_LEADER.log("method=" + ClassUtils.getQualifiedMethodName(method));
         }
         return Optional.empty();
     }

@@ -68,7 +68,7 @@ public final class LeaderTasks {
                 task.run();
             } else {
                 candidate
-                        .admitOnceKnown()
+                        .admitGuarded()
                         .ifPresent(admission -> admission.run(
                                 term -> FrameworkJobs.callLasting(guard, term, Executors.callable(task))));
             }

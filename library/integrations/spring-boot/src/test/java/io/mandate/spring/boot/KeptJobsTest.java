@@ -31,6 +31,8 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.TriggerContext;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -40,6 +42,7 @@ import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
 import org.springframework.scheduling.config.CronTask;
 import org.springframework.scheduling.config.FixedDelayTask;
+import org.springframework.scheduling.config.OneTimeTask;
 import org.springframework.scheduling.config.ScheduledTask;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
@@ -97,6 +100,32 @@ class KeptJobsTest extends KeptJobsFixture {
         assertThat(log).contains("job-period-too-short job=hidden.run.2");
     }
 
+    @Component("listening")
+    static class Listening {
+        @Autowired
+        Steps steps;
+
+        @Scheduled(initialDelay = 0)
+        @LeaderOnly(guarded = true)
+        void run() {
+            steps.done.add("ran");
+        }
+
+        @EventListener(ContextRefreshedEvent.class)
+        @SuppressWarnings("UnusedMethod")
+        private void started() {
+            steps.done.add("started");
+        }
+    }
+
+    @Test
+    void aPrivateListenerOfTheJobsBeanStillWorks() {
+        Steps steps = start("", Listening.class).getBean(Steps.class);
+
+        steps.await("ran");
+        assertThat(steps.done).contains("started");
+    }
+
     static class InCode implements SchedulingConfigurer {
         @Autowired
         LeaderTasks leader;
@@ -140,6 +169,26 @@ class KeptJobsTest extends KeptJobsFixture {
 
         assertThat(code.steps.done).containsOnlyOnce("first true", "called true");
         assertThat(code.steps.done.lastIndexOf("old true")).isLessThan(code.steps.done.indexOf("new true"));
+    }
+
+    @Test
+    void aOneTimeTaskSchedulesItsSuccessor() {
+        InCode code = start("", InCode.class).getBean(InCode.class);
+
+        chain(code, 1);
+
+        code.steps.await("link 3");
+        assertThat(code.steps.done).containsOnlyOnce("link 1", "link 2");
+    }
+
+    private static void chain(InCode code, int link) {
+        Runnable task = code.leader.guarded("chain", () -> {
+            code.steps.done.add("link " + link);
+            if (link < 3) {
+                chain(code, link + 1);
+            }
+        });
+        Objects.requireNonNull(code.registrar).scheduleOneTimeTask(new OneTimeTask(task, Duration.ZERO));
     }
 
     @ParameterizedTest

@@ -5,11 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.Jobs;
 import io.mandate.election.job.SessionGuard;
+import io.mandate.election.spi.jdbc.TaskSubmission;
 import io.mandate.spring.boot.Instances.Journal;
 import io.mandate.testkit.PausableStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -162,33 +171,6 @@ class KeptRunsTest extends KeptJobsFixture {
                 .contains("the feed is empty");
     }
 
-    @Component("starter")
-    static class Starter {
-        @Autowired
-        Worker worker;
-
-        @Scheduled(initialDelay = 0)
-        @LeaderOnly(guarded = true)
-        void run() {
-            worker.work();
-        }
-    }
-
-    static class Worker {
-        @Autowired
-        Steps steps;
-
-        @Autowired
-        Mailer mailer;
-
-        @Async
-        void work() {
-            steps.run();
-            mailer.send();
-            steps.done.add("returned");
-        }
-    }
-
     static class Mailer {
         @Autowired
         Steps steps;
@@ -205,18 +187,179 @@ class KeptRunsTest extends KeptJobsFixture {
         }
     }
 
+    static class Items {
+        @Autowired
+        Steps steps;
+
+        @Autowired
+        JdbcTemplate jdbc;
+
+        @LeaderOnly(guarded = true)
+        void bill(String item) {
+            jdbc.update("INSERT INTO invoice VALUES (?)", item);
+            steps.done.add(item);
+        }
+    }
+
+    @Component("batch")
+    static class Batch {
+        @Autowired
+        Steps steps;
+
+        @Autowired
+        Items items;
+
+        @Scheduled(initialDelay = 0)
+        @LeaderOnly(guarded = true)
+        void run() throws Exception {
+            steps.run();
+            onOwnThread(SessionGuard.handOver(Executors.callable(() -> items.bill("handed over"))))
+                    .get();
+            if (!CurrentTerm.get().remaining().isZero()) {
+                onOwnThread(Executors.callable(() -> items.bill("own thread"))).get();
+            }
+            steps.done.add("returned");
+        }
+    }
+
+    private static Future<Object> onOwnThread(Callable<Object> work) {
+        FutureTask<Object> task = new FutureTask<>(work);
+        new Thread(task).start();
+        return task;
+    }
+
     @Test
-    void aTaskThatOutlivesItsRunIsNoLeader() {
-        ApplicationContext app = start("mandate.ttl=1s", Starter.class, Worker.class, Mailer.class);
+    void aRunsOwnThreadsMakeGuardedCallsDuringAShutdown() {
+        ConfigurableApplicationContext app = start("", Batch.class, Items.class);
         Steps steps = app.getBean(Steps.class);
-        awaitRuns(jobs(app), "starter.run", 1);
+        List<String> journal = Journal.of(app);
+        steps.await("began");
+
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(app::close);
+        eventually("calls are refused", () -> journal.stream().anyMatch(line -> line.startsWith("lost")));
+        steps.end.complete(true);
+        closed.join();
+
+        assertThat(steps.done).contains("handed over", "own thread");
+    }
+
+    @Test
+    void aTaskThatARunWaitsForMakesGuardedCallsWithoutATerm() {
+        ApplicationContext app = start("mandate.ttl=1s", Batch.class, Items.class);
+        Steps steps = app.getBean(Steps.class);
+        steps.await("began");
         loseTerm(app);
 
         steps.end.complete(true);
+
         steps.await("returned");
         app.getBean(PausableStore.class).resume();
+        assertThat(steps.done).contains("handed over");
+    }
 
-        assertThat(steps.done).doesNotContain("sent");
+    @Component("forgetful")
+    static class Forgetful {
+        @Autowired
+        Steps steps;
+
+        @Autowired
+        Items items;
+
+        @Autowired
+        Mailer mailer;
+
+        @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.DAYS)
+        @LeaderOnly(guarded = true)
+        void run() {
+            var unused = onOwnThread(SessionGuard.handOver(Executors.callable(() -> {
+                steps.run();
+                mailer.send();
+                items.bill("late");
+                steps.done.add("returned");
+            })));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTaskThatOutlivesItsRunMakesItsCallsUnlessAnotherLeaderIsKnown(boolean hasSuccessor) {
+        ApplicationContext app = start("mandate.ttl=1s", Forgetful.class, Items.class, Mailer.class);
+        Steps steps = app.getBean(Steps.class);
+        awaitRuns(jobs(app), "forgetful.run", 1);
+        loseTerm(app);
+        if (hasSuccessor) {
+            Journal.await(start("mandate.ttl=1s", Forgetful.class, Items.class, Mailer.class), "gained shop");
+            app.getBean(PausableStore.class).resume();
+        }
+
+        steps.end.complete(true);
+
+        steps.await("returned");
+        app.getBean(PausableStore.class).resume();
+        assertThat(steps.done).filteredOn(List.of("sent", "late")::contains).hasSize(hasSuccessor ? 0 : 2);
+    }
+
+    @Component("postponing")
+    static class Postponing {
+        @Autowired
+        JdbcTemplate jdbc;
+
+        @Autowired
+        CompletableFuture<Callable<Integer>> followUp;
+
+        @Bean
+        static CompletableFuture<Callable<Integer>> followUp() {
+            return new CompletableFuture<>();
+        }
+
+        @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.DAYS)
+        @LeaderOnly(guarded = true)
+        void run() {
+            followUp.complete(SessionGuard.handOver(
+                    () -> jdbc.update("INSERT INTO invoice VALUES ('follow-up')"),
+                    new TaskSubmission(Postponing.class, Duration.ofHours(1), () -> false, Duration.ZERO)));
+        }
+    }
+
+    @Test
+    void theOnlyInstanceDoesNotRefuseItsOwnDelayedTask() throws Exception {
+        ApplicationContext app = start("mandate.ttl=1s", Postponing.class, Invoices.class);
+        awaitRuns(jobs(app), "postponing.run", 1);
+
+        loseTermAndLeadAgain(app);
+        eventually("the next term writes", () -> writes(app, "next term"));
+
+        assertThat(((Callable<?>)
+                                app.getBean("followUp", CompletableFuture.class).join())
+                        .call())
+                .isEqualTo(1);
+    }
+
+    static class Button {
+        @Autowired
+        Steps steps;
+
+        @Autowired
+        Items items;
+
+        @LeaderOnly(guarded = true)
+        void press() {
+            steps.run();
+            items.bill("nested");
+        }
+    }
+
+    @Test
+    void aGuardedCallAndItsNestedCallsOutlastTheirTerm() {
+        ApplicationContext app = start("mandate.ttl=1s", Button.class, Items.class);
+        Steps steps = app.getBean(Steps.class);
+        var unused = onOwnThread(Executors.callable(app.getBean(Button.class)::press));
+        steps.await("began");
+
+        loseTermAndLeadAgain(app);
+        steps.end.complete(true);
+
+        steps.await("nested");
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.spi.jdbc.TaskSubmission;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -176,7 +177,7 @@ public final class HeldTerm implements TermState {
 
     @Override
     public boolean hasTasks() {
-        return tasks.count() > 0;
+        return tasks.anyWithin(ChronoUnit.ERAS.getDuration());
     }
 
     @Override

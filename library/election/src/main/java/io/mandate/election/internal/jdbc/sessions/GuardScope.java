@@ -10,9 +10,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +27,7 @@ public final class GuardScope {
                     + " there",
             "schedule it in Unguarded.run; if it is another step, schedule that step without a common wrapper");
 
-    private static final GuardScope NONE = new GuardScope(List.of(), Set.of());
+    private static final GuardScope NONE = new GuardScope(List.of(), Set.of(), null);
     private static final ThreadLocal<@Nullable GuardScope> CURRENT = new ThreadLocal<>();
 
     /** One element for each term of the nested calls, the outermost first. */
@@ -34,7 +36,10 @@ public final class GuardScope {
     /** The kinds of the delayed tasks that have led to this thread's task, including that task. */
     private final Set<Class<?>> delayed;
 
-    private GuardScope(List<TermSessions> guards, Set<Class<?>> delayed) {
+    private final @Nullable LastingWork lasting;
+
+    private GuardScope(List<TermSessions> guards, Set<Class<?>> delayed, @Nullable LastingWork lasting) {
+        this.lasting = lasting;
         this.guards = List.copyOf(guards);
         this.delayed = Set.copyOf(delayed);
     }
@@ -69,13 +74,28 @@ public final class GuardScope {
         all.add(added);
         Runnable endOfOvertime = isWithinLock ? TermAccess.stateOf(term).allowOvertime() : () -> {};
         try {
-            return new GuardScope(all, delayed).run(work);
+            return new GuardScope(all, delayed, lasting).run(work);
         } finally {
             endOfOvertime.run();
             if (isWithinLock && !term.remaining().isZero()) {
                 outside(Executors.callable(added::lift));
             }
         }
+    }
+
+    /** Runs work, and the tasks that it hands over, as lasting work of the term. */
+    public <T extends @Nullable Object> T callLasting(Term term, Callable<T> work) throws Exception {
+        AtomicBoolean hasReturned = new AtomicBoolean();
+        LastingWork outer = lasting().filter(same -> same.term() == term).orElse(new LastingWork(term, List.of()));
+        try {
+            return new GuardScope(guards, delayed, outer.with(hasReturned)).run(work);
+        } finally {
+            hasReturned.set(true);
+        }
+    }
+
+    public Optional<LastingWork> lasting() {
+        return Optional.ofNullable(lasting);
     }
 
     /**
@@ -102,7 +122,7 @@ public final class GuardScope {
     private GuardScope after(Class<?> delayedTask) {
         Set<Class<?>> chain = new HashSet<>(delayed);
         chain.add(delayedTask);
-        return new GuardScope(guards, chain);
+        return new GuardScope(guards, chain, lasting);
     }
 
     private <T extends @Nullable Object> T run(Callable<T> work) throws Exception {

@@ -1,6 +1,5 @@
 package io.mandate.spring.boot.internal;
 
-import io.mandate.spring.boot.internal.calls.KeptRun;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -17,10 +16,7 @@ final class HandedOverTask implements Runnable {
     private final Callable<Object> guarded;
 
     HandedOverTask(Callable<Object> work, UnaryOperator<Callable<Object>> handOver) {
-        Callable<Object> inScope = KeptRun.forTask()
-                .<Callable<Object>>map(task -> () -> task.call(work))
-                .orElse(work);
-        this.plain = () -> FORGOTTEN.get() == this ? NOTHING : inScope.call();
+        this.plain = () -> FORGOTTEN.get() == this ? NOTHING : work.call();
         this.guarded = handOver.apply(plain);
     }
 

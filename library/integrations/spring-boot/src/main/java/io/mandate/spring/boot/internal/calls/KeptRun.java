@@ -8,30 +8,22 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A kept job's run, or a task that it has handed over, as the calls within it see it. Thread-safe. */
+/** A kept job's run, as the calls within it see it. Thread-safe. */
 public final class KeptRun {
     final Term term;
 
     /** Whether the work may go on after its term. */
     private final BooleanSupplier lasts;
 
-    private final boolean isTask;
-
     /** Whether the run has yet to subscribe to its method's stream. */
     private final AtomicBoolean expectsStream;
 
     private volatile @Nullable CompletableFuture<Void> stream;
-    private volatile boolean hasEnded;
 
     public KeptRun(Term term, BooleanSupplier lasts, boolean expectsStream) {
-        this(term, lasts, expectsStream, false);
-    }
-
-    private KeptRun(Term term, BooleanSupplier lasts, boolean expectsStream, boolean isTask) {
         this.term = term;
         this.lasts = lasts;
         this.expectsStream = new AtomicBoolean(expectsStream);
-        this.isTask = isTask;
     }
 
     private static Optional<KeptRun> of(@Nullable TermScope scope) {
@@ -43,27 +35,6 @@ public final class KeptRun {
         return of(scope)
                 .filter(run -> run.term == term && run.lasts.getAsBoolean())
                 .isPresent();
-    }
-
-    /**
-     * Whether the work is a task that has outlived its run and this term, and so asks for admission as any caller does.
-     */
-    public static boolean hasOutlived(Term term, @Nullable TermScope scope) {
-        return of(scope).filter(run -> run.isTask && run.term == term).isPresent()
-                && !lasts(term, scope)
-                && term.remaining().isZero();
-    }
-
-    /**
-     * Returns the task that this thread hands over; empty outside a kept job. The task counts as the leader while the
-     * run lasts or the term is valid, so that a hand-over or a pause does not skip its calls.
-     */
-    public static Optional<KeptRun> forTask() {
-        return of(TermScope.INNERMOST.get())
-                .filter(run -> run.isTask || run.lasts.getAsBoolean())
-                .map(run -> run.isTask
-                        ? run
-                        : new KeptRun(run.term, () -> !run.hasEnded && run.lasts.getAsBoolean(), false, true));
     }
 
     /** Returns the future that the job's stream has to complete. Only the run's first subscription gets it. */
@@ -91,10 +62,5 @@ public final class KeptRun {
         if (stream != null) {
             JobResults.await(stream);
         }
-    }
-
-    /** Notes that the run has ended, so that its tasks no longer last beyond the term. */
-    public void end() {
-        hasEnded = true;
     }
 }

@@ -1,8 +1,11 @@
 package io.mandate.spring.boot.internal.calls;
 
 import io.mandate.election.Election;
+import io.mandate.election.Leader;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,55 +16,76 @@ import org.jspecify.annotations.Nullable;
 public final class NextLeader {
     private static final long WAIT_SECONDS_MAX = 10;
     private static final long POLL_MILLIS = 20;
+    private static final long POLL_MILLIS_AFTER_WAIT = 1_000;
+
+    /** The search for the leader that follows this instance's start, or its latest term. */
+    private static final class Search {
+        final AtomicBoolean hasBegun = new AtomicBoolean();
+        final CompletableFuture<Boolean> wait = new CompletableFuture<>();
+        volatile boolean hasFoundOther;
+
+        /** The token of that term; 0 if there was none. */
+        final long ownToken;
+
+        Search(long ownToken) {
+            this.ownToken = ownToken;
+        }
+    }
 
     /** Null unless the application campaigns. */
-    private @Nullable Election election;
+    private volatile @Nullable Election election;
 
-    /** Completes when the next term begins here, or another leader is found. */
-    private CompletableFuture<Boolean> known = new CompletableFuture<>();
+    private volatile Search search = new Search(0);
 
     /** Notes that the application has joined the election, or has left it if that is null. */
     public synchronized void campaignsIn(@Nullable Election joined) {
         election = joined;
-        isKnown();
+        leadsHere(0);
     }
 
-    public synchronized boolean campaigns() {
-        return election != null;
+    /** Ends the present waits. */
+    public synchronized void leadsHere(long token) {
+        Search ended = search;
+        search = new Search(token);
+        ended.wait.complete(true);
     }
 
-    /** Ends the present waits, because this instance leads. */
-    public synchronized void isKnown() {
-        known.complete(true);
-        known = new CompletableFuture<>();
+    /** Whether a wait has found that another instance leads, or has led since this one did. */
+    public boolean isOtherKnown() {
+        return search.hasFoundOther;
     }
 
     /** Waits if this instance campaigns and has no term, unless an earlier wait since its last term has ended. */
     public void await(BooleanSupplier hasTerm) {
-        Election joined;
-        CompletableFuture<Boolean> awaited;
-        synchronized (this) {
-            joined = election;
-            awaited = known;
-        }
-        if (joined != null && !awaited.isDone() && !hasTerm.getAsBoolean()) {
-            lookForOther(joined, awaited);
-            awaited.completeOnTimeout(false, WAIT_SECONDS_MAX, TimeUnit.SECONDS).join();
+        Search present = search;
+        Election joined = election;
+        if (joined != null && !hasTerm.getAsBoolean()) {
+            if (present.hasBegun.compareAndSet(false, true)) {
+                present.wait.completeOnTimeout(false, WAIT_SECONDS_MAX, TimeUnit.SECONDS);
+                lookForOther(joined, present);
+            }
+            present.wait.join();
         }
     }
 
-    private static void lookForOther(Election joined, CompletableFuture<Boolean> awaited) {
+    private void lookForOther(Election joined, Search present) {
+        long pauseMillis = present.wait.isDone() ? POLL_MILLIS_AFTER_WAIT : POLL_MILLIS;
         var unused = joined.leader()
                 .whenCompleteAsync(
                         (leader, failure) -> {
-                            if (failure == null
-                                    && leader.filter(other -> !other.candidate().equals(joined.candidate()))
-                                            .isPresent()) {
-                                awaited.complete(true);
-                            } else if (!awaited.isDone()) {
-                                lookForOther(joined, awaited);
+                            Optional<Leader> later = failure == null
+                                    ? leader.filter(any -> any.token() != present.ownToken)
+                                    : Optional.empty();
+                            present.hasFoundOther |= later.isPresent();
+                            // A leader with this instance's name may be another instance, but also this one, or its
+                            // dead predecessor.
+                            if (later.filter(any -> !any.candidate().equals(joined.candidate()))
+                                    .isPresent()) {
+                                present.wait.complete(true);
+                            } else if (present == search) {
+                                lookForOther(joined, present);
                             }
                         },
-                        CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS));
+                        CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS));
     }
 }

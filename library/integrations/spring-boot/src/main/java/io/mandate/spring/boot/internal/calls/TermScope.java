@@ -18,7 +18,7 @@ public final class TermScope {
     private final Term term;
     private final @Nullable TermScope outer;
 
-    /** The kept job's run, or its task, to which this scope belongs; null outside one. */
+    /** The kept job's run to which this scope belongs; null outside one. */
     final @Nullable KeptRun run;
 
     private boolean cleansUp;

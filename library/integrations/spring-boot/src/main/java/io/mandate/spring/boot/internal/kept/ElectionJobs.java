@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -61,8 +62,10 @@ public final class ElectionJobs {
         return job;
     }
 
-    synchronized boolean has(String name) {
-        return jobs.containsKey(name);
+    /** Ends the job of this name if it has no run left, and returns whether the name is free. */
+    synchronized boolean free(String name) {
+        Optional.ofNullable(jobs.get(name)).filter(KeptJob::isSpent).ifPresent(job -> job.complete(name));
+        return !jobs.containsKey(name);
     }
 
     private synchronized void remove(KeptJob job) {

@@ -53,10 +53,10 @@ public final class GuardedCalls extends StaticMethodMatcherPointcutAdvisor {
     private @Nullable Object invoke(MethodInvocation call) throws Exception {
         Term term = Objects.requireNonNull(TermScope.INNERMOST.get()).term();
         SessionGuard sessions = guard.get();
-        if (SessionGuard.isActive()) {
+        if (SessionGuard.isActive() && FrameworkJobs.lastingTerm().isEmpty()) {
             // Whether the work goes on after its term is up to the job that makes this call.
             return sessions.call(term, () -> proceed(call)).orElse(null);
-        } else if (TransactionSynchronizationManager.isActualTransactionActive()) {
+        } else if (!SessionGuard.isActive() && TransactionSynchronizationManager.isActualTransactionActive()) {
             IN_TRANSACTION.log("method=" + ClassUtils.getQualifiedMethodName(call.getMethod()));
         }
         return FrameworkJobs.callLasting(sessions, term, () -> proceed(call)).orElse(null);

@@ -75,6 +75,10 @@ final class KeptJob extends CompletableFuture<Object> implements ScheduledFuture
         return super.cancel(interrupts);
     }
 
+    boolean isSpent() {
+        return trigger.isSpent();
+    }
+
     Optional<LeaderSchedule> schedule() {
         return Optional.ofNullable(schedule);
     }

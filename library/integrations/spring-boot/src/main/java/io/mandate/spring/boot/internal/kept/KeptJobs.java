@@ -73,8 +73,9 @@ public final class KeptJobs implements ApplicationListener<ContextClosedEvent>, 
                         Schedule.PERIOD_MIN.toMillis(),
                         "choose a longer period, or loop within the run"));
         try {
-            if (method == null && jobs.has(declared.name())) {
-                throw new IllegalArgumentException("two tasks are scheduled with this name: give each its own");
+            if (method == null && !jobs.free(declared.name())) {
+                throw new IllegalArgumentException(
+                        "two tasks are scheduled with this name: give each its own, or cancel the older one first");
             }
             KeptRuns runs = new KeptRuns(
                     task,

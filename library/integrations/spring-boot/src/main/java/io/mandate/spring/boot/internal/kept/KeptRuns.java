@@ -20,12 +20,8 @@ record KeptRuns(Runnable task, boolean isDeferred, SessionGuard guard, GuardRepo
     /** Runs the task on a thread of Spring's scheduler. */
     void onScheduler(Run run, Executor threads, Consumer<Runnable> around) throws Exception {
         KeptRun kept = new KeptRun(run.term(), () -> !FrameworkJobs.isReplaced(run.term()), isDeferred);
-        try {
-            FrameworkJobs.continueOn(run, threads, () -> around.accept(() -> call(run, kept)));
-            kept.awaitStream();
-        } finally {
-            kept.end();
-        }
+        FrameworkJobs.continueOn(run, threads, () -> around.accept(() -> call(run, kept)));
+        kept.awaitStream();
     }
 
     /**
@@ -39,7 +35,8 @@ record KeptRuns(Runnable task, boolean isDeferred, SessionGuard guard, GuardRepo
 
     private void call(Run run, KeptRun kept) {
         try {
-            kept.call(() -> report.observe(guard, observed -> observed.call(run.term(), Executors.callable(task))));
+            kept.call(() -> report.observe(
+                    guard, observed -> FrameworkJobs.callLasting(observed, run.term(), Executors.callable(task))));
         } catch (Exception failure) {
             ReflectionUtils.rethrowRuntimeException(failure);
         }

@@ -24,6 +24,8 @@ final class SpringTrigger implements JobTrigger {
     /** The field of a cron trigger with its zone, which has no getter. */
     private static final String ZONE = "zoneId";
 
+    private static final String ONCE = "once in each process";
+
     private final String description;
     private final Trigger trigger;
     private final boolean hasFixedTimes;
@@ -88,8 +90,7 @@ final class SpringTrigger implements JobTrigger {
     static SpringTrigger once(Duration initialDelay) {
         Instant first = Instant.now().plus(initialDelay);
         AtomicBoolean hasRun = new AtomicBoolean();
-        return new SpringTrigger(
-                "once in each process", context -> hasRun.get() ? null : notBeforeNow(first), false, null, hasRun);
+        return new SpringTrigger(ONCE, context -> hasRun.get() ? null : notBeforeNow(first), false, null, hasRun);
     }
 
     private static Instant notBeforeNow(Instant time) {
@@ -98,6 +99,11 @@ final class SpringTrigger implements JobTrigger {
 
     Optional<Duration> period() {
         return Optional.ofNullable(period);
+    }
+
+    /** Whether this is the trigger of a one-time task that has begun. */
+    boolean isSpent() {
+        return description.equals(ONCE) && hasRun.get();
     }
 
     void began(Run run) {
