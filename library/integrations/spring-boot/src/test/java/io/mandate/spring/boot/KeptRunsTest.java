@@ -288,7 +288,9 @@ class KeptRunsTest extends KeptJobsFixture {
         awaitRuns(jobs(app), "forgetful.run", 1);
         loseTerm(app);
         if (hasSuccessor) {
-            Journal.await(start("mandate.ttl=1s", Forgetful.class, Items.class, Mailer.class), "gained shop");
+            ApplicationContext next = start("mandate.ttl=1s", Forgetful.class, Items.class, Mailer.class);
+            next.getBean(Steps.class).end.complete(true);
+            Journal.await(next, "gained shop");
             app.getBean(PausableStore.class).resume();
         }
 
