@@ -386,11 +386,6 @@ public final class RaftHost implements AutoCloseable {
     }
 
     private void join(Duration initialClusterWait) {
-        try {
-            transport.listen(options.listenAddress());
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed.getMessage(), failed);
-        }
         StartChecks checks = new StartChecks(flags, identity, transport);
         SurvivorWatch survivors = new SurvivorWatch(identity, driver, background);
         transport.addListener(restoredMembers);

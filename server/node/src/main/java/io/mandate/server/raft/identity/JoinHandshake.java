@@ -2,6 +2,7 @@ package io.mandate.server.raft.identity;
 
 import io.mandate.server.files.DamagedFileException;
 import io.mandate.server.raft.IdentityException;
+import io.mandate.server.raft.Members;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.transport.PeerListener;
 import io.mandate.server.raft.transport.PeerTransport;
@@ -68,8 +69,8 @@ public final class JoinHandshake {
      *
      * @throws DamagedFileException if another disk has this node's place, so that the node is repaired
      */
-    void requireNotReplaced(ReplicaOptions node) {
-        CompletableFuture<Void> all = CompletableFuture.allOf(responses.values().toArray(CompletableFuture<?>[]::new));
+    void requireNotReplaced(ReplicaOptions node, Members stored) {
+        CompletableFuture<Void> all = allResponses(stored);
         acceptedByOne
                 .acceptEither(all, done -> {})
                 .completeOnTimeout(null, RESPONSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
@@ -103,6 +104,20 @@ public final class JoinHandshake {
                         + " this one with its former --name and --initial-cluster-token");
             }
         });
+    }
+
+    /** Waits until every other member has responded or is unreachable. */
+    void awaitResponses(Members stored) {
+        allResponses(stored)
+                .completeOnTimeout(null, RESPONSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    private CompletableFuture<Void> allResponses(Members stored) {
+        return CompletableFuture.allOf(responses.entrySet().stream()
+                .filter(member -> !stored.removed().contains(member.getKey()))
+                .map(Map.Entry::getValue)
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     private static String await(CompletableFuture<String> response) {

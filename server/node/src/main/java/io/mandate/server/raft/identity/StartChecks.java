@@ -5,6 +5,9 @@ import io.mandate.server.raft.IdentityException;
 import io.mandate.server.raft.Members;
 import io.mandate.server.raft.ReplicaOptions;
 import io.mandate.server.raft.transport.PeerTransport;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -32,6 +35,8 @@ public final class StartChecks {
     private final boolean bootstraps;
     private final JoinHandshake handshake;
     private final CopiedDisk copy;
+    private boolean listens;
+    private boolean connects;
 
     /**
      * Prepares the checks on a transport that has not connected yet.
@@ -49,8 +54,8 @@ public final class StartChecks {
     }
 
     /**
-     * Connects to the other members, unless only the log can tell whether the flags name any of them. A node that
-     * bootstraps a cluster, or was renamed, waits for their responses.
+     * Opens the peer port and connects to the other members, unless only the log can tell whether the flags name any of
+     * them. A node that bootstraps a cluster, or was renamed, waits for their responses.
      *
      * @throws IdentityException if a member rejects the new directory, or belongs to another cluster than the renamed
      *     node
@@ -58,7 +63,8 @@ public final class StartChecks {
     public void connectAndRequireAccepted() {
         transport.addListener(copy);
         if (identity.isFresh() || InitialClusterCheck.namesAnother(flags, identity, Members.initial(options))) {
-            transport.connect();
+            listen();
+            connect();
         }
         if (bootstraps) {
             handshake.requireAccepted(options);
@@ -76,24 +82,48 @@ public final class StartChecks {
     public void requireOwnDirectory(Members stored) {
         InitialClusterCheck.requireOwnDirectory(flags, identity, stored);
         if (InitialClusterCheck.mayBeCopy(flags, identity, stored)) {
-            withholdUrl(stored);
+            announceListedUrl(stored);
+            // The members may still dial this address, until the hello has told them the other one.
+            connect();
+            handshake.awaitResponses(stored);
         }
-        transport.connect();
-        handshake.requireNotReplaced(options);
+        listen();
+        connect();
+        handshake.requireNotReplaced(options, stored);
+    }
+
+    private void connect() {
+        if (!connects) {
+            connects = true;
+            transport.connect();
+        }
+    }
+
+    private void listen() {
+        if (!listens) {
+            listens = true;
+            try {
+                transport.listen(options.listenAddress());
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed.getMessage(), failed);
+            }
+        }
     }
 
     /**
-     * Leaves it to the network whether this node is the member. Its URL cannot tell, because a member may be reached by
-     * a name, or through address translation. A copy then gets no message, and so never serves.
+     * Has the members seek this node where they list it, and so leaves it to the network whether it is the member. Its
+     * URL cannot tell, because a member may be reached by a name, or through address translation. A copy then gets no
+     * message, and so never serves.
      */
-    private void withholdUrl(Members stored) {
-        transport.withholdUrl();
+    private void announceListedUrl(Members stored) {
+        String listed = Objects.requireNonNull(stored.peerUrls().get(options.memberId()));
+        transport.announce(listed);
         LOG.warn(
                 "node-may-be-copy own={} listed={} effect=\"it serves only if the members reach it at the listed URL\""
                         + " remedy=\"to use a copy as a separate store, start it with --force-new-cluster; to move"
                         + " the member here, run 'mandate member update'\"",
                 flags.peerUrl(flags.ownAddress()),
-                stored.peerUrls().get(options.memberId()));
+                listed);
     }
 
     /** Completes with the reason if a member refuses this node as a copy of a running one, also after the start. */

@@ -135,12 +135,14 @@ public final class PeerDirectory {
     /** Records the peer URL that an accepted node has reported, which is new to this node if the other has moved. */
     public void isAt(long id, String peerUrl) {
         if (ClusterMember.isPeerUrl(peerUrl)) {
-            if (peerUrl.equals(connectable.get(id))) {
-                reported.remove(id);
-            } else {
-                reported.put(id, peerUrl);
-            }
-            loop.execute(this::connect);
+            String former = peerUrl.equals(connectable.get(id)) ? reported.remove(id) : reported.put(id, peerUrl);
+            loop.execute(() -> {
+                connect();
+                if (former != null && !former.equals(peerUrl)) {
+                    // A copy of the member may run at the former URL, and must get no messages.
+                    network.reconnect(id);
+                }
+            });
         }
     }
 

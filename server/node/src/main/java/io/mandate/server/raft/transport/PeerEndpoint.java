@@ -235,9 +235,15 @@ final class PeerEndpoint {
         return hello;
     }
 
-    void withholdUrl() {
+    void announce(String peerUrl) {
         PeerHello own = hello;
-        hello = new PeerHello(own.versions(), own.clusterId(), own.memberId(), own.groups(), own.incarnation(), "");
+        hello = new PeerHello(
+                own.versions(),
+                own.clusterId(),
+                own.memberId(),
+                own.groups(),
+                own.incarnation(),
+                own.peerUrl().isEmpty() ? "" : peerUrl);
     }
 
     @Nullable

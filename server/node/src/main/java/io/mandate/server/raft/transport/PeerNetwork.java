@@ -85,4 +85,7 @@ public interface PeerNetwork {
     boolean send(long member, ByteBuf messages);
 
     TransportMeters meters();
+
+    /** Gives up the connection to a member, so that its present addresses are tried. */
+    default void reconnect(long member) {}
 }

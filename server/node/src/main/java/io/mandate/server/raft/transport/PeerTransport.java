@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
@@ -80,18 +81,16 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
         port.listen(address);
     }
 
-    /** Keeps this node's peer URL out of its hello, so that the members look for it only at the URL they have. */
-    public void withholdUrl() {
-        endpoint.withholdUrl();
+    /** Puts another peer URL into this node's hello, unless that has none. Call it before {@link #listen}. */
+    public void announce(String peerUrl) {
+        endpoint.announce(peerUrl);
     }
 
-    /** Connects to all other members, and again whenever a connection is lost. Further calls do nothing. */
+    /** Connects to all other members, and again whenever a connection is lost. */
     public void connect() {
         endpoint.eventLoop().execute(() -> {
-            if (!connects) {
-                connects = true;
-                links.values().forEach(PeerLink::connect);
-            }
+            connects = true;
+            links.values().forEach(PeerLink::connect);
         });
     }
 
@@ -124,6 +123,11 @@ public final class PeerTransport implements PeerNetwork, AutoCloseable {
                 addLink(member, addresses);
             }
         });
+    }
+
+    @Override
+    public void reconnect(long member) {
+        Optional.ofNullable(links.get(member)).ifPresent(PeerLink::reconnect);
     }
 
     @Override

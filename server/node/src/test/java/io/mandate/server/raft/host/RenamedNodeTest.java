@@ -74,6 +74,31 @@ class RenamedNodeTest {
         }
     }
 
+    @Test
+    void theMembersForgetTheUrlOfACopyWhoseFlagsWereCorrected() throws IOException {
+        try (TestCluster cluster = new TestCluster(directory, 3, 200).startAll()) {
+            cluster.put(0, "k", "real");
+            cluster.stop(3);
+            ReplicaOptions member = cluster.options(3, false);
+            cluster.prepare(3);
+            InetSocketAddress elsewhere = cluster.options(3, false).listenAddress();
+            cluster.start(3, false);
+            assertThat(TestCluster.readWhileLeadersMove(cluster.get(3), "k")).isEqualTo("real");
+            cluster.stop(3);
+
+            cluster.start(3, alone(member, "test", false, elsewhere, elsewhere));
+
+            // The members seek it at its listed URL only if they have no connection to it.
+            try (ServerSocket listed = new ServerSocket(member.listenAddress().getPort(), 1, elsewhere.getAddress())) {
+                listed.setSoTimeout(20_000);
+                for (int attempt = 0; attempt < 6; attempt++) {
+                    listed.accept().close();
+                }
+            }
+            assertThat(cluster.get(3).status().hasLeader()).isFalse();
+        }
+    }
+
     private static ReplicaOptions alone(
             ReplicaOptions member, String name, boolean joinExisting, InetSocketAddress url, InetSocketAddress listen) {
         return new ReplicaOptions(
