@@ -141,7 +141,7 @@ class LaunchedCommandTest {
     @Tag("servers")
     void aCommandReadsProcessSubstitutionAndHasNoSignalBlocked() throws Exception {
         ShellScript.Outcome outcome = run(Map.of(), """
-                echo rows | $mandate lock pipes $store -- grep -h -e rows -e SigBlk /dev/fd/7 /proc/self/status 7<&0
+                bash -c "$mandate lock pipes $store -- grep -h -e rows -e SigBlk <(echo rows) /proc/self/status"
                 """);
         assertThat(outcome.lines()).as(outcome.err()).containsExactly("rows", "SigBlk:\t0000000000000000");
     }

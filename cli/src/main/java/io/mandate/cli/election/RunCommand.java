@@ -74,7 +74,8 @@ public final class RunCommand implements Callable<Integer> {
             names = "--once",
             description = "End, with exit code 4, when the election is lost while the command runs (default: campaign "
                     + "again). Each caller still runs the command, one after the other; so this is no line "
-                    + "for each host's crontab: run the cron daemon under 'mandate run' instead.")
+                    + "for each host's crontab: let 'mandate run' start a cron daemon "
+                    + "that stays in the foreground instead.")
     private boolean once;
 
     @Option(

@@ -10,11 +10,15 @@ import java.util.regex.Pattern;
 
 /**
  * Lets a command open the pipes of process substitution, as in {@code diff <(a) <(b)}. The JVM passes on no descriptor
- * above 2, but on Linux a child can open its parent's pipes by their paths.
+ * above 2, but on Linux a child can open its parent's pipes by their paths. Use this only for a command that starts
+ * once, because a second start would find the pipes empty.
  */
 public final class CallerPipes {
-    /** A descriptor's path, as bash and zsh write it, which is a whole argument or an option's value. */
-    private static final Pattern DESCRIPTOR = Pattern.compile("([^=\\s]*=|@)?/(?:dev|proc/self)/fd/([3-9]|[1-9]\\d+)");
+    /**
+     * A descriptor's path, as bash and zsh write it, which is a whole argument or an option's value. Descriptors below
+     * 10 are left alone, because the command may open those itself.
+     */
+    private static final Pattern DESCRIPTOR = Pattern.compile("([^=\\s]*=|@)?/(?:dev|proc/self)/fd/([1-9]\\d+)");
 
     private CallerPipes() {}
 

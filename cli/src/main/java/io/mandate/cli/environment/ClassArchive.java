@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 /** The CDS archive or AOT cache that the launcher has given to this JVM. */
 public final class ClassArchive {
     /** What the user should do about an archive that is not used. */
-    public static final String REMEDY = "run 'mandate prepare', as after each copy or move of the installation";
+    public static final String REMEDY =
+            "run 'mandate prepare', as after each copy or move, unless an option such as ZGC rules the archive out";
 
     private static final Pattern OPTION = Pattern.compile("(?m)^-XX:(?:SharedArchiveFile|AOTCache)=.*/([^/\\n]+)$");
 

@@ -1,7 +1,6 @@
 package io.mandate.cli.guard;
 
 import io.mandate.cli.environment.CallerEnvironment;
-import io.mandate.cli.environment.CallerPipes;
 import io.mandate.cli.exit.SettingException;
 import io.mandate.election.guard.GuardException;
 import java.io.IOException;
@@ -67,8 +66,7 @@ final class UpdateCommand implements Callable<Integer> {
     }
 
     private Process start() {
-        ProcessBuilder builder =
-                new ProcessBuilder(CallerPipes.reachable(command)).redirectError(ProcessBuilder.Redirect.INHERIT);
+        ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
         CallerEnvironment.restore(builder);
         try {
             return builder.start();

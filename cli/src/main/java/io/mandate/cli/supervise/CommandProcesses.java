@@ -1,7 +1,6 @@
 package io.mandate.cli.supervise;
 
 import io.mandate.cli.environment.CallerEnvironment;
-import io.mandate.cli.environment.CallerPipes;
 import io.mandate.cli.exit.SettingException;
 import io.mandate.election.spi.retry.LogText;
 import java.io.IOException;
@@ -70,8 +69,7 @@ final class CommandProcesses implements AutoCloseable {
         boolean isTied = tools.setpriv().isPresent();
         Optional<Watchdog> watchdog = Watchdog.start(tools, run, orphansTimeout, isTied, releaser);
         String signal = watchdog.isPresent() ? "TERM" : "KILL";
-        ProcessBuilder builder =
-                new ProcessBuilder(tools.start(CallerPipes.reachable(command), signal, inSession)).inheritIO();
+        ProcessBuilder builder = new ProcessBuilder(tools.start(command, signal, inSession)).inheritIO();
         CallerEnvironment.restore(builder);
         builder.environment().putAll(environment);
         // Append the id, so that the processes of a nested run are ended when either run ends.
@@ -146,14 +144,15 @@ final class CommandProcesses implements AutoCloseable {
         List<Long> left = follow().stream().sorted().toList();
         left.stream()
                 .limit(LOGGED_MAX)
-                .forEach(id -> LOG.warn(
-                        "ending-process-left-behind pid={} program={} of={} remedy=\"{}\"",
-                        id,
-                        LogText.word(ProcessHandle.of(id)
-                                .flatMap(each -> each.info().command())
-                                .orElse("unknown")),
-                        left.size(),
-                        "wait for it in the command, or use 'mandate lock --leave-running'"));
+                .forEach(
+                        id -> LOG.warn(
+                                "ending-process-left-behind pid={} program={} of={} remedy=\"{}\"",
+                                id,
+                                LogText.word(ProcessHandle.of(id)
+                                        .flatMap(each -> each.info().command())
+                                        .orElse("unknown")),
+                                left.size(),
+                                "keep it in the command's foreground; under a lock that is within no run, give --leave-running"));
     }
 
     private void kill(Set<Long> known) throws InterruptedException {

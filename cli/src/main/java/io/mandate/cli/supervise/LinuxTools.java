@@ -35,7 +35,8 @@ record LinuxTools(Optional<Path> shell, Optional<Path> setsid, Optional<Path> se
                                 .filter(shell -> LinuxProcesses.ofHost().isOwn()),
                         find("setsid", searchPath),
                         find("setpriv", searchPath).filter(setpriv -> accepts(setpriv, "--pdeathsig", "KILL")),
-                        find("env", searchPath)
+                        // Not from the search path, where installers put scripts of that name.
+                        find("env", "/usr/bin")
                                 .filter(env -> Runtime.version().feature() < JAVA_THAT_UNBLOCKS_QUIT
                                         && accepts(env, UNBLOCK_QUIT)))
                 : NONE;
