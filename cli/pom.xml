@@ -24,6 +24,24 @@
     <distribution.directory>${distribution.build}/${distribution.name}</distribution.directory>
   </properties>
 
+  <dependencyManagement>
+    <!-- They keep an application's Netty whole. Here gRPC would only look for a native library at each start. -->
+    <dependencies>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-codec</artifactId>
+        <version>${netty.version}</version>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-transport-classes-epoll</artifactId>
+        <version>${netty.version}</version>
+        <scope>test</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>io.mandate</groupId>

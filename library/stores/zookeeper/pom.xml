@@ -35,6 +35,16 @@
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
     </dependency>
+    <!--
+      The client needs Netty's classes for epoll, but not the native library. By way of this POM they are far enough
+      away to yield to the newer Netty of the adapter for etcd.
+    -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <version>${netty.version}</version>
+      <type>pom</type>
+    </dependency>
     <dependency>
       <groupId>io.mandate</groupId>
       <artifactId>mandate-testkit</artifactId>

@@ -10,10 +10,12 @@ import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseBinding;
 import io.mandate.election.store.LeaseGrant;
 import io.mandate.election.store.LeaseStore;
+import io.mandate.election.store.RefusedRequestException;
 import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.StoreGuarantees;
 import io.mandate.election.store.Watch;
+import io.mandate.etcdapi.MixedNetty;
 import io.mandate.etcdapi.ProtobufVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -99,6 +101,18 @@ public final class EtcdStore implements LeaseStore, RequestTimeout.Owner {
      */
     public static EtcdStore connect(EtcdOptions options, Consumer<ManagedChannelBuilder<?>> customizer) {
         ProtobufVersion.requireSupported();
+        try {
+            return open(options, customizer);
+        } catch (StoreException | LinkageError failure) {
+            Optional<String> mixed = MixedNetty.in(EtcdStore.class.getClassLoader());
+            if (mixed.isPresent() && !(failure instanceof RefusedRequestException)) {
+                throw new StoreException(failure.getMessage() + "; " + mixed.get(), failure);
+            }
+            throw failure;
+        }
+    }
+
+    private static EtcdStore open(EtcdOptions options, Consumer<ManagedChannelBuilder<?>> customizer) {
         List<ManagedChannelBuilder<?>> builders =
                 options.security().channelBuilders(Endpoint.parseAll(options.endpoints()));
         builders.forEach(builder -> customizer.accept(
