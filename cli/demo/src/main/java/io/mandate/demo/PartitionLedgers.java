@@ -64,7 +64,8 @@ final class PartitionLedgers {
             }
         } catch (Exception failed) {
             // Work that drains for too long is interrupted, which is not a loss.
-            if (!partition.drainRequested().isDone()) {
+            if (!partition.drainRequested().isDone()
+                    || partition.drainRequested().isCompletedExceptionally()) {
                 report("lost " + partition.index() + " " + failed);
             }
             throw failed;

@@ -9,7 +9,6 @@ import io.mandate.election.Leadership;
 import io.mandate.election.Term;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -44,8 +43,7 @@ public final class ElectCommand implements Callable<Integer> {
                     output.print(
                             fields(true).withExact("token", term.token()),
                             "leading " + name + " token " + term.token());
-                    CompletableFuture.anyOf(term.ended(), term.resignRequested())
-                            .get();
+                    Leading.awaitRequestOrEnd(term);
                 }
                 output.print(fields(false).absent(1), "not leading " + name);
             }

@@ -32,4 +32,14 @@ final class Leading {
             return Optional.empty();
         }
     }
+
+    /** Waits until the holder is asked to resign or the term has ended, and returns whether it was asked. */
+    static boolean awaitRequestOrEnd(Term term) throws InterruptedException {
+        try {
+            term.resignRequested().get();
+            return true;
+        } catch (ExecutionException ended) {
+            return false;
+        }
+    }
 }

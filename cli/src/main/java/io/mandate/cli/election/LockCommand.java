@@ -1,6 +1,7 @@
 package io.mandate.cli.election;
 
 import io.mandate.cli.arguments.DurationConverter;
+import io.mandate.cli.environment.CallerPipes;
 import io.mandate.cli.exit.ExitCode;
 import io.mandate.cli.output.Fields;
 import io.mandate.cli.output.Output;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -79,7 +79,8 @@ public final class LockCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        SupervisedCommand supervised = command == null ? null : candidate.supervise(command, grace);
+        SupervisedCommand supervised =
+                command == null ? null : candidate.supervise(CallerPipes.reachable(command), grace);
         if (supervised != null && leavesRunning) {
             supervised.leaveRunning();
         }
@@ -131,8 +132,7 @@ public final class LockCommand implements Callable<Integer> {
         output.print(
                 new Fields().with("lock", name).withExact("token", term.token()),
                 "locked " + name + " token " + term.token());
-        CompletableFuture.anyOf(term.ended(), term.resignRequested()).get();
-        if (term.resignRequested().isDone()) {
+        if (Leading.awaitRequestOrEnd(term)) {
             return ExitCode.OK;
         }
         spec.commandLine()

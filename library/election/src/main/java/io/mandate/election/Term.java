@@ -76,7 +76,10 @@ public final class Term {
         state.requireValid(margin);
     }
 
-    /** Returns a future that completes with the reason when the term ends. The future completes on a worker thread. */
+    /**
+     * Returns a future that completes with the reason when the term ends. The future completes on a worker thread. Each
+     * call returns a future of its own, which you may cancel or give a timeout.
+     */
     public CompletableFuture<TermEnd> ended() {
         return state.ended();
     }
@@ -84,6 +87,10 @@ public final class Term {
     /**
      * Returns a future that completes when the holder is asked to finish its work. The holder still leads at that time;
      * the election is released when the work returns.
+     *
+     * <p>If the term ends without such a request, the future fails with a {@link TermEndedException}, shortly after
+     * {@link #ended} has completed. So a loop that tests {@code isDone()} ends in both cases. Each call returns a
+     * future of its own, which you may cancel or give a timeout.
      */
     public CompletableFuture<Void> resignRequested() {
         return state.resignRequested();

@@ -1,5 +1,6 @@
 package io.mandate.server;
 
+import io.mandate.election.spi.SharedFuture;
 import io.mandate.keyspace.api.Command;
 import io.mandate.keyspace.api.Member;
 import io.mandate.keyspace.api.Request;
@@ -81,8 +82,11 @@ public final class Node implements AutoCloseable {
     private final RestoreFinisher recoveries;
     private final InProcessServer inProcess;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
-    private final CompletableFuture<String> failure = new CompletableFuture<>();
+    final CompletableFuture<String> failure = new CompletableFuture<>();
     private final CompletableFuture<String> removal = new CompletableFuture<>();
+    private final SharedFuture<Void> readyShown = new SharedFuture<>(() -> ready);
+    private final SharedFuture<String> failureShown = new SharedFuture<>(() -> failure);
+    private final SharedFuture<String> removalShown = new SharedFuture<>(() -> removal);
 
     /**
      * Opens the parts in the reverse of the order in which they are closed. If this throws, the caller closes
@@ -331,7 +335,7 @@ public final class Node implements AutoCloseable {
      * groups.
      */
     public CompletableFuture<Void> ready() {
-        return ready;
+        return readyShown.view();
     }
 
     /**
@@ -339,7 +343,7 @@ public final class Node implements AutoCloseable {
      * {@link #close} waits until that has finished.
      */
     public CompletableFuture<String> failure() {
-        return failure;
+        return failureShown.view();
     }
 
     /**
@@ -347,7 +351,7 @@ public final class Node implements AutoCloseable {
      * close the node.
      */
     public CompletableFuture<String> removal() {
-        return removal;
+        return removalShown.view();
     }
 
     List<RaftReplica> replicas() {

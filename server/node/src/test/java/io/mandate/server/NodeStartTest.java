@@ -254,7 +254,7 @@ class NodeStartTest {
         Footprint before = Footprint.now();
         try (Node node = Node.start(options().build())) {
             node.ready().get(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
-            node.failure().complete("the lease keeper has failed");
+            node.failure.complete("the lease keeper has failed");
             before.awaitReleased();
         }
     }

@@ -90,6 +90,14 @@ public interface Guard<R> {
      */
     String once(Term term, String operationId, GuardedWork<R, String> operation);
 
+    /** Makes a change that has no result, as {@link #update} describes. */
+    default void runUpdate(Term term, GuardedAction<R> work) {
+        update(term, resource -> {
+            work.run(resource);
+            return true;
+        });
+    }
+
     /** Runs an operation that has no result, and does so only once for the given id, as {@link #once} describes. */
     default void runOnce(Term term, String operationId, GuardedAction<R> operation) {
         once(term, operationId, resource -> {

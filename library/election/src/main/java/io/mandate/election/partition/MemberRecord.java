@@ -21,6 +21,7 @@ record MemberRecord(int weight, int capacity, String zone, boolean draining, Sor
 
     private static final String KIND = "mandate-member-1";
     private static final String LABEL = "label.";
+    private static final String NOT_BEGUN = "work-not-begun";
 
     MemberRecord {
         if (weight < 1 || weight > WEIGHT_MAX) {
@@ -57,6 +58,16 @@ record MemberRecord(int weight, int capacity, String zone, boolean draining, Sor
 
     MemberRecord draining(boolean drains) {
         return new MemberRecord(weight, capacity, zone, drains, labels);
+    }
+
+    /** Returns the record with the label that counts starved partitions, unless there are none, or it has no room. */
+    MemberRecord notBegun(int partitions) {
+        SortedMap<String, String> changed = new TreeMap<>(labels);
+        changed.remove(NOT_BEGUN);
+        if (partitions > 0 && changed.size() < LABELS_MAX) {
+            changed.put(NOT_BEGUN, Integer.toString(partitions));
+        }
+        return new MemberRecord(weight, capacity, zone, draining, changed);
     }
 
     PlanMember toPlan(String name, boolean drainedByOperator) {

@@ -111,6 +111,12 @@ final class MemberRegistration {
         write();
     }
 
+    /** Shows operators how many of this member's partitions wait for a thread. */
+    void setNotBegun(int partitions) {
+        record = record.notBegun(partitions);
+        write();
+    }
+
     /** Writes the record to the member's key, which the election created with the member's name as its value. */
     private void write() {
         Leadership led = leadership;

@@ -2,6 +2,7 @@ package io.mandate.election.partition;
 
 import io.mandate.election.Election;
 import io.mandate.election.ElectionBuilder;
+import io.mandate.election.ElectionHealth;
 import io.mandate.election.Term;
 import io.mandate.election.internal.threads.WorkThreads;
 import io.mandate.election.internal.time.Scheduler;
@@ -18,6 +19,8 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +48,7 @@ final class PartitionElections {
     private final Scheduler loop;
     private final Function<String, ElectionBuilder> builders;
     private final Listener listener;
+    private final Starvation starvation;
     private final Map<Integer, Election> elections = new HashMap<>();
     private final Set<Integer> resigned = new HashSet<>();
     /** The terms whose work has begun and not returned, by partition. */
@@ -52,14 +56,20 @@ final class PartitionElections {
 
     private CompletableFuture<Void> standbyCalls = CompletableFuture.completedFuture(null);
 
-    /** @param builders returns the builder for the election with a given name */
+    /**
+     * @param builders returns the builder for the election with a given name
+     * @param notBegun is told how many owned partitions wait for a thread
+     */
     PartitionElections(
             PartitionMembershipOptions options,
             PartitionCampaigns campaigns,
             WorkThreads threads,
             Scheduler loop,
             Function<String, ElectionBuilder> builders,
-            Listener listener) {
+            Listener listener,
+            IntConsumer notBegun) {
+        this.starvation =
+                new Starvation(options.keys().workload(), loop, this::withoutWork, this::isWaitingForAny, notBegun);
         this.options = options;
         this.campaigns = campaigns;
         this.threads = threads;
@@ -71,6 +81,7 @@ final class PartitionElections {
     void campaign(int partition) {
         Election election = builders.apply(options.keys().election(partition)).join();
         elections.put(partition, election);
+        starvation.watch();
         campaigns
                 .campaign(election, term -> begin(partition, term), () -> terms.remove(partition), threads)
                 .whenComplete((done, failure) -> election.closeAsync()
@@ -81,6 +92,20 @@ final class PartitionElections {
     private Partition begin(int partition, Term term) {
         terms.put(partition, term);
         return new Partition(options.keys().workload(), partition, term);
+    }
+
+    /** Returns the partitions that this member has won, and whose work does not run. */
+    private Set<Integer> withoutWork() {
+        return elections.entrySet().stream()
+                .filter(each -> !terms.containsKey(each.getKey())
+                        && !resigned.contains(each.getKey())
+                        && each.getValue().health().state() == ElectionHealth.State.LEADING)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    private boolean isWaitingForAny() {
+        return !terms.keySet().containsAll(elections.keySet());
     }
 
     /** Asks the work of a partition to finish, and releases the partition when the work has returned. */

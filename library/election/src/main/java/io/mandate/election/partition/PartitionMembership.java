@@ -5,12 +5,14 @@ import io.mandate.election.ElectionRuntime;
 import io.mandate.election.internal.elections.loop.MachineDriver;
 import io.mandate.election.internal.elections.loop.Mailbox;
 import io.mandate.election.internal.elections.loop.Participant;
+import io.mandate.election.internal.elections.loop.RuntimeDriver;
 import io.mandate.election.internal.elections.runtime.RuntimeAccess;
 import io.mandate.election.internal.partitions.membership.Membership;
 import io.mandate.election.internal.partitions.membership.MembershipEffect;
 import io.mandate.election.internal.partitions.membership.MembershipEvent;
 import io.mandate.election.internal.threads.WorkThreads;
 import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.spi.SharedFuture;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.LeaseStore;
@@ -52,6 +54,7 @@ public final class PartitionMembership implements AutoCloseable {
     private final MachineDriver<MembershipEvent, MembershipEffect> driver;
     private final List<Watch> watches = new ArrayList<>();
     private final CompletableFuture<Void> joined = new CompletableFuture<>();
+    private final SharedFuture<Void> joinedShown = new SharedFuture<>(() -> joined);
     private final WorkThreads threads;
     private final CompletableFuture<Void> closed;
     private boolean leaving;
@@ -65,7 +68,8 @@ public final class PartitionMembership implements AutoCloseable {
         this.reader = new WorkloadReader(store, keys);
         this.errors = new MemberErrors(keys.workload(), options.member());
         // The elections share the member's lease and threads, but the member closes them itself, in the right order.
-        ElectionRuntime runtime = RuntimeAccess.of(options.runtime().forElectionsOfParticipant(keys.workload()));
+        RuntimeDriver ofElections = options.runtime().forElectionsOfParticipant(keys.workload());
+        ElectionRuntime runtime = RuntimeAccess.of(ofElections);
         String name = keys.memberElection(options.member());
         Election nameElection =
                 options.election(store, runtime, name).historyLength(0).join();
@@ -79,13 +83,18 @@ public final class PartitionMembership implements AutoCloseable {
                 threads,
                 loop,
                 election -> options.election(store, runtime, election),
-                (partition, early) -> on(new MembershipEvent.PartitionReleased(partition, early)));
+                (partition, early) -> on(new MembershipEvent.PartitionReleased(partition, early)),
+                registration::setNotBegun);
         Membership membership = new Membership(options.decisions(store), random);
         MembershipEffect.Handler effects = new Effects();
         this.driver = new MachineDriver<>(
                 loop, new Mailbox(), membership::on, new MembershipEvent.Tick(), effect -> effect.accept(effects));
-        this.participant =
-                new Participant("workload " + keys.workload(), true, this::closeAsync, threads::requireOtherThread);
+        this.participant = new Participant(
+                "workload " + keys.workload(),
+                true,
+                this::closeAsync,
+                threads::requireOtherThread,
+                ofElections::interruptWork);
     }
 
     static PartitionMembership join(
@@ -261,7 +270,7 @@ public final class PartitionMembership implements AutoCloseable {
      * a {@link CancellationException} if the membership is closed first.
      */
     public CompletableFuture<Void> joined() {
-        return joined.copy();
+        return joinedShown.view();
     }
 
     /**

@@ -7,6 +7,7 @@ import io.mandate.election.internal.elections.queue.ElectionQueue;
 import io.mandate.election.internal.partitions.plan.PartitionHash;
 import io.mandate.election.internal.partitions.plan.Plan;
 import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.spi.SharedFuture;
 import io.mandate.election.spi.retry.Backoff;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.store.Entry;
@@ -63,6 +64,7 @@ public final class PartitionRouter implements AutoCloseable {
     private final Participant participant;
     private final AtomicReferenceArray<@Nullable Entry> owners;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
+    private final SharedFuture<Void> readyShown = new SharedFuture<>(() -> ready);
     private final Watch watch;
     private final BitSet stale = new BitSet();
     private boolean reading;
@@ -261,7 +263,7 @@ public final class PartitionRouter implements AutoCloseable {
 
     /** Returns a future that completes when the owner of every partition has been read once. */
     public CompletableFuture<Void> ready() {
-        return ready.copy();
+        return readyShown.view();
     }
 
     /** Returns the number of the partition that a key belongs to, as {@link PartitionedWorkload#partitionOf} does. */

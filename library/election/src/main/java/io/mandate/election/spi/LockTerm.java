@@ -4,6 +4,7 @@ import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
 import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermFutures;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.TermState;
 import java.time.Duration;
@@ -38,6 +39,7 @@ final class LockTerm implements TermState {
     private final TermOrigin origin;
     private final Term term = TermAccess.of(this);
     private final CompletableFuture<TermEnd> end = new CompletableFuture<>();
+    private final TermFutures shown = TermFutures.withoutRequest(this, () -> end.thenApplyAsync(why -> why));
     private volatile Expiry expiry;
     private volatile @Nullable Overtime overtime;
     private CompletableFuture<Boolean> timer = new CompletableFuture<>();
@@ -139,13 +141,13 @@ final class LockTerm implements TermState {
 
     @Override
     public CompletableFuture<TermEnd> ended() {
-        return end.thenApplyAsync(why -> why);
+        return shown.ended().view();
     }
 
     /** Never completes, because a timed lock has no queue in which others could ask for it. */
     @Override
     public CompletableFuture<Void> resignRequested() {
-        return new CompletableFuture<>();
+        return shown.resignRequested().view();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.mandate.election.spi;
 
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
+import io.mandate.election.internal.TermFutures;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.TermState;
 import java.time.Duration;
@@ -22,6 +23,7 @@ final class PassedTerm implements TermState {
     private final TermOrigin origin;
     private final Instant locked;
     private final CompletableFuture<TermEnd> end = new CompletableFuture<>();
+    private final TermFutures shown = TermFutures.withoutRequest(this, () -> end.thenApplyAsync(why -> why));
 
     /**
      * @param locked for a keyed lock, when its text was made, which stands for the time of acquisition;
@@ -84,12 +86,12 @@ final class PassedTerm implements TermState {
 
     @Override
     public CompletableFuture<TermEnd> ended() {
-        return end.thenApplyAsync(why -> why);
+        return shown.ended().view();
     }
 
     @Override
     public CompletableFuture<Void> resignRequested() {
-        return new CompletableFuture<>();
+        return shown.resignRequested().view();
     }
 
     @Override

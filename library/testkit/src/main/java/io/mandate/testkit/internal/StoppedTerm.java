@@ -4,6 +4,7 @@ import io.mandate.election.Term;
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
 import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermFutures;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.TermState;
 import java.time.Duration;
@@ -20,6 +21,7 @@ public final class StoppedTerm implements TermState {
     private final long token;
     private final TermOrigin origin;
     private final CompletableFuture<TermEnd> ended = new CompletableFuture<>();
+    private final TermFutures shown = TermFutures.withoutRequest(this, () -> ended);
 
     private StoppedTerm(String election, String candidate, long token, TermOrigin origin) {
         this.origin = origin;
@@ -91,12 +93,12 @@ public final class StoppedTerm implements TermState {
 
     @Override
     public CompletableFuture<TermEnd> ended() {
-        return ended;
+        return shown.ended().view();
     }
 
     @Override
     public CompletableFuture<Void> resignRequested() {
-        return new CompletableFuture<>();
+        return shown.resignRequested().view();
     }
 
     @Override

@@ -87,6 +87,10 @@ public final class InterruptibleRun implements Runnable {
         returned.accept(thrown);
     }
 
+    public synchronized boolean hasBegun() {
+        return thread != null || ended;
+    }
+
     /** Interrupts the work now if it is running, or else as soon as it begins. */
     public synchronized void interrupt() {
         interrupted = true;

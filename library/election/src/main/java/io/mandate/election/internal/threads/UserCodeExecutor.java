@@ -14,6 +14,8 @@ import org.slf4j.LoggerFactory;
 public final class UserCodeExecutor implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(UserCodeExecutor.class);
 
+    public static final String REMEDY = "give the executor a thread for each running term";
+
     private final Executor chosen;
     private final Executor fallback;
 
@@ -29,13 +31,16 @@ public final class UserCodeExecutor implements Executor {
         try {
             chosen.execute(submitted);
         } catch (RuntimeException rejected) {
-            LOG.warn(
-                    "executor-refused cause=\"{}\" remedy=\"give the executor a thread for each running term\"",
-                    LogText.escaped(rejected.getMessage()));
+            LOG.warn("executor-refused cause=\"{}\" remedy=\"{}\"", LogText.escaped(rejected.getMessage()), REMEDY);
             fallback.execute(task);
         } finally {
             submitted.by = null;
         }
+    }
+
+    /** Whether the application has chosen the executor, which may then lack a thread. */
+    public boolean isChosen() {
+        return chosen != fallback;
     }
 
     /** Runs a task on a thread of the library, because the chosen executor has no thread for it. */

@@ -225,7 +225,7 @@ public final class ApplicationCandidate {
         return election().map(close).orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
-    private void lead(Term term) throws ExecutionException {
+    private void lead(Term term) {
         TermScope current = TermScope.enter(term);
         TermCalls admitted = new TermCalls(term);
         calls = admitted;
@@ -247,8 +247,8 @@ public final class ApplicationCandidate {
             } else {
                 term.resignRequested().get();
             }
-        } catch (InterruptedException over) {
-            // The term has ended. The clean-up below is the same as in a hand-over.
+        } catch (InterruptedException
+                | ExecutionException over) { // The term has ended. The clean-up below is the same as in a hand-over.
         } finally {
             try {
                 current.beginCleanUp();

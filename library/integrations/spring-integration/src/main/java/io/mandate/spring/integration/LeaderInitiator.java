@@ -73,7 +73,7 @@ public final class LeaderInitiator implements SmartLifecycle, ApplicationEventPu
             granted.run();
             granted.get();
             if (context.isLeader()) {
-                resignRequested.get();
+                resignRequested.exceptionally(ended -> null).get();
             } else {
                 // Wait for the interrupt, which is about to arrive unless the candidate has already swallowed it.
                 TimeUnit.MILLISECONDS.sleep(INTERRUPTION_MILLIS_MAX);

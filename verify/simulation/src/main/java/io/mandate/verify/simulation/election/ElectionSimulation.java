@@ -411,7 +411,10 @@ public final class ElectionSimulation {
             boolean there =
                     leases.entries(term.election() + "/").stream().anyMatch(entry -> entry.creation() == term.token());
             if (!there && !isDeletedByOperator(term)) {
-                String invariant = term.resignRequested().isDone() ? "E7: " : "E3: ";
+                String invariant = term.resignRequested().isDone()
+                                && !term.resignRequested().isCompletedExceptionally()
+                        ? "E7: "
+                        : "E3: ";
                 violated(invariant + host + " works in " + term + ", whose key is no longer in the store");
             }
         }

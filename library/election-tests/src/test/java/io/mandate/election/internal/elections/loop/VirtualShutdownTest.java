@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.mandate.election.Election;
 import io.mandate.election.ElectionRuntime;
+import io.mandate.election.TermAction;
 import io.mandate.election.internal.elections.runtime.RuntimeAccess;
 import io.mandate.election.partition.PartitionMembership;
 import io.mandate.election.partition.PartitionedWorkload;
@@ -11,7 +12,10 @@ import io.mandate.testkit.InMemoryStore;
 import io.mandate.testkit.SimulatedStore;
 import io.mandate.testkit.time.VirtualScheduler;
 import io.mandate.testkit.time.VirtualTime;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
 /** Virtual time stops with its test, so the shutdown of the JVM must not wait for elections in it. */
@@ -71,6 +75,38 @@ class VirtualShutdownTest {
             assertThat(waitedFor(driver)).containsExactly("workload orders");
             member.close();
             assertThat(waitedFor(driver)).isEmpty();
+        }
+    }
+
+    @Test
+    void theShutdownOfTheJvmInterruptsWorkThatOutlastsItsWait() throws InterruptedException {
+        CountDownLatch began = new CountDownLatch(3);
+        List<String> cleaned = new CopyOnWriteArrayList<>();
+        TermAction work = term -> {
+            try {
+                began.countDown();
+                new CountDownLatch(1).await();
+            } finally {
+                cleaned.add(term.election());
+            }
+        };
+        try (InMemoryStore real = SimulatedStore.inMemory()) {
+            Election.on(real).runtime(runtime).name("always").join().runInEveryTerm(work);
+            var unused = Election.on(real).runtime(runtime).name("once").join().runWhileLeadingAsync(work);
+            PartitionedWorkload.of(real, "orders", 1)
+                    .runtime(runtime)
+                    .member("only")
+                    .drainTimeout(Duration.ofHours(1))
+                    .join(partition -> work.run(partition.term()));
+            began.await();
+            Participants hook = new Participants(true);
+            driver.leavingAtShutdown().forEach(hook::add);
+
+            hook.leaveWithin(Duration.ofSeconds(2), Duration.ofSeconds(20));
+
+            assertThat(cleaned).hasSize(3);
+            assertThat(waitedFor(driver)).isEmpty();
+            hook.closeAsync(() -> {}).join();
         }
     }
 }

@@ -13,6 +13,7 @@ import io.mandate.election.internal.elections.loop.LeaseListener;
 import io.mandate.election.internal.elections.loop.MachineDriver;
 import io.mandate.election.internal.elections.loop.StoreLoop;
 import io.mandate.election.internal.elections.session.HeldLease;
+import io.mandate.election.internal.threads.InterruptibleRun;
 import io.mandate.election.internal.threads.SerialExecutor;
 import io.mandate.election.internal.threads.UserCodeExecutor;
 import io.mandate.election.internal.threads.WorkThreads;
@@ -34,6 +35,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Candidate implements LeaseListener {
     private static final Logger LOG = LoggerFactory.getLogger(Candidate.class);
+
+    /** How long a term's work may wait for a thread without a warning. */
+    public static final long BEGIN_NANOS_MAX = 5_000_000_000L;
 
     private final StoreLoop loop;
     private final ElectionOptions options;
@@ -73,7 +77,7 @@ public final class Candidate implements LeaseListener {
         this.reports = new TermReports(settings, loop.scheduler());
         this.refusals = new Refusals(options, loop.scheduler());
         this.admission = new Admission(loop, settings, refusals);
-        this.requests = new CandidateRequests(loop, options, reports, admission, this::on);
+        this.requests = new CandidateRequests(loop, settings, reports, admission, this::on);
         this.threads = new WorkThreads("election " + options.name());
         this.tasks = new TaskDrain(loop.scheduler(), options.drainTimeout());
         this.ofWorkload = settings.runtime().workload() != null;
@@ -160,6 +164,32 @@ public final class Candidate implements LeaseListener {
                 });
             }
         });
+    }
+
+    /** Interrupts the work before its drain timeout, and returns whether it runs on threads. From any thread. */
+    boolean interruptWork() {
+        Campaign present = campaign.get();
+        if (present == null || present instanceof HeldCampaign) {
+            return false;
+        }
+        loop.scheduler().execute(present::drainOverdue);
+        return true;
+    }
+
+    /** Starts a term's work on the executor, and warns if that has no thread for it. */
+    public void execute(InterruptibleRun work) {
+        workers.execute(work);
+        // A workload warns once for all its partitions.
+        if (!ofWorkload && workers.isChosen()) {
+            loop.scheduler().schedule(BEGIN_NANOS_MAX, () -> {
+                if (!work.hasBegun()) {
+                    LOG.warn(
+                            "work-not-begun election={} consequence=\"this candidate leads, but nobody works\" remedy=\"{}\"",
+                            LogText.word(options.name()),
+                            UserCodeExecutor.REMEDY);
+                }
+            });
+        }
     }
 
     /** Makes or withdraws a hand-over request to the leader. */

@@ -1,5 +1,6 @@
 package io.mandate.election.internal.elections.candidate;
 
+import io.mandate.election.ElectionMonitor;
 import io.mandate.election.internal.elections.candidacy.CandidacyEffect;
 import io.mandate.election.internal.elections.candidacy.CandidacyEvent;
 import io.mandate.election.internal.elections.loop.StoreLoop;
@@ -11,6 +12,7 @@ import io.mandate.election.store.Entry;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.StoreGuarantees;
 import io.mandate.election.store.Watch;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,7 +31,12 @@ final class CandidateRequests {
      */
     private static final long OWN_WATCH_DELAY_NANOS = 250_000_000;
 
+    /** How many TTLs the emulated lease of a candidate lasts that waits behind other waiting ones. */
+    private static final int EMULATED_TTLS_MAX = 5;
+
     private final StoreLoop loop;
+    private final Duration ttl;
+    private final boolean logsWaits;
     private final LeaseStore store;
     private final ElectionOptions options;
     private final TermReports reports;
@@ -41,6 +48,7 @@ final class CandidateRequests {
     /** The key that was requested last. */
     private String ownKey = "";
 
+    private String loggedKey = "";
     private Watch watch = Watch.NONE;
     private String watched = "";
     /** Whether the last poll reached the size limit of a list. Candidates beyond that limit cannot lead. */
@@ -48,14 +56,17 @@ final class CandidateRequests {
 
     CandidateRequests(
             StoreLoop loop,
-            ElectionOptions options,
+            ElectionSettings settings,
             TermReports reports,
             Admission admission,
             Consumer<CandidacyEvent> candidacy) {
         this.admission = admission;
         this.loop = loop;
         this.store = loop.store();
-        this.options = options;
+        this.options = settings.options();
+        this.ttl = Duration.ofMillis(settings.session().ttlMillis());
+        // Waiting is the everyday state of locks and partitions.
+        this.logsWaits = settings.runtime().workload() == null && settings.kind() == ElectionMonitor.Kind.ELECTION;
         this.reports = reports;
         this.candidacy = candidacy;
     }
@@ -96,12 +107,43 @@ final class CandidateRequests {
             candidacy.accept(new CandidacyEvent.Failed(effect.attempt()));
             return;
         }
+        if (effect.purpose() == CandidacyEffect.Poll.Purpose.WAIT) {
+            logWait(found);
+        }
         CandidacyEvent.Polled polled = new CandidacyEvent.Polled(effect.attempt(), found);
         found.stream()
                 .filter(entry -> CandidateKeys.isCandidate(options.name(), entry))
                 .findFirst()
                 .filter(first -> first.key().equals(ownKey) && effect.purpose() != CandidacyEffect.Poll.Purpose.CHECK)
                 .ifPresentOrElse(own -> admission.decide(own, polled, candidacy), () -> candidacy.accept(polled));
+    }
+
+    /**
+     * Logs once for each key whom it waits for, because after a loss of all instances nothing else explains the wait.
+     */
+    private void logWait(List<Entry> found) {
+        if (!logsWaits || ownKey.equals(loggedKey)) {
+            return;
+        }
+        loggedKey = ownKey;
+        List<String> ahead = found.stream()
+                .filter(entry -> CandidateKeys.isCandidate(options.name(), entry))
+                .takeWhile(entry -> !entry.key().equals(ownKey))
+                .map(Entry::value)
+                .toList();
+        if (!ahead.isEmpty()) {
+            int ttls = store.guarantees().expiry() == StoreGuarantees.Expiry.STORE
+                    ? 1
+                    : ahead.size() == 1 ? 2 : EMULATED_TTLS_MAX;
+            LOG.info(
+                    "candidate-waits election={} candidate={} leader={} behind={} ahead={} if-they-are-dead=\"it leads within about {}\"",
+                    LogText.word(options.name()),
+                    LogText.word(options.candidate()),
+                    LogText.word(ahead.get(0)),
+                    LogText.word(ahead.get(ahead.size() - 1)),
+                    ahead.size(),
+                    ttl.multipliedBy(ttls));
+        }
     }
 
     private void warnIfCrowded(List<Entry> entries) {

@@ -115,7 +115,8 @@ public final class ElectionDriver {
                 participantName(options.name()),
                 options.leavesAtShutdown(),
                 this::closeAsync,
-                candidate.threads()::requireOtherThread);
+                candidate.threads()::requireOtherThread,
+                candidate::interruptWork);
     }
 
     /**

@@ -5,6 +5,7 @@ import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
 import io.mandate.election.internal.Refusal;
 import io.mandate.election.internal.TermAccess;
+import io.mandate.election.internal.TermFutures;
 import io.mandate.election.internal.TermLineage;
 import io.mandate.election.internal.TermOrigin;
 import io.mandate.election.internal.TermState;
@@ -13,6 +14,7 @@ import io.mandate.election.internal.threads.InterruptibleRun;
 import io.mandate.election.internal.threads.UserCodeExecutor;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
+import io.mandate.election.spi.SharedFuture;
 import io.mandate.election.spi.jdbc.TaskSubmission;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,13 +54,12 @@ public final class HeldTerm implements TermState {
     private final AtomicReference<@Nullable TermEnd> end = new AtomicReference<>();
     private final CompletableFuture<TermEnd> ended = new CompletableFuture<>();
     private final CompletableFuture<Void> resignRequested = new CompletableFuture<>();
-    /** Users get only copies of the two futures, so that they cannot complete the originals. */
-    private final CompletableFuture<TermEnd> endedShown = ended.copy();
-
-    private final CompletableFuture<Void> resignRequestedShown = resignRequested.copy();
+    private final TermFutures shown =
+            new TermFutures(new SharedFuture<>(() -> ended), new SharedFuture<>(() -> resignRequested));
     private final Term term;
     private volatile @Nullable Refusal refusal;
     private volatile boolean ofLock;
+    private volatile boolean isAsked;
 
     /**
      * Creates a term that has just begun.
@@ -157,12 +158,12 @@ public final class HeldTerm implements TermState {
 
     @Override
     public CompletableFuture<TermEnd> ended() {
-        return endedShown;
+        return shown.ended().view();
     }
 
     @Override
     public CompletableFuture<Void> resignRequested() {
-        return resignRequestedShown;
+        return shown.resignRequested().view();
     }
 
     @Override
@@ -266,11 +267,21 @@ public final class HeldTerm implements TermState {
         boolean first = end.compareAndSet(null, why);
         if (first) {
             signal(ended, () -> ended.complete(why));
+            if (!isAsked) {
+                clocks.execute(() -> clocks.schedule(TermFutures.FAILURE_DELAY_NANOS, () -> failRequest(why)));
+            }
         }
         return first;
     }
 
+    private void failRequest(TermEnd why) {
+        if (!isAsked) {
+            signal(resignRequested, () -> resignRequested.completeExceptionally(TermFutures.unrequested(this, why)));
+        }
+    }
+
     void askToResign() {
+        isAsked = true;
         signal(resignRequested, () -> resignRequested.complete(null));
     }
 
@@ -288,7 +299,7 @@ public final class HeldTerm implements TermState {
     }
 
     boolean wasAskedToResign() {
-        return resignRequested.isDone();
+        return isAsked && resignRequested.isDone();
     }
 
     /** Whether the term has ended, or its deadline has passed according to the clocks. */

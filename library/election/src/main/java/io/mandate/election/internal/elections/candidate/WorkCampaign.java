@@ -59,7 +59,7 @@ public final class WorkCampaign<T extends @Nullable Object> extends Campaign {
         if (abandoned) {
             begun.interrupt();
         }
-        candidate.workers().execute(begun);
+        candidate.execute(begun);
     }
 
     @Override

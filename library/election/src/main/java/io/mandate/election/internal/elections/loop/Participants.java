@@ -22,10 +22,13 @@ import org.slf4j.LoggerFactory;
 final class Participants {
     private static final Logger LOG = LoggerFactory.getLogger(Participants.class);
 
-    /**
-     * How long the shutdown hook waits for the participants. By default, Kubernetes kills a process 30 s after SIGTERM.
-     */
-    private static final Duration SHUTDOWN_MAX = Duration.ofSeconds(25);
+    /** How long the shutdown hook waits before it interrupts work. */
+    private static final Duration DRAIN_MAX = Duration.ofSeconds(25);
+
+    /** How long it waits afterwards. By default, Kubernetes kills a process 30 s after SIGTERM. */
+    private static final Duration CLEAN_UP_MAX = Duration.ofSeconds(4);
+
+    private static final String REMEDY = "let the work return when Term.resignRequested completes";
 
     private final boolean hasHook;
     private final Set<Participant> open = new LinkedHashSet<>();
@@ -88,15 +91,46 @@ final class Participants {
     }
 
     private void leaveAtShutdown() {
-        try {
-            closeAll(leavingAtShutdown()).get(SHUTDOWN_MAX.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException | ExecutionException | TimeoutException late) {
-            LOG.warn(
-                    "shutdown-did-not-wait for=\"{}\" remedy=\"let the work return when Term.resignRequested"
-                            + " completes, or interrupt it by a drain timeout below 25 s\"",
-                    LogText.escaped(
-                            leavingAtShutdown().stream().map(Participant::name).toList()));
+        leaveWithin(DRAIN_MAX, CLEAN_UP_MAX);
+    }
+
+    /** Closes the participants, interrupts work that outlasts the first wait, and waits for its clean-up. */
+    void leaveWithin(Duration drain, Duration cleanUp) {
+        CompletableFuture<Void> left = closeAll(leavingAtShutdown());
+        if (completesWithin(left, drain)) {
+            return;
         }
+        List<String> interrupted = leavingAtShutdown().stream()
+                .filter(late -> late.interrupt().getAsBoolean())
+                .map(Participant::name)
+                .toList();
+        if (!interrupted.isEmpty()) {
+            LOG.warn(
+                    "shutdown-interrupts work-of=\"{}\" after={} remedy=\"{}\"",
+                    LogText.escaped(interrupted),
+                    drain,
+                    REMEDY);
+        }
+        if (interrupted.isEmpty() || !completesWithin(left, cleanUp)) {
+            LOG.warn(
+                    "shutdown-did-not-wait for=\"{}\" remedy=\"{}\"",
+                    LogText.escaped(
+                            leavingAtShutdown().stream().map(Participant::name).toList()),
+                    REMEDY);
+        }
+    }
+
+    private static boolean completesWithin(CompletableFuture<Void> left, Duration time) {
+        try {
+            left.get(time.toMillis(), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (InterruptedException | ExecutionException | TimeoutException late) {
+            return false;
+        }
+    }
+
+    synchronized boolean interruptAll() {
+        return open.stream().filter(each -> each.interrupt().getAsBoolean()).count() > 0;
     }
 
     /** Returns the participants that the end of the JVM waits for. */

@@ -117,6 +117,11 @@ public final class RuntimeDriver {
         return new RuntimeDriver(this, itsWorkload);
     }
 
+    /** Interrupts the work of this driver's elections, and returns whether they have any on threads. */
+    public boolean interruptWork() {
+        return participants.interruptAll();
+    }
+
     /** The workload whose elections use this driver; null if the driver belongs to a whole runtime. */
     public @Nullable String workload() {
         return workload;

@@ -57,7 +57,7 @@ final class EveryTermWork {
                 () -> work.run(term.term()),
                 thrown -> scheduler.execute(() -> returned(term, thrown)));
         jobs.accept(new JobsEvent.TermWorkChanged(true));
-        candidate.workers().execute(run);
+        candidate.execute(run);
     }
 
     void interrupt() {

@@ -28,9 +28,9 @@ final class Testbed implements AutoCloseable {
     private @Nullable Clients clients;
 
     /** Whether the nodes have a monitoring address. */
- final boolean isMonitored;
+    final boolean isMonitored;
 
- /** The nodes' logs stay in the directory. */
+    /** The nodes' logs stay in the directory. */
     Testbed(Workshop workshop, Scenario scenario, Path directory, Journal journal) {
         this.workshop = workshop;
         this.random = new SplittableRandom(scenario.seed()).split();
@@ -42,10 +42,11 @@ final class Testbed implements AutoCloseable {
             flags.addAll(List.of("--groups", Integer.toString(scenario.groups())));
         }
         if (!scenario.upgrades()) {
- // The oldest release has no such address.
- flags.addAll(List.of("--listen-metrics-urls", ProcessFaults.monitoringUrl("0.0.0.0"))); }
- this.isMonitored = !scenario.upgrades();
- ServerBinary first = (scenario.upgrades() ? Subject.RELEASED : workshop.subject()).binary(scenario.size());
+            // The oldest release has no such address.
+            flags.addAll(List.of("--listen-metrics-urls", ProcessFaults.monitoringUrl("0.0.0.0")));
+        }
+        this.isMonitored = !scenario.upgrades();
+        ServerBinary first = (scenario.upgrades() ? Subject.RELEASED : workshop.subject()).binary(scenario.size());
         this.cluster =
                 ProcessCluster.at(first, Network.hosts(scenario.nodes()), directory, flags.toArray(String[]::new));
         for (int index = 0; index < scenario.nodes(); index++) {

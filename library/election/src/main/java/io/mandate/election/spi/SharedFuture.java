@@ -1,0 +1,216 @@
+package io.mandate.election.spi;
+
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shows one future to many callers. Each gets a view of its own, which it may cancel or give a timeout without effect
+ * on the others. Unlike {@link CompletableFuture#copy}, a view for which nobody waits is not retained, so a loop may
+ * ask for one in each turn. This class is thread-safe.
+ *
+ * @since 0.1
+ */
+public final class SharedFuture<T extends @Nullable Object> {
+    private static final int SWEEP_AT_MIN = 256;
+
+    /** How many views stay although they seem unused, because their callers may be about to combine them. */
+    private static final int UNTOUCHED_MAX = 1_024;
+
+    private final Supplier<CompletableFuture<T>> origin;
+    private volatile @Nullable CompletableFuture<T> source;
+
+    /** The views on which stages or threads may depend, the oldest first. */
+    private List<View> held = new ArrayList<>();
+
+    /** The other views, in batches. A view refers to its batch, which thus lives while a caller has one of them. */
+    private final List<WeakReference<List<View>>> batches = new ArrayList<>();
+
+    private int sweepAt = SWEEP_AT_MIN;
+
+    /** @param origin returns the future; it is called once, when the first view is asked for */
+    public SharedFuture(Supplier<CompletableFuture<T>> origin) {
+        this.origin = origin;
+    }
+
+    /** Returns a new future that completes as the shared one does. */
+    public CompletableFuture<T> view() {
+        View view = new View();
+        boolean isFirst;
+        CompletableFuture<T> shared;
+        synchronized (this) {
+            isFirst = source == null;
+            shared = source == null ? origin.get() : source;
+            source = shared;
+            if (!shared.isDone()) {
+                hold(view);
+            }
+        }
+        if (isFirst) {
+            var unused = shared.whenComplete((value, failure) -> completeViews());
+        }
+        view.catchUp();
+        return view;
+    }
+
+    private void hold(View view) {
+        held.add(view);
+        view.isHeld = true;
+        if (held.size() >= sweepAt) {
+            sweep();
+        }
+    }
+
+    private void sweep() {
+        List<View> kept = new ArrayList<>();
+        List<View> batch = new ArrayList<>();
+        int untouched = 0;
+        for (int index = held.size() - 1; index >= 0; index--) {
+            View view = held.get(index);
+            if (view.isSettled()) {
+                continue;
+            }
+            if (view.isAwaited() || (!view.isPolled && untouched++ < UNTOUCHED_MAX)) {
+                kept.add(view);
+            } else {
+                view.isHeld = false;
+                view.batch = batch;
+                batch.add(view);
+            }
+        }
+        Collections.reverse(kept);
+        held = kept;
+        sweepAt = Math.max(SWEEP_AT_MIN, 2 * kept.size());
+        batches.removeIf(old -> old.refersTo(null));
+        batches.add(new WeakReference<>(batch));
+    }
+
+    private void completeViews() {
+        List<View> all;
+        synchronized (this) {
+            all = held;
+            held = new ArrayList<>();
+            batches.forEach(batch -> all.addAll(Objects.requireNonNullElse(batch.get(), List.of())));
+            batches.clear();
+        }
+        // Stages come last and the newest first, as on one future, because a stage may block.
+        all.stream().filter(view -> !view.hasStages).forEach(View::catchUp);
+        Collections.reverse(all);
+        all.forEach(View::catchUp);
+    }
+
+    private final class View extends CompletableFuture<T> {
+        /** Keeps the batch that has this view alive. */
+        @SuppressWarnings("UnusedVariable")
+        @Nullable
+        List<View> batch;
+
+        boolean isHeld;
+        volatile boolean isPolled;
+        volatile boolean hasStages;
+
+        boolean isSettled() {
+            return super.isDone();
+        }
+
+        /** {@code anyOf} and {@code allOf} call no method of the view, so only the count shows them. */
+        boolean isAwaited() {
+            return hasStages || getNumberOfDependents() > 0;
+        }
+
+        /** Takes the shared result, which a blocking stage of another view may have kept from arriving. */
+        void catchUp() {
+            CompletableFuture<T> shared = source;
+            if (shared != null && shared.isDone() && !isSettled()) {
+                var unused = shared.whenComplete((value, failure) -> {
+                    if (failure == null) {
+                        complete(value);
+                    } else {
+                        completeExceptionally(failure);
+                    }
+                });
+            }
+        }
+
+        private void poll() {
+            isPolled = true;
+            catchUp();
+        }
+
+        private void addsStage() {
+            hasStages = true;
+            synchronized (SharedFuture.this) {
+                if (!isHeld && !Objects.requireNonNull(source).isDone()) {
+                    hold(this);
+                }
+            }
+            catchUp();
+        }
+
+        @Override
+        public <U> CompletableFuture<U> newIncompleteFuture() {
+            addsStage();
+            return super.newIncompleteFuture();
+        }
+
+        @Override
+        public CompletableFuture<T> toCompletableFuture() {
+            addsStage();
+            return this;
+        }
+
+        @Override
+        public boolean isDone() {
+            poll();
+            return super.isDone();
+        }
+
+        @Override
+        public T getNow(T absent) {
+            poll();
+            return super.getNow(absent);
+        }
+
+        @Override
+        public T join() {
+            poll();
+            return super.join();
+        }
+
+        @Override
+        public T get() throws InterruptedException, ExecutionException {
+            poll();
+            try {
+                return super.get();
+            } catch (ExecutionException failure) {
+                throw unlessInterrupted(failure);
+            }
+        }
+
+        @Override
+        public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+            poll();
+            try {
+                return super.get(timeout, unit);
+            } catch (ExecutionException failure) {
+                throw unlessInterrupted(failure);
+            }
+        }
+
+        /** Work whose term is lost expects the interruption, also if it was paused until the future had failed too. */
+        private ExecutionException unlessInterrupted(ExecutionException failure) throws InterruptedException {
+            if (Thread.interrupted()) {
+                throw new InterruptedException(failure.getMessage());
+            }
+            return failure;
+        }
+    }
+}
