@@ -8,7 +8,7 @@ const SECTIONS = [
         paths: [
             'README.md',
             ...start('spring-job'),
-            ...library('existing-jobs', 'guarded-jobs', 'schedules', 'spring/boot', 'other-frameworks'),
+            ...library('choosing', 'existing-jobs', 'guarded-jobs', 'schedules', 'spring/boot', 'other-frameworks'),
         ],
     },
     {

@@ -58,7 +58,7 @@ record JobSteps(Jobs jobs) {
         } else if (isUndecided) {
             request = "continued_if_guarded";
             remarks.add("the requested slot " + open.get()
-                    + " is running: a guarded job continues it, and any other job adds an extra slot after it");
+                    + " is running: an exactly-once job continues it, and any other job adds an extra slot after it");
         } else {
             request = "continued";
             remarks.add("continued the requested slot " + open.get() + ", and added none");

@@ -91,7 +91,8 @@ public final class JobsCommand implements Callable<Integer> {
     @Option(
             names = "--retry",
             paramLabel = "JOB",
-            description = "Run the job's latest unfinished slot again now. A guarded job skips what has committed.")
+            description = "Run the job's latest unfinished slot again now. An exactly-once job "
+                    + "skips what has committed.")
     private @Nullable String retry;
 
     @Option(

@@ -109,7 +109,7 @@ public interface ElectionMonitor {
     default void slotGivenUp(Job job, Instant slot) {}
 
     /**
-     * Called when a run begins to wait, because other guarded jobs have their share of the connection pool.
+     * Called when a run begins to wait, because other exactly-once jobs have their share of the connection pool.
      *
      * @since 0.1
      */

@@ -139,8 +139,8 @@ public final class Jobs {
 
     /**
      * Asks the leader to run an {@linkplain #unfinished unfinished} slot again now, even if the job is paused or has
-     * reached its limit of attempts. The slot keeps its time and its operation ids, so a guarded job skips what has
-     * committed. If the attempt fails, the job's policies apply anew, and the job's other slots do not wait for it.
+     * reached its limit of attempts. The slot keeps its time and its operation ids, so an exactly-once job skips what
+     * has committed. If the attempt fails, the job's policies apply anew, and the job's other slots do not wait for it.
      *
      * @return a future that completes when the store has recorded the request. It fails with a
      *     {@link NoSuchElementException} if the job has no such unfinished slot

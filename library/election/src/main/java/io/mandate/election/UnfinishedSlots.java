@@ -9,8 +9,8 @@ import java.util.Optional;
  *
  * @param slots the slots that wait for a further attempt, and the last 10 that were given up; the latest slot first
  * @param givenUp how often a slot of the job was given up
- * @param waitsForConnection whether the run in progress waits, because other guarded jobs have their share of the pool,
- *     or because other partitions have {@linkplain ScheduleBuilder#partitionsAtOnce all places}
+ * @param waitsForConnection whether the run in progress waits, because other exactly-once jobs have their share of the
+ *     pool, or because other partitions have {@linkplain ScheduleBuilder#partitionsAtOnce all places}
  * @since 0.1
  */
 public record UnfinishedSlots(List<Slot> slots, long givenUp, boolean waitsForConnection) {

@@ -72,7 +72,8 @@ async function continueRequest(job) {
   const text = `The slot of ${when(open)} is continued, and no slot is added.`;
   if (!unfinished.some(({ slot }) => slot === open)) {
     await ask(title, '', text, 'It runs already, or is about to begin.');
-  } else if (await ask(title, 'Continue the slot', text, 'It is retried now. A guarded job skips committed work.')) {
+  } else if (await ask(title, 'Continue the slot', text,
+    'It is retried now. An exactly-once job skips committed work.')) {
     await send(slotOf(job, open), 'RETRY', 'Retry');
   }
 }
@@ -84,7 +85,7 @@ async function runNow(job) {
   const agrees = await ask(`Start an extra slot of ${titleOf(job)}?`, 'Start an extra slot',
     'All work is done again for the new slot, including what earlier slots have done.',
     left && `The slot of ${when(left)} ${givenUp ? 'was given up' : 'is unfinished'}. To finish it, click the job's`
-      + ' name and then Retry: a guarded job does not repeat what has committed.');
+      + ' name and then Retry: an exactly-once job does not repeat what has committed.');
   return agrees && send(job, 'RUN', 'Run now');
 }
 

@@ -51,7 +51,8 @@ public final class WrongElectionException extends GuardException {
         } else if (TermOrigin.isWithin(owner, term.election()) || TermOrigin.isWithin(term.election(), owner)) {
             return "give each election its own resource, or after a change of spreading, " + Refusal.REMEDY;
         }
-        return "do this work in that election, or give it its own resource; for a guarded job, change the job's name."
+        return "do this work in that election, or give it its own resource; for an"
+                + " exactly-once job, change the job's name."
                 + " Only if nothing uses that election any more, as after a rename, use 'mandate move --former-name'"
                 + " or mandate.move.former-election";
     }

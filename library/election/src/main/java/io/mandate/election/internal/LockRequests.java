@@ -4,7 +4,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hook by which a guarded job's run, and the test kit's check of jobs, learn which distributed locks a thread
+ * A hook by which an exactly-once job's run, and the test kit's check of jobs, learn which distributed locks a thread
  * requests.
  */
 public final class LockRequests {

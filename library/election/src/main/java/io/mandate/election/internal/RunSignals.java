@@ -7,9 +7,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The callbacks by which the work of a guarded job reports its progress to the schedule that runs it. The work looks
- * this object up by its {@link Run}, because frameworks and the application's own wrappers pass the run on. The methods
- * are called on the work's thread.
+ * The callbacks by which the work of an exactly-once job reports its progress to the schedule that runs it. The work
+ * looks this object up by its {@link Run}, because frameworks and the application's own wrappers pass the run on. The
+ * methods are called on the work's thread.
  */
 public abstract class RunSignals {
     private static final Map<Run, RunSignals> IN_PROGRESS = new ConcurrentHashMap<>();

@@ -26,7 +26,7 @@ import java.util.WeakHashMap;
 import java.util.function.Function;
 import javax.sql.DataSource;
 
-/** Starts a guarded job without a framework. */
+/** Starts an exactly-once job without a framework. */
 public final class JdbcJob {
     /** The work of one slot. */
     @FunctionalInterface
@@ -116,11 +116,11 @@ public final class JdbcJob {
     }
 
     /**
-     * Sets how many runs of guarded jobs may have connections of this data source at once. Further runs wait in order,
-     * and the wait does not count towards their time limit; a job in pieces queues again for each piece. The default is
-     * the largest number below half of the pool, but at least 1. A pool that does not report its size is assumed to
-     * have 10 connections. The default gives way if no run makes progress for 30 s, as long as two connections stay
-     * free. A number that is set here does not.
+     * Sets how many runs of exactly-once jobs may have connections of this data source at once. Further runs wait in
+     * order, and the wait does not count towards their time limit; a job in pieces queues again for each piece. The
+     * default is the largest number below half of the pool, but at least 1. A pool that does not report its size is
+     * assumed to have 10 connections. The default gives way if no run makes progress for 30 s, as long as two
+     * connections stay free. A number that is set here does not.
      *
      * @throws IllegalArgumentException if the number is below 1
      * @since 0.1
@@ -138,8 +138,8 @@ public final class JdbcJob {
      * that were missed or cut off are {@linkplain MissedRuns#CATCH_UP made up for}, and failed runs are
      * {@linkplain FailedRuns#RETRY retried}.
      *
-     * @param name the {@linkplain io.mandate.election.ScheduleBuilder#name name} of the job, which no other guarded job
-     *     on this database may have
+     * @param name the {@linkplain io.mandate.election.ScheduleBuilder#name name} of the job, which no other
+     *     exactly-once job on this database may have
      * @throws io.mandate.election.guard.GuardException if the tables cannot be created
      * @throws IllegalStateException if the job has committed in another election, which was not renamed to this one, or
      *     if it runs with another count of partitions

@@ -9,8 +9,8 @@ import java.sql.SQLException;
 import java.util.Set;
 
 /**
- * The election in which a guarded job has last committed. This class is for integrations, which refuse to start the job
- * in another election, as {@link JdbcJob} does. It is immutable.
+ * The election in which an exactly-once job has last committed. This class is for integrations, which refuse to start
+ * the job in another election, as {@link JdbcJob} does. It is immutable.
  *
  * @since 0.1
  */

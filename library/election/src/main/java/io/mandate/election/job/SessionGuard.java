@@ -24,7 +24,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Guards a job as it is: nothing changes for the job, except that a replaced leader commits nothing.
+ * Makes a job session-guarded: nothing changes for the job, except that a replaced leader commits nothing.
  *
  * <pre>{@code
  * WatchedDataSource watched = JdbcJob.watch(pool);     // use it throughout the application

@@ -4,8 +4,8 @@ import io.mandate.election.guard.GuardException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown if a guarded job tries a write that its guard would not cover. The write is not committed. The run commits
- * nothing more and fails, even if it catches this exception.
+ * Thrown if an exactly-once job tries a write that its guard would not cover. The write is not committed. The run
+ * commits nothing more and fails, even if it catches this exception.
  *
  * @see Unguarded
  */

@@ -27,9 +27,9 @@ public final class Snapshots {
 
     /**
      * As {@link #mayHaveBegun}, but returns false without evidence of a snapshot. On PostgreSQL, any statement begins a
-     * snapshot. On other databases only a query without locks begins a snapshot, and the connections of a guarded job
-     * or of a check can tell such queries from other statements. On any other connection, a transaction counts as soon
-     * as its driver reports that it has begun. @since 0.1
+     * snapshot. On other databases only a query without locks begins a snapshot, and the connections of an exactly-once
+     * job or of a check can tell such queries from other statements. On any other connection, a transaction counts as
+     * soon as its driver reports that it has begun. @since 0.1
      */
     public static boolean hasBegun(Connection connection) throws SQLException {
         boolean isFollowed =

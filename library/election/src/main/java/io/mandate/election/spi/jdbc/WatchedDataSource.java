@@ -3,8 +3,8 @@ package io.mandate.election.spi.jdbc;
 import javax.sql.DataSource;
 
 /**
- * A data source proxy that an integration installs so that guarded jobs can check the connections that they open. On
- * threads that do not work for such a job, it behaves as its target does.
+ * A data source proxy that an integration installs so that jobs with a guard can check the connections that they open.
+ * On threads that do not work for such a job, it behaves as its target does.
  *
  * @since 0.1
  */

@@ -72,7 +72,7 @@ public @interface GuardedJob {
     int partitions() default 1;
 
     /**
-     * The name of the job, which no other guarded job on the database may have. Defaults to
+     * The name of the job, which no other exactly-once job on the database may have. Defaults to
      * {@code beanName.methodName}, so without an explicit name, renaming the bean or the method creates a new job.
      */
     @AliasFor(annotation = LeaderScheduled.class)

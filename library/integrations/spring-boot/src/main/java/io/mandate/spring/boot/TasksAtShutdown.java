@@ -24,9 +24,9 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 
 /**
- * Keeps the elections of a closing application while tasks of its guarded jobs are unfinished, for as long as Spring
- * waits for its executors, and at least for the drain timeout. The other beans stop meanwhile, as they would without
- * the guard. The steps follow Spring's shutdown:
+ * Keeps the elections of a closing application while tasks of its session-guarded jobs are unfinished, for as long as
+ * Spring waits for its executors, and at least for the drain timeout. The other beans stop meanwhile, as they would
+ * without the guard. The steps follow Spring's shutdown:
  *
  * <ol>
  *   <li>The candidates stop first, and wait for their runs, but not for tasks.

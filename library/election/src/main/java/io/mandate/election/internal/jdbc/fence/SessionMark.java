@@ -1,7 +1,8 @@
 package io.mandate.election.internal.jdbc.fence;
 
 /**
- * The mark that a database session carries while a guarded job uses it. {@code SessionFence} explains its purpose.
+ * The mark that a database session carries while a session-guarded job uses it. {@code SessionFence} explains its
+ * purpose.
  *
  * @param key identifies the mark in its database: an advisory lock's number, a named lock's name, or a row's id
  * @param table the schema-qualified name of the fence table, as written in SQL

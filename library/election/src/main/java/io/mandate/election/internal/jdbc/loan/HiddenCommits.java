@@ -7,9 +7,9 @@ import java.sql.SQLException;
 import java.util.Optional;
 
 /**
- * Detects that a statement, such as a procedure call, has committed in the middle of a guarded job's transaction, where
- * the database can tell, and names the suspect statement. It applies {@link Continuity} to connections that are not
- * wrapped in a {@link Loan}. One instance serves one transaction.
+ * Detects that a statement, such as a procedure call, has committed in the middle of an exactly-once job's transaction,
+ * where the database can tell, and names the suspect statement. It applies {@link Continuity} to connections that are
+ * not wrapped in a {@link Loan}. One instance serves one transaction.
  */
 public final class HiddenCommits {
     private final Connection connection;

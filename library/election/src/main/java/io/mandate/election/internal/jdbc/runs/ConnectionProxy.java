@@ -13,8 +13,8 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JDBC proxy around a connection that is opened for a guarded job's run. It is below any framework, so it also sees
- * auto-commit, and what JPA flushes at the commit. {@code unwrap(RunConnection.class)} returns the
+ * The JDBC proxy around a connection that is opened for an exactly-once job's run. It is below any framework, so it
+ * also sees auto-commit, and what JPA flushes at the commit. {@code unwrap(RunConnection.class)} returns the
  * {@code RunConnection} behind the proxy.
  */
 final class ConnectionProxy {

@@ -11,7 +11,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all runs of a guarded job know about its database, and about the other databases that it writes to. Thread-safe.
+ * What all runs of an exactly-once job know about its database, and about the other databases that it writes to.
+ * Thread-safe.
  */
 public final class JobDatabase {
     private static final int REMEMBERED_MAX = 256;

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the work of one guarded job, with the calling thread as the run's own, and tells the schedule why a run has
+ * Runs the work of one exactly-once job, with the calling thread as the run's own, and tells the schedule why a run has
  * failed. Thread-safe.
  *
  * @param preparation runs before each run, and throws a {@link GuardException} if the database fails

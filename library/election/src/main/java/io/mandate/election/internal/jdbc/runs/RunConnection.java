@@ -28,9 +28,9 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the transactions on one connection of a guarded job's run, and lets none commit a write without the fence.
- * {@link StatementRules} decides at each statement whether the transaction passes the fence ({@link Fenced}), or is
- * only checked for writes ({@link Watched}). A <em>unit</em> is the transaction of the slot or of a piece.
+ * Follows the transactions on one connection of an exactly-once job's run, and lets none commit a write without the
+ * fence. {@link StatementRules} decides at each statement whether the transaction passes the fence ({@link Fenced}), or
+ * is only checked for writes ({@link Watched}). A <em>unit</em> is the transaction of the slot or of a piece.
  */
 final class RunConnection {
     sealed interface State {}

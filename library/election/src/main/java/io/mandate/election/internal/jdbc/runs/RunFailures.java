@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** What has gone wrong in one run of a guarded job, and what that means for its next attempt. Thread-safe. */
+/** What has gone wrong in one run of an exactly-once job, and what that means for its next attempt. Thread-safe. */
 public final class RunFailures {
     /** Makes the exception with which the public API refuses a write. */
     @FunctionalInterface

@@ -6,7 +6,7 @@ import io.mandate.election.internal.jdbc.turns.RunTurn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that all connections of one run of a guarded job share: its latest {@link Unit}, the lanes that its
+ * The state that all connections of one run of an exactly-once job share: its latest {@link Unit}, the lanes that its
  * transactions hold, its turn at the pool, and its failures. Thread-safe.
  */
 final class RunFence {

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@code Pieces} of one run of a guarded job. The guard records each piece once for the slot and the piece's name,
- * so a repeated run skips the pieces that are recorded. The kinds of pieces differ in whether the work comes within,
- * before or after the transaction of that record. Confined to the run's thread.
+ * The {@code Pieces} of one run of an exactly-once job. The guard records each piece once for the slot and the piece's
+ * name, so a repeated run skips the pieces that are recorded. The kinds of pieces differ in whether the work comes
+ * within, before or after the transaction of that record. Confined to the run's thread.
  */
 public final class RunPieces {
     public static final int PIECES_MAX = 100_000;

@@ -19,8 +19,8 @@ import java.sql.Statement;
 import java.util.Objects;
 
 /**
- * Sends the statements on one connection of a guarded job's run, by the action that {@link StatementRules} gives for
- * each.
+ * Sends the statements on one connection of an exactly-once job's run, by the action that {@link StatementRules} gives
+ * for each.
  */
 final class RunStatements {
     private static final CallerWarning LEAVES_FENCE = new CallerWarning(

@@ -6,8 +6,9 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a thread does for the run of a guarded job, and so what it may write. A thread works for a run only if it is the
- * run's own, was handed a task by it, or belongs to its {@link RunPool}, as the threads of its parallel streams do.
+ * What a thread does for the run of an exactly-once job, and so what it may write. A thread works for a run only if it
+ * is the run's own, was handed a task by it, or belongs to its {@link RunPool}, as the threads of its parallel streams
+ * do.
  *
  * @param handedIn the unit (the transaction of the slot or a piece) within which this thread's task was handed over;
  *     null if there was none

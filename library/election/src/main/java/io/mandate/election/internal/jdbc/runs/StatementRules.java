@@ -39,9 +39,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Decides what a statement on a connection of a guarded job's run may do. The first row of {@link #TABLE} that fits the
- * transaction's {@link Phase}, the thread's {@link Rule} and the statement's {@link Kind} gives the {@link Action}.
- * Pure.
+ * Decides what a statement on a connection of an exactly-once job's run may do. The first row of {@link #TABLE} that
+ * fits the transaction's {@link Phase}, the thread's {@link Rule} and the statement's {@link Kind} gives the
+ * {@link Action}. Pure.
  *
  * <p>While the transaction of the slot or of a piece is open, the run's other transactions may only read. At all other
  * times they must pass the fence before they write. A statement's text only determines when the server is asked whether

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The part of one connection pool that guarded jobs may use. It makes their threads follow the {@link Turns}.
+ * The part of one connection pool that exactly-once jobs may use. It makes their threads follow the {@link Turns}.
  * Thread-safe.
  */
 public final class PoolShare {

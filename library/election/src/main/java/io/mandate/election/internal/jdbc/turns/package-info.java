@@ -1,4 +1,4 @@
-/** Shares a connection pool between the runs of guarded jobs and the rest of the application. */
+/** Shares a connection pool between the runs of exactly-once jobs and the rest of the application. */
 @NullMarked
 package io.mandate.election.internal.jdbc.turns;
 

@@ -19,9 +19,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
 /**
- * Refuses to start a guarded job whose fence belongs to another election, because the guard would refuse every run.
- * Taking over the fence would be unsafe: the job's slots are recorded in the fence's election, and the fence may belong
- * to another application's job of the same name.
+ * Refuses to start an exactly-once job whose fence belongs to another election, because the guard would refuse every
+ * run. Taking over the fence would be unsafe: the job's slots are recorded in the fence's election, and the fence may
+ * belong to another application's job of the same name.
  *
  * <p>A job passes if its whole election may have been renamed, because a move repairs that while the instances run. A
  * rename is ruled out if this process still joins the old election, or if the new election has run jobs that the old

@@ -31,14 +31,14 @@ public final class Attempts {
         NONE,
         /** A guard's resource belongs to another election. */
         REFUSAL,
-        /** A guarded job could not begin a transaction. */
+        /** An exactly-once job could not begin a transaction. */
         OUTAGE,
-        /** A guarded job could not use another database, or another transaction was in its way. */
+        /** An exactly-once job could not use another database, or another transaction was in its way. */
         HOLD_UP,
-        /** A guarded job has begun its work, and has then lost a connection. */
+        /** An exactly-once job has begun its work, and has then lost a connection. */
         SETBACK;
 
-        /** Classifies the exception of a guarded job. */
+        /** Classifies the exception of an exactly-once job. */
         public static Obstacle of(@Nullable Throwable thrown) {
             if (thrown instanceof DatabaseOutageException) {
                 return OUTAGE;

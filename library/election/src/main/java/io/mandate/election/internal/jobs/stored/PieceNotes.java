@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The part of a {@link JobRecord} about the pieces of a guarded job.
+ * The part of a {@link JobRecord} about the pieces of an exactly-once job.
  *
  * @param position how far the run in progress has got; empty until that run has noted it
  * @param lost the last slots that have lost pieces and were not dismissed, the latest first

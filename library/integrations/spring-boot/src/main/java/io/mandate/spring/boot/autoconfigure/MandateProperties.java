@@ -31,8 +31,8 @@ import org.springframework.core.env.Environment;
  *     'spring.application.name'.
  * @param candidate Name of this instance, as shown to operators. Defaults to the host name and the process id.
  * @param ttl TTL of the lease, which is how long a dead leader may go unnoticed.
- * @param drainTimeout How long a hand-over waits for running work, and for the tasks of guarded jobs. Then jobs and
- *     beans are interrupted, but leader-only calls go on while the next instance leads. Keep it below
+ * @param drainTimeout How long a hand-over waits for running work, and for the tasks of session-guarded jobs. Then jobs
+ *     and beans are interrupted, but leader-only calls go on while the next instance leads. Keep it below
  *     'spring.lifecycle.timeout-per-shutdown-phase'.
  * @param priority Priority of this instance, from 0 to 100. A leader hands over to a candidate with a higher priority.
  * @param elections Overrides for individual elections and locks, by name.

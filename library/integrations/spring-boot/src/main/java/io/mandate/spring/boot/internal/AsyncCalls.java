@@ -39,9 +39,9 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Propagates the context of a guarded job to the tasks that it submits to Spring's executors and to the {@code @Async}
- * methods that it calls. A {@link SessionGuard} then guards their connections, and a {@code @GuardedJob} refuses their
- * writes.
+ * Propagates the context of a job with a guard to the tasks that it submits to Spring's executors and to the
+ * {@code @Async} methods that it calls. A {@link SessionGuard} then guards their connections, and a {@code @GuardedJob}
+ * refuses their writes.
  */
 public final class AsyncCalls {
     private static final String REST_OF_CALL = AsyncCalls.class.getName();
@@ -54,7 +54,7 @@ public final class AsyncCalls {
     private static final CallerWarning NOT_FOLLOWED = new CallerWarning(
             AsyncCalls.class,
             "executor-not-followed",
-            "with this version of Spring, a guarded job may not know the tasks that it gives to this executor",
+            "with this version of Spring, a job with a guard may not know the tasks that it gives to this executor",
             "upgrade Mandate, or use an @Async method");
 
     private static final CallerWarning NOT_WRAPPED = new CallerWarning(

@@ -71,7 +71,7 @@ public final class JobGuards {
      */
     public Supplier<GuardedRuns> of(String job, Object bean, Method method, String manager) {
         if (!names.add(job)) {
-            throw new IllegalArgumentException("two guarded jobs have the name '" + job + "': rename one");
+            throw new IllegalArgumentException("two exactly-once jobs have the name '" + job + "': rename one");
         }
         SingletonSupplier<GuardedRuns> runs = SingletonSupplier.of(
                 () -> prepare(job, JobTransactions.of(beans, bean, method, manager, createsTables, transactionsMax())));

@@ -109,7 +109,8 @@ record JobTransactions(
                     : chosen.annotationDrivenTransactionManager();
         } catch (NoSuchBeanDefinitionException notOne) {
             throw new IllegalArgumentException(
-                    "a guarded job needs " + (qualifier.isEmpty() ? "one transaction manager" : "'" + qualifier + "'")
+                    "an exactly-once job needs "
+                            + (qualifier.isEmpty() ? "one transaction manager" : "'" + qualifier + "'")
                             + ", and the application has "
                             + List.of(beans.getBeanNamesForType(TransactionManager.class))
                             + ": set transactionManager to the manager of the job's database",

@@ -104,8 +104,8 @@ public final class SessionGuards {
                     && FEATURE_NOT_SUPPORTED.equals(reason.getSQLState())
                     && !isMain(name)) {
                 LOG.warn(
-                        "data-source-cannot-be-guarded bean={} consequence=\"a guarded job fails when it uses this data"
-                                + " source\" cause=\"{}\"",
+                        "data-source-cannot-be-guarded bean={} consequence=\"a session-guarded job fails when it"
+                                + " uses this data" + " source\" cause=\"{}\"",
                         LogText.word(name),
                         LogText.escaped(unfit.getMessage() + orLeaveOut));
                 return;

@@ -20,7 +20,7 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Notices that a guarded job chooses another tenant within one transaction, whose connection stays with the first
+ * Notices that an exactly-once job chooses another tenant within one transaction, whose connection stays with the first
  * tenant. It asks Spring's routing data source and Hibernate's tenant resolver. Confined to the transaction's thread.
  *
  * <p>A cleared tenant is not another tenant, because a service that sets the tenant usually clears it when it returns.

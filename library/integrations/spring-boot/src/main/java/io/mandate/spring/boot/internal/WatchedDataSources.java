@@ -33,9 +33,9 @@ import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * A bean post-processor that wraps each data source in a proxy, so that guarded jobs see the connections that they
- * borrow, and has executors pass a job's guard to its tasks. It does nothing in an application without a guarded job or
- * a {@link JobObserver}.
+ * A bean post-processor that wraps each data source in a proxy, so that jobs with a guard see the connections that they
+ * borrow, and has executors pass a job's guard to its tasks. It does nothing in an application without a job with a
+ * guard or a {@link JobObserver}.
  */
 public final class WatchedDataSources implements BeanPostProcessor {
     /**

@@ -124,7 +124,7 @@ public final class SessionFence {
     /** Adds the remedies to the reason for which a database's sessions cannot be fenced. */
     public static SQLFeatureNotSupportedException unfit(SQLFeatureNotSupportedException reason) {
         return new SQLFeatureNotSupportedException(
-                "a job cannot be guarded as it is on this database: " + reason.getMessage() + ". Otherwise use"
+                "a job cannot be session-guarded on this database: " + reason.getMessage() + ". Otherwise use"
                         + " @GuardedJob or JdbcJob, whose fence is within the transaction, or use this database in"
                         + " Unguarded.run",
                 reason.getSQLState(),

@@ -110,7 +110,7 @@ public final class MySqlMarks implements SessionMarks {
     }
 
     private static SQLException noFreeSlot() {
-        return new SQLException("the guarded jobs of one leader already use " + SLOTS
+        return new SQLException("the session-guarded jobs of one leader already use " + SLOTS
                 + " connections of this database, which is the limit: close some, or make the pool smaller");
     }
 

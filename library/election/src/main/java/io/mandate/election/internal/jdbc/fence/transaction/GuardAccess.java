@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Gives guarded jobs the {@link GuardedResource} within a {@code JdbcGuard}. Thread-safe. */
+/** Gives exactly-once jobs the {@link GuardedResource} within a {@code JdbcGuard}. Thread-safe. */
 public final class GuardAccess {
     private static volatile @Nullable Function<Guard<Connection>, GuardedResource> installed;
 

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One transaction of a term on a guarded resource: it passes the fence, lets the work run, confirms the fence, and
- * commits. The guard's own writes, guarded jobs and Spring's transactions all go through this class. Confined to the
- * transaction's thread.
+ * commits. The guard's own writes, exactly-once jobs and Spring's transactions all go through this class. Confined to
+ * the transaction's thread.
  *
  * <pre>
  * State      Event                  Next state

@@ -40,7 +40,7 @@ public final class Lanes {
     /** The number of lanes. Further concurrent transactions take turns in the last lane. */
     public static final int COUNT = 16;
 
-    /** The beginning of a guarded job's resource. */
+    /** The beginning of an exactly-once job's resource. */
     public static final String OF_JOBS = "job/";
 
     static final String PREFIX = "lane-";

@@ -50,7 +50,7 @@ public final class JobDefaults implements ApplicationListener<ApplicationReadyEv
 
     JobGuards guards() {
         return context.getBeanProvider(JobGuards.class).getIfAvailable(() -> {
-            throw new IllegalStateException("a guarded job needs a database: add spring-boot-starter-jdbc or"
+            throw new IllegalStateException("a job with a guard needs a database: add spring-boot-starter-jdbc or"
                     + " spring-boot-starter-data-jpa, or run the job without a guard");
         });
     }

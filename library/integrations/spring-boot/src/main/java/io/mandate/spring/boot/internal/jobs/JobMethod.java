@@ -135,7 +135,7 @@ public final class JobMethod implements RunWork {
         }
         Class<?> result = method.getReturnType();
         if (guarded != null && result != void.class) {
-            throw new IllegalArgumentException("a guarded job returns nothing and must not suspend, because its"
+            throw new IllegalArgumentException("an exactly-once job returns nothing and must not suspend, because its"
                     + " transaction is bound to one thread");
         }
         if (!suspends && result != void.class && !Calls.isFuture(result) && !Calls.isReactive(result)) {

@@ -22,9 +22,9 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Tells a guarded job which tenant Hibernate's resolver currently selects, and refuses entity changes that are meant
- * for a different tenant than the transaction's. The job's connection cannot detect such changes, because Hibernate
- * sends them only at a flush, when the job may have switched back to the transaction's tenant. Thread-safe.
+ * Tells an exactly-once job which tenant Hibernate's resolver currently selects, and refuses entity changes that are
+ * meant for a different tenant than the transaction's. The job's connection cannot detect such changes, because
+ * Hibernate sends them only at a flush, when the job may have switched back to the transaction's tenant. Thread-safe.
  */
 public final class HibernateTenants {
     /**

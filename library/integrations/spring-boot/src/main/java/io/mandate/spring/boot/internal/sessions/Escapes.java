@@ -76,7 +76,7 @@ public final class Escapes {
             "own-calls-not-guarded",
             "the job's runs are guarded, but its bean has no proxy,"
                     + " so your own calls of the method run on any instance without the guard",
-            "if you call it, let neither its class nor its scheduled methods and listeners be final, private or static");
+            "if you call it, let neither its class nor its scheduled methods and listeners be final," + " private or static");
 
     private Escapes() {}
 
@@ -119,7 +119,7 @@ public final class Escapes {
         }
     }
 
-    /** Warns of the ways in which a bean's guarded job can be seen to reach a database without the guard. */
+    /** Warns of the ways in which a bean's session-guarded job can be seen to reach a database without the guard. */
     public static void warnOfOtherWays(ConfigurableListableBeanFactory beans, String jobBean) {
         if (ClassUtils.isPresent(R2DBC, beans.getBeanClassLoader())) {
             Class<?> factory = ClassUtils.resolveClassName(R2DBC, beans.getBeanClassLoader());
