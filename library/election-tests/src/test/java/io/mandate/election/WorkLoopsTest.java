@@ -13,6 +13,7 @@ import io.mandate.testkit.SimulatedStore;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -126,11 +127,20 @@ class WorkLoopsTest {
             CompletableFuture<Void> asked = term.resignRequested().thenRun(() -> {});
             CompletableFuture<Object> first = CompletableFuture.anyOf(term.resignRequested(), term.ended());
             term.ended().cancel(false);
+            // A slow stage on the end does not let the failure overtake it, but a caller that polls sees the failure.
+            var unused = term.ended()
+                    .thenRun(() -> eventually(
+                            "the loop ends", () -> term.resignRequested().isDone()));
 
             store.pause();
 
-            assertThatThrownBy(asked::join).hasCauseInstanceOf(TermEndedException.class);
+            assertThatThrownBy(asked::join)
+                    .hasCauseInstanceOf(CancellationException.class)
+                    .hasRootCauseInstanceOf(TermEndedException.class);
             assertThat(first.join()).isInstanceOf(TermEnd.class);
+            assertThat(CompletableFuture.anyOf(term.resignRequested(), term.ended())
+                            .join())
+                    .isInstanceOf(TermEnd.class);
             store.resume();
         }
     }

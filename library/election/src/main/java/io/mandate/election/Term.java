@@ -88,9 +88,10 @@ public final class Term {
      * Returns a future that completes when the holder is asked to finish its work. The holder still leads at that time;
      * the election is released when the work returns.
      *
-     * <p>If the term ends without such a request, the future fails with a {@link TermEndedException}, shortly after
-     * {@link #ended} has completed. So a loop that tests {@code isDone()} ends in both cases. Each call returns a
-     * future of its own, which you may cancel or give a timeout.
+     * <p>If the term ends without such a request, the future fails shortly after {@link #ended} has completed. Its
+     * cause is a {@link java.util.concurrent.CancellationException}, so in Kotlin only the coroutine that awaits it
+     * ends. So a loop that tests {@code isDone()} ends in both cases. Each call returns a future of its own, which you
+     * may cancel or give a timeout.
      */
     public CompletableFuture<Void> resignRequested() {
         return state.resignRequested();

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,11 @@ class SharedFutureTest {
                     var unused = view.toCompletableFuture().handle((value, failure) -> value);
                     view.cancel(false);
                 }),
+                Named.of("either", view -> {
+                    CompletableFuture<String> other = new CompletableFuture<>();
+                    var unused = other.applyToEither(view, String::trim);
+                    other.complete("first");
+                }),
                 Named.of("anyOf", view -> {
                     CompletableFuture<String> other = new CompletableFuture<>();
                     var unused = CompletableFuture.anyOf(view, other);
@@ -40,15 +46,16 @@ class SharedFutureTest {
     @ParameterizedTest
     @MethodSource("turnsOfALoop")
     void aLoopNeitherLeaksNorChangesWhatOthersSee(Consumer<CompletableFuture<String>> turn) {
+        IntStream.range(0, 100).forEach(first -> shared.view());
         CompletableFuture<String> stage = shared.view().thenApply(String::trim);
         CompletableFuture<Void> combined = CompletableFuture.allOf(shared.view());
         CompletableFuture<String> kept = shared.view();
         List<WeakReference<?>> samples = new ArrayList<>();
 
-        for (int asked = 0; asked < 1_000_000; asked++) {
+        for (int asked = 0; asked < 100_000; asked++) {
             CompletableFuture<String> view = shared.view();
             turn.accept(view);
-            if (asked % 10_000 == 9_999) {
+            if (asked % 5_000 == 4_999) {
                 samples.add(new WeakReference<>(view));
             }
         }

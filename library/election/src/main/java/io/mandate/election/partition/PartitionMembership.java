@@ -94,7 +94,7 @@ public final class PartitionMembership implements AutoCloseable {
                 true,
                 this::closeAsync,
                 threads::requireOtherThread,
-                ofElections::interruptWork);
+                () -> !threads.isAwaitedLong(options.drainTimeout()) && ofElections.interruptWork());
     }
 
     static PartitionMembership join(

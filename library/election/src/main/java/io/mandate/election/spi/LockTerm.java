@@ -141,13 +141,12 @@ final class LockTerm implements TermState {
 
     @Override
     public CompletableFuture<TermEnd> ended() {
-        return shown.ended().view();
+        return shown.ended();
     }
 
-    /** Never completes, because a timed lock has no queue in which others could ask for it. */
     @Override
     public CompletableFuture<Void> resignRequested() {
-        return shown.resignRequested().view();
+        return shown.resignRequested();
     }
 
     @Override

@@ -86,12 +86,12 @@ final class PassedTerm implements TermState {
 
     @Override
     public CompletableFuture<TermEnd> ended() {
-        return shown.ended().view();
+        return shown.ended();
     }
 
     @Override
     public CompletableFuture<Void> resignRequested() {
-        return shown.resignRequested().view();
+        return shown.resignRequested();
     }
 
     @Override

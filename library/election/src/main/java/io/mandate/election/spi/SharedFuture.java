@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -25,7 +28,13 @@ public final class SharedFuture<T extends @Nullable Object> {
     /** How many views stay although they seem unused, because their callers may be about to combine them. */
     private static final int UNTOUCHED_MAX = 1_024;
 
+    /** How many of the first views always stay, because work tends to keep those that it gets when it begins. */
+    private static final int PINNED = 64;
+
     private final Supplier<CompletableFuture<T>> origin;
+    private final Supplier<Optional<Throwable>> futility;
+    private final CompletableFuture<Boolean> delivered = new CompletableFuture<>();
+    private int pinned;
     private volatile @Nullable CompletableFuture<T> source;
 
     /** The views on which stages or threads may depend, the oldest first. */
@@ -38,7 +47,31 @@ public final class SharedFuture<T extends @Nullable Object> {
 
     /** @param origin returns the future; it is called once, when the first view is asked for */
     public SharedFuture(Supplier<CompletableFuture<T>> origin) {
+        this(origin, Optional::empty);
+    }
+
+    /**
+     * Shows a future that may turn out never to complete.
+     *
+     * @param futility returns the failure for a view then. A caller that polls its view gets that at once, and the
+     *     other views get it by {@link #failViews}
+     */
+    public SharedFuture(Supplier<CompletableFuture<T>> origin, Supplier<Optional<Throwable>> futility) {
         this.origin = origin;
+        this.futility = futility;
+    }
+
+    /** Returns a stage that completes when the future has, and the stages of its views have returned. */
+    public CompletionStage<?> delivered() {
+        var unused = view();
+        return delivered;
+    }
+
+    /** Fails the present views if the future will never complete, and returns whether that is so. */
+    public boolean failViews() {
+        Optional<Throwable> failure = futility.get();
+        failure.ifPresent(why -> takeViews().forEach(view -> view.fail(why)));
+        return failure.isPresent();
     }
 
     /** Returns a new future that completes as the shared one does. */
@@ -51,6 +84,8 @@ public final class SharedFuture<T extends @Nullable Object> {
             shared = source == null ? origin.get() : source;
             source = shared;
             if (!shared.isDone()) {
+                view.isPinned = pinned < PINNED;
+                pinned = Math.min(pinned + 1, PINNED);
                 hold(view);
             }
         }
@@ -93,18 +128,21 @@ public final class SharedFuture<T extends @Nullable Object> {
         batches.add(new WeakReference<>(batch));
     }
 
+    private synchronized List<View> takeViews() {
+        List<View> all = held;
+        held = new ArrayList<>();
+        batches.forEach(batch -> all.addAll(Objects.requireNonNullElse(batch.get(), List.of())));
+        batches.clear();
+        return all;
+    }
+
     private void completeViews() {
-        List<View> all;
-        synchronized (this) {
-            all = held;
-            held = new ArrayList<>();
-            batches.forEach(batch -> all.addAll(Objects.requireNonNullElse(batch.get(), List.of())));
-            batches.clear();
-        }
+        List<View> all = takeViews();
         // Stages come last and the newest first, as on one future, because a stage may block.
-        all.stream().filter(view -> !view.hasStages).forEach(View::catchUp);
+        all.stream().filter(view -> view.lastStage == null).forEach(View::catchUp);
         Collections.reverse(all);
         all.forEach(View::catchUp);
+        delivered.complete(true);
     }
 
     private final class View extends CompletableFuture<T> {
@@ -115,7 +153,13 @@ public final class SharedFuture<T extends @Nullable Object> {
 
         boolean isHeld;
         volatile boolean isPolled;
-        volatile boolean hasStages;
+        boolean isPinned;
+
+        /** Whether the view was passed on as a stage, as Kotlin's {@code await} does before it polls. */
+        volatile boolean isPassedOn;
+
+        /** Counts as a dependent before it is linked to this view. */
+        volatile @Nullable CompletableFuture<?> lastStage;
 
         boolean isSettled() {
             return super.isDone();
@@ -123,7 +167,8 @@ public final class SharedFuture<T extends @Nullable Object> {
 
         /** {@code anyOf} and {@code allOf} call no method of the view, so only the count shows them. */
         boolean isAwaited() {
-            return hasStages || getNumberOfDependents() > 0;
+            CompletableFuture<?> stage = lastStage;
+            return isPinned || (stage != null && !stage.isDone()) || getNumberOfDependents() > 0;
         }
 
         /** Takes the shared result, which a blocking stage of another view may have kept from arriving. */
@@ -134,19 +179,30 @@ public final class SharedFuture<T extends @Nullable Object> {
                     if (failure == null) {
                         complete(value);
                     } else {
-                        completeExceptionally(failure);
+                        fail(failure);
                     }
                 });
             }
         }
 
+        /**
+         * Wraps the failure as a copy of a future does, so that even a cancellation does not look like the caller's
+         * own.
+         */
+        void fail(Throwable failure) {
+            completeExceptionally(failure instanceof CompletionException ? failure : new CompletionException(failure));
+        }
+
         private void poll() {
             isPolled = true;
             catchUp();
+            if (!isPassedOn && !isSettled()) {
+                futility.get().ifPresent(this::fail);
+            }
         }
 
         private void addsStage() {
-            hasStages = true;
+            isPolled = false;
             synchronized (SharedFuture.this) {
                 if (!isHeld && !Objects.requireNonNull(source).isDone()) {
                     hold(this);
@@ -157,12 +213,15 @@ public final class SharedFuture<T extends @Nullable Object> {
 
         @Override
         public <U> CompletableFuture<U> newIncompleteFuture() {
+            CompletableFuture<U> stage = super.newIncompleteFuture();
+            lastStage = stage;
             addsStage();
-            return super.newIncompleteFuture();
+            return stage;
         }
 
         @Override
         public CompletableFuture<T> toCompletableFuture() {
+            isPassedOn = true;
             addsStage();
             return this;
         }
@@ -171,6 +230,12 @@ public final class SharedFuture<T extends @Nullable Object> {
         public boolean isDone() {
             poll();
             return super.isDone();
+        }
+
+        @Override
+        public boolean isCompletedExceptionally() {
+            poll();
+            return super.isCompletedExceptionally();
         }
 
         @Override

@@ -93,12 +93,12 @@ public final class StoppedTerm implements TermState {
 
     @Override
     public CompletableFuture<TermEnd> ended() {
-        return shown.ended().view();
+        return shown.ended();
     }
 
     @Override
     public CompletableFuture<Void> resignRequested() {
-        return shown.resignRequested().view();
+        return shown.resignRequested();
     }
 
     @Override

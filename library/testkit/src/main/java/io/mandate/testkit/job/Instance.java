@@ -80,7 +80,8 @@ final class Instance {
         Thread thread = new Thread(
                 () -> {
                     try {
-                        // Make a guarded job stay on this thread. It would otherwise move to its own pool, where the
+                        // Make an exactly-once job stay on this thread. It would otherwise move to its own pool, where
+                        // the
                         // thread-local is not set.
                         GuardedRuns.inOwnPool(same -> {
                                     OF_THREAD.set(this);

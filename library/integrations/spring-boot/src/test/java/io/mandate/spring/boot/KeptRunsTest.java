@@ -49,9 +49,7 @@ class KeptRunsTest extends KeptJobsFixture {
         void run() {
             transactions.executeWithoutResult(open -> {
                 invoices.issue("before");
-                steps.run();
-            });
-            invoices.issue("after");
+                steps.run(); }); if (!CurrentTerm.get().resignRequested().isDone()) { invoices.issue("after"); }
         }
 
         @Bean

@@ -4,7 +4,9 @@ import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.Status;
 import io.grpc.StatusOr;
+import io.grpc.netty.InternalNettyChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
+import io.mandate.etcdapi.MixedNetty;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -33,9 +35,18 @@ final class HostResolver extends NameResolver {
     }
 
     /** Returns a channel builder for an endpoint. It uses gRPC's own resolver if that accepts the host name. */
+    static NettyChannelBuilder channelTo(Endpoint endpoint) {
+        NettyChannelBuilder builder = builderFor(endpoint);
+        if (MixedNetty.in(HostResolver.class.getClassLoader()).isPresent()) {
+            // gRPC would choose epoll, whose native library may be of another version than its classes.
+            InternalNettyChannelBuilder.useNioTransport(builder);
+        }
+        return builder;
+    }
+
     // The only alternative to the deprecated nameResolverFactory is a registry that the whole JVM shares.
     @SuppressWarnings("deprecation")
-    static NettyChannelBuilder channelTo(Endpoint endpoint) {
+    private static NettyChannelBuilder builderFor(Endpoint endpoint) {
         if (endpoint.host().contains(":") || URI.create(endpoint.toString()).getHost() != null) {
             return NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port());
         }

@@ -169,7 +169,7 @@ public final class Candidate implements LeaseListener {
     /** Interrupts the work before its drain timeout, and returns whether it runs on threads. From any thread. */
     boolean interruptWork() {
         Campaign present = campaign.get();
-        if (present == null || present instanceof HeldCampaign) {
+        if (present == null || present instanceof HeldCampaign || threads.isAwaitedLong(options.drainTimeout())) {
             return false;
         }
         loop.scheduler().execute(present::drainOverdue);

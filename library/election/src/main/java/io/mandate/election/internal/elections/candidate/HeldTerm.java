@@ -14,7 +14,6 @@ import io.mandate.election.internal.threads.InterruptibleRun;
 import io.mandate.election.internal.threads.UserCodeExecutor;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
-import io.mandate.election.spi.SharedFuture;
 import io.mandate.election.spi.jdbc.TaskSubmission;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,12 +53,12 @@ public final class HeldTerm implements TermState {
     private final AtomicReference<@Nullable TermEnd> end = new AtomicReference<>();
     private final CompletableFuture<TermEnd> ended = new CompletableFuture<>();
     private final CompletableFuture<Void> resignRequested = new CompletableFuture<>();
-    private final TermFutures shown =
-            new TermFutures(new SharedFuture<>(() -> ended), new SharedFuture<>(() -> resignRequested));
+    private final TermFutures shown = new TermFutures(this, () -> ended, resignRequested, this::loss, this::runLater);
     private final Term term;
     private volatile @Nullable Refusal refusal;
     private volatile boolean ofLock;
     private volatile boolean isAsked;
+    private volatile @Nullable Moment endedAt;
 
     /**
      * Creates a term that has just begun.
@@ -158,12 +157,12 @@ public final class HeldTerm implements TermState {
 
     @Override
     public CompletableFuture<TermEnd> ended() {
-        return shown.ended().view();
+        return shown.ended();
     }
 
     @Override
     public CompletableFuture<Void> resignRequested() {
-        return shown.resignRequested().view();
+        return shown.resignRequested();
     }
 
     @Override
@@ -266,18 +265,31 @@ public final class HeldTerm implements TermState {
     private boolean endOnce(TermEnd why) {
         boolean first = end.compareAndSet(null, why);
         if (first) {
+            endedAt = clocks.now();
             signal(ended, () -> ended.complete(why));
-            if (!isAsked) {
-                clocks.execute(() -> clocks.schedule(TermFutures.FAILURE_DELAY_NANOS, () -> failRequest(why)));
-            }
         }
         return first;
     }
 
-    private void failRequest(TermEnd why) {
-        if (!isAsked) {
-            signal(resignRequested, () -> resignRequested.completeExceptionally(TermFutures.unrequested(this, why)));
+    /** Returns why the term was lost a while ago. Lasting work that nobody has replaced goes on, so it has no loss. */
+    private Optional<TermEnd> loss() {
+        Moment at = endedAt;
+        if (at == null || isAsked || !ended.isDone() || clocks.now().nanosSince(at) < TermFutures.FAILURE_DELAY_NANOS) {
+            return Optional.empty();
         }
+        boolean lasts = end.get() != TermEnd.RESIGNED && lineage.hasLastingWork(term) && !lineage.isReplaced(term);
+        return lasts ? Optional.empty() : Optional.ofNullable(end.get());
+    }
+
+    private void runLater(Runnable task) {
+        CompletableFuture<Boolean> begun = new CompletableFuture<>();
+        clocks.execute(() -> clocks.schedule(
+                TermFutures.FAILURE_DELAY_NANOS,
+                () -> signal(begun, () -> {
+                    if (begun.complete(true)) {
+                        task.run();
+                    }
+                })));
     }
 
     void askToResign() {
@@ -299,7 +311,7 @@ public final class HeldTerm implements TermState {
     }
 
     boolean wasAskedToResign() {
-        return isAsked && resignRequested.isDone();
+        return resignRequested.isDone();
     }
 
     /** Whether the term has ended, or its deadline has passed according to the clocks. */
