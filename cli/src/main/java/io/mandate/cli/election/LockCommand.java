@@ -31,7 +31,8 @@ import picocli.CommandLine.Spec;
             "Hold a lock while a command runs, or until interrupted.",
             "",
             "The command gets MANDATE_TOKEN and the other variables of 'mandate run' in its environment, and is "
-                    + "stopped before the lock is lost. Processes that it leaves behind, even daemons, are named and ended "
+                    + "stopped before the lock is lost. Processes that it leaves behind, even daemons, are named and"
+                    + " ended "
                     + "before the lock is released, unless you give --leave-running.",
             "",
             "The command inherits no file descriptor above 2, but on Linux an argument such as <(sort a) works."

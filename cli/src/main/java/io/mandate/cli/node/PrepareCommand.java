@@ -49,7 +49,8 @@ import picocli.CommandLine.Command;
         name = "prepare",
         description = {
             "Write an archive of this installation's classes, with which it starts faster on this JVM.",
-            "Run this once after unpacking, and again after a copy, a move or a change of the JVM. It takes some seconds. "
+            "Run this once after unpacking, and again after a copy, a move or a change of the JVM. It takes some"
+                    + " seconds. "
                     + "In a clone of the source code it runs by itself."
         },
         mixinStandardHelpOptions = true)

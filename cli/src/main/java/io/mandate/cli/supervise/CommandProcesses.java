@@ -144,15 +144,15 @@ final class CommandProcesses implements AutoCloseable {
         List<Long> left = follow().stream().sorted().toList();
         left.stream()
                 .limit(LOGGED_MAX)
-                .forEach(
-                        id -> LOG.warn(
-                                "ending-process-left-behind pid={} program={} of={} remedy=\"{}\"",
-                                id,
-                                LogText.word(ProcessHandle.of(id)
-                                        .flatMap(each -> each.info().command())
-                                        .orElse("unknown")),
-                                left.size(),
-                                "keep it in the command's foreground; under a lock that is within no run, give --leave-running"));
+                .forEach(id -> LOG.warn(
+                        "ending-process-left-behind pid={} program={} of={} remedy=\"{}\"",
+                        id,
+                        LogText.word(ProcessHandle.of(id)
+                                .flatMap(each -> each.info().command())
+                                .orElse("unknown")),
+                        left.size(),
+                        "keep it in the command's foreground; under a lock that is within no run, give"
+                                + " --leave-running"));
     }
 
     private void kill(Set<Long> known) throws InterruptedException {

@@ -52,7 +52,8 @@ final class Starvation {
         suspects = now;
         if (count > starved) {
             LOG.warn(
-                    "work-not-begun workload={} partitions={} consequence=\"this member owns them, but nobody works\" remedy=\"give the executor a thread for each partition, or set a capacity\"",
+                    "work-not-begun workload={} partitions={} consequence=\"this member owns them, but nobody"
+                            + " works\" remedy=\"give the executor a thread for each partition, or set a capacity\"",
                     LogText.word(workload),
                     count);
         }

@@ -54,7 +54,7 @@ class CopiesAndRenamesTest {
         }
 
         Result expected() {
-            if (others == Others.STRANGERS && newName) {
+            if (others == Others.STRANGERS && (newName || newToken)) {
                 return Result.REFUSED;
             }
             return newAddress && others != Others.MEMBERS ? Result.KEPT_OUT : Result.JOINS;

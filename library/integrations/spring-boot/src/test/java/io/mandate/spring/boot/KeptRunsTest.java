@@ -49,7 +49,11 @@ class KeptRunsTest extends KeptJobsFixture {
         void run() {
             transactions.executeWithoutResult(open -> {
                 invoices.issue("before");
-                steps.run(); }); if (!CurrentTerm.get().resignRequested().isDone()) { invoices.issue("after"); }
+                steps.run();
+            });
+            if (!CurrentTerm.get().resignRequested().isDone()) {
+                invoices.issue("after");
+            }
         }
 
         @Bean

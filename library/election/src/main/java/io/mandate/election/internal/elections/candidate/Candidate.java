@@ -184,7 +184,8 @@ public final class Candidate implements LeaseListener {
             loop.scheduler().schedule(BEGIN_NANOS_MAX, () -> {
                 if (!work.hasBegun()) {
                     LOG.warn(
-                            "work-not-begun election={} consequence=\"this candidate leads, but nobody works\" remedy=\"{}\"",
+                            "work-not-begun election={} consequence=\"this candidate leads, but nobody works\""
+                                    + " remedy=\"{}\"",
                             LogText.word(options.name()),
                             UserCodeExecutor.REMEDY);
                 }

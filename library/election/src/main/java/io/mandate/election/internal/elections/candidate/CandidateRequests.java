@@ -136,7 +136,8 @@ final class CandidateRequests {
                     ? 1
                     : ahead.size() == 1 ? 2 : EMULATED_TTLS_MAX;
             LOG.info(
-                    "candidate-waits election={} candidate={} leader={} behind={} ahead={} if-they-are-dead=\"it leads within about {}\"",
+                    "candidate-waits election={} candidate={} leader={} behind={} ahead={} if-they-are-dead=\"it"
+                            + " leads within about {}\"",
                     LogText.word(options.name()),
                     LogText.word(options.candidate()),
                     LogText.word(ahead.get(0)),

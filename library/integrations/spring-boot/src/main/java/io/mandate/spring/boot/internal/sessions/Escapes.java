@@ -76,7 +76,8 @@ public final class Escapes {
             "own-calls-not-guarded",
             "the job's runs are guarded, but its bean has no proxy,"
                     + " so your own calls of the method run on any instance without the guard",
-            "if you call it, let neither its class nor its scheduled methods and listeners be final," + " private or static");
+            "if you call it, let neither its class nor its scheduled methods and listeners be final," + " private or"
+                    + " static");
 
     private Escapes() {}
 
