@@ -76,7 +76,7 @@ class GeneratedSchedulesTest {
     private record Outcome(List<String> facts, String shutdown) {}
 
     static IntStream seeds() {
-        int first = Integer.getInteger("seed", 2);
+        int first = Integer.getInteger("seed", 3);
         return IntStream.range(first, first + Integer.getInteger("applications", 3));
     }
 
@@ -111,7 +111,8 @@ class GeneratedSchedulesTest {
                                     .in("")
                                     .schedules())
                             .as("the jobs of the election")
-                            .anyMatch(schedule -> schedule.name().endsWith(HELD));
+                            .anyMatch(schedule -> schedule.name().endsWith(HELD))
+                            .noneMatch(schedule -> schedule.name().startsWith("."));
                     holdsWithin(LIMIT, () -> facts(application, context, probe).equals(control.facts()));
                 }
                 List<String> facts = facts(application, context, probe);

@@ -2,6 +2,7 @@ package io.mandate.spring.boot.internal.kept;
 
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.spring.boot.LeaderOnly;
+import io.mandate.spring.boot.internal.calls.Calls;
 import io.mandate.spring.boot.internal.methods.KeptMethods;
 import io.mandate.spring.boot.internal.methods.LeaderOnlyMethods;
 import java.lang.reflect.Method;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
@@ -26,6 +28,7 @@ import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -43,13 +46,19 @@ public final class KeptProcessor extends ScheduledAnnotationBeanPostProcessor {
 
     private static final Logger LOG = LoggerFactory.getLogger(KeptProcessor.class);
 
+    private static final String RUNTIME_SHUTDOWN = "mandateRuntimeShutdown";
+
     private final Registrar registrar;
 
-    /** The name of the bean that this thread is processing. */
-    private static final ThreadLocal<String> BEAN_NAME = ThreadLocal.withInitial(() -> "");
+    /** @param schedules how many schedules were seen on each of the bean's methods */
+    private record Bean(String name, Map<Method, Integer> schedules) {}
 
-    /** How many schedules this thread has seen on each method of that bean. */
-    private static final ThreadLocal<Map<Method, Integer>> SCHEDULES = ThreadLocal.withInitial(HashMap::new);
+    /**
+     * The bean that this thread is processing. Spring calls a reactive method meanwhile, which can create other beans.
+     */
+    private static final ThreadLocal<@Nullable Bean> BEAN = new ThreadLocal<>();
+
+    private @Nullable ConfigurableBeanFactory factory;
 
     /**
      * Each proxy that only the guard has caused, by its target, and each such target by its proxy. Spring files tasks
@@ -96,12 +105,14 @@ public final class KeptProcessor extends ScheduledAnnotationBeanPostProcessor {
     @Override
     public void setBeanFactory(BeanFactory beans) {
         super.setBeanFactory(beans);
+        factory = beans instanceof ConfigurableBeanFactory configurable ? configurable : null;
         registrar.jobs = () -> beans.getBean(KeptJobs.class);
     }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        BEAN_NAME.set(name.replaceFirst("^scopedTarget\\.", ""));
+        Bean outer = BEAN.get();
+        BEAN.set(new Bean(name, new HashMap<>()));
         try {
             Object processed = super.postProcessAfterInitialization(bean, name);
             Object target = AopProxyUtils.getSingletonTarget(bean);
@@ -113,8 +124,7 @@ public final class KeptProcessor extends ScheduledAnnotationBeanPostProcessor {
             }
             return processed;
         } finally {
-            BEAN_NAME.remove();
-            SCHEDULES.remove();
+            BEAN.set(outer);
         }
     }
 
@@ -149,8 +159,14 @@ public final class KeptProcessor extends ScheduledAnnotationBeanPostProcessor {
             super.processScheduled(scheduled, method, bean);
             return;
         }
-        int number = SCHEDULES.get().merge(method, 1, Integer::sum);
-        String name = BEAN_NAME.get().replace('/', '_') + "." + method.getName() + (number == 1 ? "" : "." + number);
+        Bean processed = Objects.requireNonNull(BEAN.get());
+        if (factory != null && Calls.isDeferred(method)) {
+            // Spring cancels a stream when it destroys the bean, and the runtime's shutdown waits for the stream.
+            factory.registerDependentBean(RUNTIME_SHUTDOWN, processed.name);
+        }
+        int number = processed.schedules.merge(method, 1, Integer::sum);
+        String name = processed.name.replaceFirst("^scopedTarget\\.", "").replace('/', '_') + "." + method.getName()
+                + (number == 1 ? "" : "." + number);
         KeptTask task = new KeptTask(annotation.election(), name, method);
         Set<ScheduledTask> before = getScheduledTasks();
         Registrar.PROCESSING.set(task);
