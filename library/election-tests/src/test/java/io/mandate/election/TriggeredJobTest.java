@@ -119,6 +119,19 @@ class TriggeredJobTest {
         assertThat(fleet.slotsOf("job")).containsExactly(0L, 120L);
     }
 
+    @Test
+    void aLeaderThatLeavesBeforeItsSuccessorsFirstRequestIsNoRestart() {
+        Election first = delay("first", 3_600, 0);
+        fleet.runUntil(100);
+        delay("second", 3_600, 0);
+        fleet.process("second").pause(Duration.ofSeconds(2).toNanos());
+        fleet.runUntil(101);
+        fleet.soon(first.closeAsync());
+        fleet.runUntil(3_700);
+
+        assertThat(fleet.slotsOf("job")).containsExactly(0L, 3_600L);
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {1, 30})
     void aSuccessorKeepsEvenALongInitialDelay(long overlapSeconds) {

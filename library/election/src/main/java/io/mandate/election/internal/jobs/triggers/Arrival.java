@@ -1,10 +1,13 @@
 package io.mandate.election.internal.jobs.triggers;
 
+import io.mandate.election.TermRecord;
 import io.mandate.election.internal.elections.candidate.ElectionDriver;
 import io.mandate.election.internal.elections.history.TermHistory;
 import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,7 @@ public final class Arrival {
 
     private final ElectionDriver election;
     private final Scheduler loop;
+    private final Instant joined;
     private @Nullable Moment waitsSince;
     private @Nullable Duration waited;
     private long firstToken;
@@ -30,6 +34,7 @@ public final class Arrival {
     public Arrival(ElectionDriver election) {
         this.election = election;
         this.loop = election.loop().scheduler();
+        this.joined = loop.now().wallTime();
     }
 
     /** Notes that another candidate is ahead in the queue. */
@@ -48,30 +53,36 @@ public final class Arrival {
 
     /** Completes with whether the candidate has found no living leader. It must have had a term. */
     CompletableFuture<Boolean> wasAlone() {
-        if (waited == null || waited.compareTo(election.ttl().plus(EXPIRY_SLACK)) > 0) {
-            return CompletableFuture.completedFuture(waited == null);
+        if (waited != null && waited.compareTo(election.ttl().plus(EXPIRY_SLACK)) > 0) {
+            return CompletableFuture.completedFuture(false);
         } else if (wasAlone == null) {
-            wasAlone = hasPredecessorDied()
-                    .thenCompose(seemsSo -> seemsSo ? askAgain() : CompletableFuture.completedFuture(false));
+            wasAlone = predecessor()
+                    .thenCompose(
+                            term -> term.filter(open -> open.to().isEmpty()).isPresent()
+                                    ? askAgain()
+                                    : CompletableFuture.completedFuture(term))
+                    .thenApply(term -> term.map(this::wasOverAtArrival).orElse(waited == null));
         }
         return wasAlone;
     }
 
-    private CompletableFuture<Boolean> askAgain() {
-        CompletableFuture<Boolean> later = new CompletableFuture<>();
-        loop.execute(() -> loop.schedule(RECORDING_NANOS, () -> later.complete(true)));
-        return later.thenCompose(due -> hasPredecessorDied());
+    /** A leader can also leave between this candidate's start and its first look at the queue. */
+    private boolean wasOverAtArrival(TermRecord term) {
+        return term.to().map(end -> waited == null && !end.isAfter(joined)).orElse(true);
     }
 
-    private CompletableFuture<Boolean> hasPredecessorDied() {
+    private CompletableFuture<Optional<TermRecord>> askAgain() {
+        CompletableFuture<Boolean> later = new CompletableFuture<>();
+        loop.execute(() -> loop.schedule(RECORDING_NANOS, () -> later.complete(true)));
+        return later.thenCompose(due -> predecessor());
+    }
+
+    private CompletableFuture<Optional<TermRecord>> predecessor() {
         long own = firstToken;
         return TermHistory.read(election.store(), election.options().name())
-                .thenApply(terms -> terms.stream()
-                        .filter(term -> term.token() < own)
-                        .findFirst()
-                        .filter(term -> term.to().isEmpty())
-                        .isPresent())
-                .exceptionally(unknown -> false)
+                .thenApply(terms ->
+                        terms.stream().filter(term -> term.token() < own).findFirst())
+                .exceptionally(unknown -> Optional.empty())
                 .toCompletableFuture();
     }
 }
