@@ -56,6 +56,10 @@ class WorkLoopsTest {
                             CompletableFuture<Void> request = term.resignRequested();
                             test.loop(term, () -> request);
                         })),
+                Named.of(
+                        "Kotlin's await",
+                        test -> test.inEveryTerm(term ->
+                                test.loop(term, () -> term.resignRequested().toCompletableFuture()))),
                 Named.of("runWhileLeading", test -> {
                     Election election = test.join();
                     var unused = election.runWhileLeadingAsync(term -> test.loop(term, term::resignRequested));
@@ -126,6 +130,7 @@ class WorkLoopsTest {
             Term term = leadership.term();
             CompletableFuture<Void> asked = term.resignRequested().thenRun(() -> {});
             CompletableFuture<Object> first = CompletableFuture.anyOf(term.resignRequested(), term.ended());
+            CompletableFuture<Void> keptForLater = term.resignRequested();
             term.ended().cancel(false);
             // A slow stage on the end does not let the failure overtake it, but a caller that polls sees the failure.
             var unused = term.ended()
@@ -138,10 +143,25 @@ class WorkLoopsTest {
                     .hasCauseInstanceOf(CancellationException.class)
                     .hasRootCauseInstanceOf(TermEndedException.class);
             assertThat(first.join()).isInstanceOf(TermEnd.class);
-            assertThat(CompletableFuture.anyOf(term.resignRequested(), term.ended())
+            assertThat(CompletableFuture.anyOf(keptForLater, term.resignRequested(), term.ended())
                             .join())
                     .isInstanceOf(TermEnd.class);
             store.resume();
+        }
+    }
+
+    @Test
+    void aTermThatItsHolderEndsFailsAWaitButRunsNoStage() {
+        try (Election election = join()) {
+            Leadership leadership = election.lead().join();
+            CompletableFuture<Boolean> stage =
+                    leadership.term().resignRequested().handle((none, failure) -> true);
+
+            leadership.close();
+
+            assertThatThrownBy(leadership.term().resignRequested()::get)
+                    .hasCauseInstanceOf(CancellationException.class);
+            assertThat(stage).isNotDone();
         }
     }
 

@@ -2,31 +2,41 @@ package io.mandate.election.internal;
 
 import io.mandate.election.TermEnd;
 import io.mandate.election.TermEndedException;
-import io.mandate.election.spi.SharedFuture;
+import io.mandate.election.spi.retry.SharedFuture;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
  * The futures that a term shows to its holder. Thread-safe.
  *
  * <p>If the term ends without a request to resign, the future for that request fails, so that loops which test it end.
- * Work that waits for both futures must learn of the end first, and so the failure comes a little later: after the
- * stages of the end have returned, and never before the caller could combine the two.
+ * Work that waits for both futures must learn of the end first. So a caller that polls sees the failure only after a
+ * delay, and stages see it after the stages of the end have returned. They do not see it if the holder has ended the
+ * term itself, because they would run in its next term.
  */
-public final class TermFutures {
+public final class TermFutures implements SharedFuture.Futility {
     public static final long FAILURE_DELAY_NANOS = 100_000_000;
 
+    /**
+     * After so many stages on a lost term, a new one fails at once. Its caller then is a loop that heeds no other
+     * signal, and that may wait less than the delay.
+     */
+    private static final int LATE_STAGES_MAX = 4;
+
+    private final TermState term;
     private final SharedFuture<TermEnd> ended;
+    private final CompletableFuture<Void> requested;
     private final SharedFuture<Void> request;
-    private final BooleanSupplier isAsked;
+    private final Supplier<Optional<TermEnd>> loss;
     private final Executor later;
     private final AtomicBoolean isFailureDue = new AtomicBoolean();
+    private final AtomicLong lateStages = new AtomicLong();
 
     /**
      * @param loss returns why the term has ended, once it has been over for the delay, and its work is to stop
@@ -38,10 +48,12 @@ public final class TermFutures {
             CompletableFuture<Void> requested,
             Supplier<Optional<TermEnd>> loss,
             Executor later) {
+        this.term = term;
         this.ended = new SharedFuture<>(end);
-        this.request = new SharedFuture<>(() -> requested, () -> loss.get().map(why -> unrequested(term, why)));
-        this.isAsked = requested::isDone;
+        this.requested = requested;
+        this.loss = loss;
         this.later = later;
+        this.request = new SharedFuture<>(() -> requested, this);
     }
 
     /** Returns the futures of a term whose holder is never asked to resign. */
@@ -56,32 +68,42 @@ public final class TermFutures {
                 later);
     }
 
-    /** A cancellation ends only the coroutine that awaits the request, where another failure would end its scope. */
-    private static Throwable unrequested(TermState term, TermEnd why) {
-        String text = term + " has ended without a request to resign: " + why;
-        return new CancellationException(text).initCause(new TermEndedException(text, why));
-    }
-
     public CompletableFuture<TermEnd> ended() {
         return ended.view();
     }
 
     public CompletableFuture<Void> resignRequested() {
-        CompletableFuture<Void> view = request.view();
         failLater();
-        return view;
+        return request.view();
+    }
+
+    /** A cancellation ends only the coroutine that awaits the request, where another failure would end its scope. */
+    @Override
+    public Optional<Throwable> failure() {
+        return loss.get().map(why -> {
+            String text = term + " has ended without a request to resign: " + why;
+            return new CancellationException(text).initCause(new TermEndedException(text, why));
+        });
+    }
+
+    @Override
+    public boolean failsNewStage() {
+        failLater();
+        return isLost() && lateStages.incrementAndGet() > LATE_STAGES_MAX;
+    }
+
+    private boolean isLost() {
+        return loss.get().filter(why -> why != TermEnd.RESIGNED).isPresent();
     }
 
     private void failLater() {
-        if (!isAsked.getAsBoolean() && isFailureDue.compareAndSet(false, true)) {
+        if (!requested.isDone() && isFailureDue.compareAndSet(false, true)) {
             ended.delivered().thenRunAsync(this::fail, later);
         }
     }
 
     private void fail() {
         isFailureDue.set(false);
-        if (!request.failViews()) {
-            failLater();
-        }
+        failure().ifPresentOrElse(failure -> request.failViews(failure, isLost()), this::failLater);
     }
 }

@@ -12,8 +12,8 @@ import io.mandate.election.internal.partitions.membership.MembershipEffect;
 import io.mandate.election.internal.partitions.membership.MembershipEvent;
 import io.mandate.election.internal.threads.WorkThreads;
 import io.mandate.election.internal.time.Scheduler;
-import io.mandate.election.spi.SharedFuture;
 import io.mandate.election.spi.retry.LogText;
+import io.mandate.election.spi.retry.SharedFuture;
 import io.mandate.election.store.CasResult;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.Watch;
@@ -94,7 +94,7 @@ public final class PartitionMembership implements AutoCloseable {
                 true,
                 this::closeAsync,
                 threads::requireOtherThread,
-                () -> !threads.isAwaitedLong(options.drainTimeout()) && ofElections.interruptWork());
+                ofElections::interruptWork);
     }
 
     static PartitionMembership join(

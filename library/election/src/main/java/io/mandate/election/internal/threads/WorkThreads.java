@@ -1,6 +1,5 @@
 package io.mandate.election.internal.threads;
 
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,11 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * work delegates to another thread is not detected. Thread-safe.
  */
 public final class WorkThreads {
-    private static final Duration DRAIN_DEFAULT = Duration.ofSeconds(30);
-
     private final String owner;
     private final Set<Thread> working = ConcurrentHashMap.newKeySet();
-    private volatile boolean isAwaited;
 
     /** @param owner the owner of the work, for messages: {@code election billing} */
     public WorkThreads(String owner) {
@@ -45,15 +41,6 @@ public final class WorkThreads {
                     + ", which waits until that work has returned: call closeAsync() or resign() instead, do not wait"
                     + " for what they return, and return from the work");
         }
-        isAwaited = true;
-    }
-
-    /**
-     * Whether the application has chosen a drain timeout above the default, and waits for the work itself, as in a
-     * shutdown hook of its own.
-     */
-    public boolean isAwaitedLong(Duration drainTimeout) {
-        return isAwaited && drainTimeout.compareTo(DRAIN_DEFAULT) > 0;
     }
 
     /**

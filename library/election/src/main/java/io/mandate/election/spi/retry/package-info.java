@@ -1,5 +1,6 @@
 /**
- * Helpers for adapters and guards that retry requests: describing a failure, logging it, and computing the backoff.
+ * Helpers for asynchronous code in adapters and guards: describing a failure, logging it, computing the backoff of a
+ * retry, and sharing a future.
  *
  * @since 0.1
  */

@@ -96,7 +96,6 @@ class VirtualShutdownTest {
             PartitionedWorkload.of(real, "orders", 1)
                     .runtime(runtime)
                     .member("only")
-                    .drainTimeout(Duration.ofHours(1))
                     .join(partition -> work.run(partition.term()));
             began.await();
             Participants hook = new Participants(true);

@@ -39,6 +39,8 @@ public final class Candidate implements LeaseListener {
     /** How long a term's work may wait for a thread without a warning. */
     public static final long BEGIN_NANOS_MAX = 5_000_000_000L;
 
+    private static final Duration DRAIN_DEFAULT = Duration.ofSeconds(30);
+
     private final StoreLoop loop;
     private final ElectionOptions options;
     private final MachineDriver<CandidacyEvent, CandidacyEffect> driver;
@@ -166,10 +168,15 @@ public final class Candidate implements LeaseListener {
         });
     }
 
-    /** Interrupts the work before its drain timeout, and returns whether it runs on threads. From any thread. */
+    /**
+     * Interrupts the work before its drain timeout, and returns whether it has. An application that has chosen a longer
+     * timeout than the default may wait for it in a shutdown hook of its own, so its work is spared. From any thread.
+     */
     boolean interruptWork() {
         Campaign present = campaign.get();
-        if (present == null || present instanceof HeldCampaign || threads.isAwaitedLong(options.drainTimeout())) {
+        if (present == null
+                || present instanceof HeldCampaign
+                || options.drainTimeout().compareTo(DRAIN_DEFAULT) > 0) {
             return false;
         }
         loop.scheduler().execute(present::drainOverdue);

@@ -1,4 +1,4 @@
-package io.mandate.election.spi;
+package io.mandate.election.spi.retry;
 
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ public final class SharedFuture<T extends @Nullable Object> {
     private static final int PINNED = 64;
 
     private final Supplier<CompletableFuture<T>> origin;
-    private final Supplier<Optional<Throwable>> futility;
+    private final Futility futility;
     private final CompletableFuture<Boolean> delivered = new CompletableFuture<>();
     private int pinned;
     private volatile @Nullable CompletableFuture<T> source;
@@ -50,15 +50,21 @@ public final class SharedFuture<T extends @Nullable Object> {
         this(origin, Optional::empty);
     }
 
-    /**
-     * Shows a future that may turn out never to complete.
-     *
-     * @param futility returns the failure for a view then. A caller that polls its view gets that at once, and the
-     *     other views get it by {@link #failViews}
-     */
-    public SharedFuture(Supplier<CompletableFuture<T>> origin, Supplier<Optional<Throwable>> futility) {
+    /** Shows a future that may turn out never to complete. */
+    public SharedFuture(Supplier<CompletableFuture<T>> origin, Futility futility) {
         this.origin = origin;
         this.futility = futility;
+    }
+
+    /** Tells the callers of a future that it will never complete. */
+    public interface Futility {
+        /** Returns the failure for a view that is polled; empty while the future may complete. */
+        Optional<Throwable> failure();
+
+        /** Called when a view gets a stage. Returns whether it is to fail at once, and not by {@link #failViews}. */
+        default boolean failsNewStage() {
+            return false;
+        }
     }
 
     /** Returns a stage that completes when the future has, and the stages of its views have returned. */
@@ -67,11 +73,18 @@ public final class SharedFuture<T extends @Nullable Object> {
         return delivered;
     }
 
-    /** Fails the present views if the future will never complete, and returns whether that is so. */
-    public boolean failViews() {
-        Optional<Throwable> failure = futility.get();
-        failure.ifPresent(why -> takeViews().forEach(view -> view.fail(why)));
-        return failure.isPresent();
+    /**
+     * Fails the views on which threads wait, and if asked those with stages too. An idle view stays as it is, because
+     * its caller may yet combine it with another future.
+     */
+    public void failViews(Throwable failure, boolean withStages) {
+        List<View> awaited;
+        synchronized (this) {
+            awaited = allViews().stream()
+                    .filter(view -> view.getNumberOfDependents() > 0 && (withStages || view.isPolled))
+                    .toList();
+        }
+        awaited.forEach(view -> view.fail(failure));
     }
 
     /** Returns a new future that completes as the shared one does. */
@@ -128,16 +141,19 @@ public final class SharedFuture<T extends @Nullable Object> {
         batches.add(new WeakReference<>(batch));
     }
 
-    private synchronized List<View> takeViews() {
-        List<View> all = held;
-        held = new ArrayList<>();
+    private List<View> allViews() {
+        List<View> all = new ArrayList<>(held);
         batches.forEach(batch -> all.addAll(Objects.requireNonNullElse(batch.get(), List.of())));
-        batches.clear();
         return all;
     }
 
     private void completeViews() {
-        List<View> all = takeViews();
+        List<View> all;
+        synchronized (this) {
+            all = allViews();
+            held = new ArrayList<>();
+            batches.clear();
+        }
         // Stages come last and the newest first, as on one future, because a stage may block.
         all.stream().filter(view -> view.lastStage == null).forEach(View::catchUp);
         Collections.reverse(all);
@@ -197,7 +213,7 @@ public final class SharedFuture<T extends @Nullable Object> {
             isPolled = true;
             catchUp();
             if (!isPassedOn && !isSettled()) {
-                futility.get().ifPresent(this::fail);
+                futility.failure().ifPresent(this::fail);
             }
         }
 
@@ -209,6 +225,9 @@ public final class SharedFuture<T extends @Nullable Object> {
                 }
             }
             catchUp();
+            if (!isSettled() && futility.failsNewStage()) {
+                futility.failure().ifPresent(this::fail);
+            }
         }
 
         @Override
