@@ -102,15 +102,26 @@ class PackageDefaultsTest {
     @EnumSource
     void theLowestSourceOfTheUserRanksAboveThePackage(Packaging packaging) throws IOException {
         Map<String, String> variables = Map.of(
-                "ETCD_NAME", "n1",
-                "ETCD_DATA_DIR", "volume",
-                "ETCD_LISTEN_CLIENT_URLS", "http://127.0.0.1:1",
-                "ETCD_ADVERTISE_CLIENT_URLS", "http://n1:1",
-                "ETCD_LISTEN_PEER_URLS", "http://127.0.0.1:2",
-                "ETCD_INITIAL_ADVERTISE_PEER_URLS", "http://n1:2",
-                "ETCD_INITIAL_CLUSTER", "n1=http://n1:2",
-                "ETCD_INITIAL_CLUSTER_STATE", "existing",
-                "ETCD_AUTO_COMPACTION_RETENTION", "0");
+                "ETCD_NAME",
+                "n1",
+                "ETCD_DATA_DIR",
+                "volume",
+                "ETCD_LISTEN_CLIENT_URLS",
+                "http://127.0.0.1:1",
+                "ETCD_ADVERTISE_CLIENT_URLS",
+                "http://n1:1",
+                "ETCD_LISTEN_PEER_URLS",
+                "http://127.0.0.1:2",
+                "ETCD_LISTEN_METRICS_URLS",
+                "http://127.0.0.1:3",
+                "ETCD_INITIAL_ADVERTISE_PEER_URLS",
+                "http://n1:2",
+                "ETCD_INITIAL_CLUSTER",
+                "n1=http://n1:2",
+                "ETCD_INITIAL_CLUSTER_STATE",
+                "existing",
+                "ETCD_AUTO_COMPACTION_RETENTION",
+                "0");
 
         assertThat(start(packaging, variables))
                 .isEqualTo(new ServerCommand().configure(List.of(), variables).options());

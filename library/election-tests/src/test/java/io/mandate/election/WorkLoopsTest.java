@@ -53,7 +53,8 @@ class WorkLoopsTest {
                 Named.of(
                         "a future that is kept",
                         test -> test.inEveryTerm(term -> {
-                            CompletableFuture<Void> request = term.resignRequested();
+                            CompletableFuture<Void> request =
+                                    term.resignRequested().toCompletableFuture();
                             test.loop(term, () -> request);
                         })),
                 Named.of(
@@ -154,8 +155,9 @@ class WorkLoopsTest {
     void aTermThatItsHolderEndsFailsAWaitButRunsNoStage() {
         try (Election election = join()) {
             Leadership leadership = election.lead().join();
-            CompletableFuture<Boolean> stage =
-                    leadership.term().resignRequested().handle((none, failure) -> true);
+            CompletableFuture<Void> request = leadership.term().resignRequested();
+            CompletableFuture<Boolean> stage = request.handle((none, failure) -> true);
+            assertThat(request).isNotDone();
 
             leadership.close();
 

@@ -1,6 +1,5 @@
 package io.mandate.server;
 
-import io.mandate.etcdapi.MixedNetty;
 import io.netty.channel.Channel;
 
 /**
@@ -23,10 +22,7 @@ final class NettyVersion {
                     "a node needs Netty 4.2, and this application has "
                             + Channel.class.getPackage().getImplementationVersion()
                             + ": with Spring Boot, set the Maven or Gradle property netty.version to 4.2.22.Final or"
-                            + " later; otherwise import that version of io.netty:netty-bom"
-                            + MixedNetty.in(NettyVersion.class.getClassLoader())
-                                    .map(mixed -> "; " + mixed)
-                                    .orElse(""),
+                            + " later; otherwise import that version of io.netty:netty-bom",
                     old);
         }
     }

@@ -1,5 +1,7 @@
 package io.mandate.server;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -9,6 +11,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.mandate.election.spi.retry.SharedFuture;
 
 @AnalyzeClasses(packages = "io.mandate.server", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
@@ -26,8 +29,7 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackages("io.mandate.server.etcd.console")
             .should()
-            .dependOnClassesThat()
-            .resideInAPackage("io.mandate.election..");
+            .dependOnClassesThat(resideInAPackage("io.mandate.election..").and(not(equivalentTo(SharedFuture.class))));
 
     @ArchTest
     static final ArchRule onlyTheApiPackagesUseGrpcAndItsMessages = noClasses()

@@ -6,6 +6,7 @@ import io.mandate.election.spi.retry.SharedFuture;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,10 +25,10 @@ public final class TermFutures implements SharedFuture.Futility {
     public static final long FAILURE_DELAY_NANOS = 100_000_000;
 
     /**
-     * After so many stages on a lost term, a new one fails at once. Its caller then is a loop that heeds no other
-     * signal, and that may wait less than the delay.
+     * After so many calls on a term that is over, the future has failed already. Its caller then is a loop that heeds
+     * no other signal, and whose waits may be shorter than the delay.
      */
-    private static final int LATE_STAGES_MAX = 4;
+    private static final int LATE_CALLS_MAX = 16;
 
     private final TermState term;
     private final SharedFuture<TermEnd> ended;
@@ -36,7 +37,7 @@ public final class TermFutures implements SharedFuture.Futility {
     private final Supplier<Optional<TermEnd>> loss;
     private final Executor later;
     private final AtomicBoolean isFailureDue = new AtomicBoolean();
-    private final AtomicLong lateStages = new AtomicLong();
+    private final AtomicLong lateCalls = new AtomicLong();
 
     /**
      * @param loss returns why the term has ended, once it has been over for the delay, and its work is to stop
@@ -73,6 +74,10 @@ public final class TermFutures implements SharedFuture.Futility {
     }
 
     public CompletableFuture<Void> resignRequested() {
+        Optional<Throwable> failure = failure();
+        if (failure.isPresent() && lateCalls.incrementAndGet() > LATE_CALLS_MAX) {
+            return CompletableFuture.failedFuture(new CompletionException(failure.get()));
+        }
         failLater();
         return request.view();
     }
@@ -87,9 +92,8 @@ public final class TermFutures implements SharedFuture.Futility {
     }
 
     @Override
-    public boolean failsNewStage() {
+    public void isAwaited() {
         failLater();
-        return isLost() && lateStages.incrementAndGet() > LATE_STAGES_MAX;
     }
 
     private boolean isLost() {

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,10 +62,8 @@ public final class SharedFuture<T extends @Nullable Object> {
         /** Returns the failure for a view that is polled; empty while the future may complete. */
         Optional<Throwable> failure();
 
-        /** Called when a view gets a stage. Returns whether it is to fail at once, and not by {@link #failViews}. */
-        default boolean failsNewStage() {
-            return false;
-        }
+        /** Called when a view gets a stage or a waiting thread, which only {@link #failViews} can reach. */
+        default void isAwaited() {}
     }
 
     /** Returns a stage that completes when the future has, and the stages of its views have returned. */
@@ -81,7 +80,7 @@ public final class SharedFuture<T extends @Nullable Object> {
         List<View> awaited;
         synchronized (this) {
             awaited = allViews().stream()
-                    .filter(view -> view.getNumberOfDependents() > 0 && (withStages || view.isPolled))
+                    .filter(view -> view.waiters.get() > 0 || (withStages && view.getNumberOfDependents() > 0))
                     .toList();
         }
         awaited.forEach(view -> view.fail(failure));
@@ -171,7 +170,12 @@ public final class SharedFuture<T extends @Nullable Object> {
         volatile boolean isPolled;
         boolean isPinned;
 
-        /** Whether the view was passed on as a stage, as Kotlin's {@code await} does before it polls. */
+        final AtomicInteger waiters = new AtomicInteger();
+
+        /**
+         * Whether the view was passed on as a stage since its last poll. Kotlin's {@code await} does that, and polls
+         * once.
+         */
         volatile boolean isPassedOn;
 
         /** Counts as a dependent before it is linked to this view. */
@@ -215,6 +219,14 @@ public final class SharedFuture<T extends @Nullable Object> {
             if (!isPassedOn && !isSettled()) {
                 futility.failure().ifPresent(this::fail);
             }
+            isPassedOn = false;
+        }
+
+        private void beginWait() {
+            waiters.incrementAndGet();
+            isPassedOn = false;
+            poll();
+            futility.isAwaited();
         }
 
         private void addsStage() {
@@ -225,9 +237,7 @@ public final class SharedFuture<T extends @Nullable Object> {
                 }
             }
             catchUp();
-            if (!isSettled() && futility.failsNewStage()) {
-                futility.failure().ifPresent(this::fail);
-            }
+            futility.isAwaited();
         }
 
         @Override
@@ -265,27 +275,35 @@ public final class SharedFuture<T extends @Nullable Object> {
 
         @Override
         public T join() {
-            poll();
-            return super.join();
+            beginWait();
+            try {
+                return super.join();
+            } finally {
+                waiters.decrementAndGet();
+            }
         }
 
         @Override
         public T get() throws InterruptedException, ExecutionException {
-            poll();
+            beginWait();
             try {
                 return super.get();
             } catch (ExecutionException failure) {
                 throw unlessInterrupted(failure);
+            } finally {
+                waiters.decrementAndGet();
             }
         }
 
         @Override
         public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
-            poll();
+            beginWait();
             try {
                 return super.get(timeout, unit);
             } catch (ExecutionException failure) {
                 throw unlessInterrupted(failure);
+            } finally {
+                waiters.decrementAndGet();
             }
         }
 

@@ -15,7 +15,6 @@ import io.mandate.election.store.RequestTimeout;
 import io.mandate.election.store.StoreException;
 import io.mandate.election.store.StoreGuarantees;
 import io.mandate.election.store.Watch;
-import io.mandate.etcdapi.MixedNetty;
 import io.mandate.etcdapi.ProtobufVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

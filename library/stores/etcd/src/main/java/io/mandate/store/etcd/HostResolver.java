@@ -6,7 +6,6 @@ import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.grpc.netty.InternalNettyChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
-import io.mandate.etcdapi.MixedNetty;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;

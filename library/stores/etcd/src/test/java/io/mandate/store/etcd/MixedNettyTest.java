@@ -2,7 +2,6 @@ package io.mandate.store.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.etcdapi.MixedNetty;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
