@@ -188,7 +188,10 @@ class WrittenTodayTest {
         Path released = Release.SIXTH.fixture("partitions");
         // The histories of terms and the ends of slots may be written after the keys are saved.
         Predicate<String> read = key -> !key.matches(".*/terms|mandate/schedules/.*");
-        assertThat(withoutMarks(shapesOfKeys(today, read))).isEqualTo(withoutMarks(shapesOfKeys(released, read)));
+        Set<String> written = shapesOfKeys(today, read);
+        // Only a run that has lasted for some time stores its position.
+        written.removeIf(shape -> shape.startsWith("position-"));
+        assertThat(withoutMarks(written)).isEqualTo(withoutMarks(shapesOfKeys(released, read)));
         // The lines of the ledger come in the order in which the partitions have committed.
         Predicate<String> ofGuard = row -> row.startsWith("INSERT INTO mandate_");
         assertThat(rows(today.resolve(PartitionsFixture.TABLES)).stream().filter(ofGuard))

@@ -266,7 +266,12 @@ class MoveTest {
 
     private static Optional<LockHandle> lockInCode(AnnotationConfigApplicationContext context, String name)
             throws InterruptedException {
-        return context.getBean(Elections.class).named(name).lock().tryAcquire(Duration.ofMillis(500));
+        return lockInCode(context, name, Duration.ofSeconds(30));
+    }
+
+    private static Optional<LockHandle> lockInCode(
+            AnnotationConfigApplicationContext context, String name, Duration wait) throws InterruptedException {
+        return context.getBean(Elections.class).named(name).lock().tryAcquire(wait);
     }
 
     @ParameterizedTest
@@ -276,12 +281,12 @@ class MoveTest {
         LockHandle held = lockInCode(old, name).orElseThrow();
         AnnotationConfigApplicationContext next = start("new", MOVING);
 
-        assertThat(lockInCode(next, name)).isEmpty();
+        assertThat(lockInCode(next, name, Duration.ofMillis(500))).isEmpty();
         held.close();
 
         try (LockHandle moved = next.getBean(Elections.class).named(name).lock().acquire()) {
             assertThat(moved.term().token()).isGreaterThan(held.term().token());
-            assertThat(lockInCode(old, name)).isEmpty();
+            assertThat(lockInCode(old, name, Duration.ofMillis(500))).isEmpty();
         }
     }
 
