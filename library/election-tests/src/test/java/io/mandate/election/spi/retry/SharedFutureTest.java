@@ -52,10 +52,10 @@ class SharedFutureTest {
         CompletableFuture<String> kept = shared.view();
         List<WeakReference<?>> samples = new ArrayList<>();
 
-        for (int asked = 0; asked < 100_000; asked++) {
+        for (int asked = 0; asked < 1_000_000; asked++) {
             CompletableFuture<String> view = shared.view();
             turn.accept(view);
-            if (asked % 5_000 == 4_999) {
+            if (asked % 10_000 == 9_999) {
                 samples.add(new WeakReference<>(view));
             }
         }
