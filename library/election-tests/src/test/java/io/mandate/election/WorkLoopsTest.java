@@ -4,6 +4,7 @@ import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.elections.candidate.Candidate;
 import io.mandate.election.partition.PartitionMembership;
 import io.mandate.election.partition.PartitionedWorkload;
@@ -19,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -129,7 +131,6 @@ class WorkLoopsTest {
         try (Election election = join();
                 Leadership leadership = election.lead().join()) {
             Term term = leadership.term();
-            CompletableFuture<Void> asked = term.resignRequested().thenRun(() -> {});
             CompletableFuture<Object> first = CompletableFuture.anyOf(term.resignRequested(), term.ended());
             CompletableFuture<Void> keptForLater = term.resignRequested();
             term.ended().cancel(false);
@@ -140,7 +141,7 @@ class WorkLoopsTest {
 
             store.pause();
 
-            assertThatThrownBy(asked::join)
+            assertThatThrownBy(term.resignRequested()::join)
                     .hasCauseInstanceOf(CancellationException.class)
                     .hasRootCauseInstanceOf(TermEndedException.class);
             assertThat(first.join()).isInstanceOf(TermEnd.class);
@@ -148,6 +149,50 @@ class WorkLoopsTest {
                             .join())
                     .isInstanceOf(TermEnd.class);
             store.resume();
+        }
+    }
+
+    @Test
+    void aTaskThatIsOnlyAStageOfTheRequestEndsAtALoss() {
+        AtomicInteger begun = new AtomicInteger();
+        AtomicInteger drained = new AtomicInteger();
+        try (PartitionMembership member = PartitionedWorkload.of(store, "orders", 1)
+                .member("only")
+                .ttl(TTL)
+                .joinAsync(partition -> {
+                    working.add(partition.term());
+                    begun.incrementAndGet();
+                    return partition
+                            .drainRequested()
+                            .thenRun(drained::incrementAndGet)
+                            .whenComplete((none, failure) -> working.remove(partition.term()));
+                })) {
+            awaitWork();
+            store.pause();
+            eventually("the task ends", working::isEmpty);
+            assertThat(drained).hasValue(0);
+            store.resume();
+            eventually(
+                    "the task begins again",
+                    () -> begun.get() > 1 && member.owned().size() == 1);
+        }
+    }
+
+    @Test
+    void noStageOfALostTermRunsInTheNextOne() {
+        try (Election election = join()) {
+            Leadership lost = election.lead().join();
+            Term term = lost.term();
+            CompletableFuture<Boolean> stage = term.resignRequested().handle((none, failure) -> true);
+            CompletableFuture<Void> released = term.ended().thenCompose(why -> lost.release());
+            TermAccess.stateOf(term).superseded();
+            released.join();
+
+            try (Leadership next = election.lead().join()) {
+                assertThat(next.term().token()).isGreaterThan(term.token());
+                assertThatThrownBy(term.resignRequested()::join).hasCauseInstanceOf(CancellationException.class);
+                assertThat(stage).isNotDone();
+            }
         }
     }
 

@@ -90,9 +90,11 @@ public final class Term {
      *
      * <p>If the term ends without such a request, the future fails shortly after {@link #ended} has completed. Its
      * cause is a {@link java.util.concurrent.CancellationException}, so in Kotlin only the coroutine that awaits it
-     * ends. So a loop that tests {@code isDone()} ends in both cases. Its stages see the failure only if the term was
-     * lost, and not if its holder has ended it. To wait for either future, name {@code ended()} first. Each call
-     * returns a future of its own, which you may cancel or give a timeout.
+     * ends. So a loop that tests {@code isDone()} ends in both cases. Each call returns a future of its own, which you
+     * may cancel or give a timeout.
+     *
+     * <p>Stages see the failure only if the term was lost and its work has not returned, so they do not run in the next
+     * term. If the work watches {@code ended()} too, it first gets 30 s to return.
      */
     public CompletableFuture<Void> resignRequested() {
         return state.resignRequested();

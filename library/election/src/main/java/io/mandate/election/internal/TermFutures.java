@@ -17,9 +17,11 @@ import java.util.function.Supplier;
  * The futures that a term shows to its holder. Thread-safe.
  *
  * <p>If the term ends without a request to resign, the future for that request fails, so that loops which test it end.
- * Work that waits for both futures must learn of the end first. So a caller that polls sees the failure only after a
- * delay, and stages see it after the stages of the end have returned. They do not see it if the holder has ended the
- * term itself, because they would run in its next term.
+ * Work that waits for both futures must learn of the end first. So a caller that polls or waits sees the failure only
+ * after a delay.
+ *
+ * <p>Stages see it only while the holder has not left the term, because they could otherwise run in its next term. A
+ * holder that watches the end gets 30 s to leave, because it may look at both futures only after a long step.
  */
 public final class TermFutures implements SharedFuture.Futility {
     public static final long FAILURE_DELAY_NANOS = 100_000_000;
@@ -30,6 +32,9 @@ public final class TermFutures implements SharedFuture.Futility {
      */
     private static final int LATE_CALLS_MAX = 16;
 
+    /** How many delays make the 30 s of a holder that watches the end. */
+    private static final int WATCHER_DELAYS = 300;
+
     private final TermState term;
     private final SharedFuture<TermEnd> ended;
     private final CompletableFuture<Void> requested;
@@ -38,6 +43,8 @@ public final class TermFutures implements SharedFuture.Futility {
     private final Executor later;
     private final AtomicBoolean isFailureDue = new AtomicBoolean();
     private final AtomicLong lateCalls = new AtomicLong();
+    private final AtomicLong delays = new AtomicLong();
+    private volatile boolean isLeft;
 
     /**
      * @param loss returns why the term has ended, once it has been over for the delay, and its work is to stop
@@ -67,6 +74,11 @@ public final class TermFutures implements SharedFuture.Futility {
                 new CompletableFuture<>(),
                 () -> Optional.ofNullable(loss.view().getNow(null)),
                 later);
+    }
+
+    /** Notes that the work has returned, or that the holder has closed its handle. */
+    public void left() {
+        isLeft = true;
     }
 
     public CompletableFuture<TermEnd> ended() {
@@ -102,12 +114,18 @@ public final class TermFutures implements SharedFuture.Futility {
 
     private void failLater() {
         if (!requested.isDone() && isFailureDue.compareAndSet(false, true)) {
-            ended.delivered().thenRunAsync(this::fail, later);
+            ended.delivered().thenAcceptAsync(this::fail, later);
         }
     }
 
-    private void fail() {
+    private void fail(boolean isEndWatched) {
         isFailureDue.set(false);
-        failure().ifPresentOrElse(failure -> request.failViews(failure, isLost()), this::failLater);
+        Optional<Throwable> failure = failure();
+        boolean lingers = isLost() && !isLeft;
+        boolean hasTime = lingers && isEndWatched && delays.incrementAndGet() < WATCHER_DELAYS;
+        failure.ifPresent(why -> request.failViews(why, lingers && !hasTime));
+        if (failure.isEmpty() || hasTime) {
+            failLater();
+        }
     }
 }

@@ -35,7 +35,8 @@ public final class Partition {
 
     /**
      * Returns a future that completes when the partition must move to another member. The work should then finish its
-     * current item and return, within the drain timeout.
+     * current item and return, within the drain timeout. The future fails if the partition is lost, as
+     * {@link Term#resignRequested} describes.
      */
     public CompletableFuture<Void> drainRequested() {
         return term.resignRequested();

@@ -66,9 +66,12 @@ public final class SharedFuture<T extends @Nullable Object> {
         default void isAwaited() {}
     }
 
-    /** Returns a stage that completes when the future has, and the stages of its views have returned. */
-    public CompletionStage<?> delivered() {
-        var unused = view();
+    /**
+     * Returns a stage that completes when the future has, and the stages of its views have returned. Its value says
+     * whether a caller has done more with a view than to poll it or to wait for it.
+     */
+    public CompletionStage<Boolean> delivered() {
+        var unused = view().isDone();
         return delivered;
     }
 
@@ -153,11 +156,12 @@ public final class SharedFuture<T extends @Nullable Object> {
             held = new ArrayList<>();
             batches.clear();
         }
+        boolean isWatched = all.stream().anyMatch(view -> !view.isPolled || view.lastStage != null);
         // Stages come last and the newest first, as on one future, because a stage may block.
         all.stream().filter(view -> view.lastStage == null).forEach(View::catchUp);
         Collections.reverse(all);
         all.forEach(View::catchUp);
-        delivered.complete(true);
+        delivered.complete(isWatched);
     }
 
     private final class View extends CompletableFuture<T> {

@@ -314,4 +314,15 @@ class OperationTest {
 
         assertThat(runs).hasValue(2);
     }
+
+    @Test
+    void anUpdateWithoutAResultRunsEachTimeUnlessItsTermIsStale() throws SQLException {
+        JdbcGuard guard = guard(dataSource).build();
+        guard.runUpdate(FixedTerm.of(2), this::effect);
+        guard.runUpdate(FixedTerm.of(2), this::effect);
+
+        assertThatThrownBy(() -> guard.runUpdate(FixedTerm.of(1), this::effect))
+                .isInstanceOf(StaleTokenException.class);
+        assertThat(rows("effect")).isEqualTo(2);
+    }
 }

@@ -227,6 +227,7 @@ public final class Candidate implements LeaseListener {
      * @param done true if the campaign is over; false if the work must run again in another term
      */
     public void workReturned(HeldTerm of, boolean done) {
+        of.workReturned();
         loop.scheduler().execute(() -> {
             if (working == of) {
                 working = null;

@@ -292,6 +292,10 @@ public final class HeldTerm implements TermState {
                 })));
     }
 
+    void workReturned() {
+        shown.left();
+    }
+
     void askToResign() {
         isAsked = true;
         signal(resignRequested, () -> resignRequested.complete(null));
