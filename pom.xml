@@ -29,13 +29,13 @@
     <module>library/election</module>
     <module>library/console</module>
     <module>library/testkit</module>
-    <module>library/election-tests</module>
+    <module>verify/election</module>
     <module>verify/fixtures</module>
     <module>server/node</module>
     <module>library/stores/support</module>
     <module>library/stores/etcd</module>
     <module>library/stores/aws</module>
-    <module>library/stores/cassandra-server</module>
+    <module>verify/fixtures/cassandra</module>
     <module>library/stores/cassandra</module>
     <module>library/stores/dynamodb</module>
     <module>library/stores/s3</module>
@@ -48,13 +48,13 @@
     <module>library/guards/kafka</module>
     <module>library/integrations/micrometer</module>
     <module>library/integrations/shedlock</module>
-    <module>library/integrations/shedlock-conformance</module>
+    <module>verify/fixtures/shedlock</module>
     <module>library/integrations/spring-integration</module>
     <module>library/integrations/spring-boot</module>
     <module>library/integrations/spring-boot-console</module>
     <module>library/integrations/spring-boot-test</module>
-    <module>library/integrations/spring-boot-4</module>
-    <module>library/integrations/spring-boot-oldest</module>
+    <module>verify/compat/spring-boot-4</module>
+    <module>verify/compat/spring-boot-oldest</module>
     <module>cli/demo</module>
     <module>cli</module>
     <module>deploy</module>
@@ -196,6 +196,8 @@
     <!-- Other libraries for elections and jobs, which verify/bench/page compares with. -->
     <curator.version>5.9.0</curator.version>
     <db-scheduler.version>16.12.0</db-scheduler.version>
+    <jobrunr.version>9.0.1</jobrunr.version>
+    <dbos.version>1.1.0-m6</dbos.version>
     <fabric8.version>8.0.0</fabric8.version>
     <!-- For the checks of the manual. -->
     <commonmark.version>0.33.0</commonmark.version>
@@ -875,6 +877,13 @@
             <configuration>
               <skip>${maven.deploy.skip}</skip>
               <doclint>${javadoc.doclint}</doclint>
+              <tags>
+                <tag>
+                  <name>apiNote</name>
+                  <placement>t</placement>
+                  <head>Audience:</head>
+                </tag>
+              </tags>
               <quiet>true</quiet>
             </configuration>
             <executions>

@@ -21,7 +21,9 @@ jobs:
         shell: bash
     env:
       # The tests of the etcd adapter run on an embedded node.
-      MODULES: library/election,library/election-tests,library/testkit,library/stores/jdbc,library/stores/etcd
+      MODULES: library/election,verify/election,library/testkit,library/stores/jdbc,library/stores/etcd
+      # The README's first job. The session guard's tests run on H2 and on an embedded PostgreSQL.
+      JOBS: library/integrations/spring-boot,verify/jobs
     steps:
       - uses: actions/checkout@v7
         with:
@@ -31,5 +33,5 @@ jobs:
           distribution: temurin
           java-version: 17
       # In two steps, so that the tests of the node and of the fixtures do not run.
-      - run: mvn -B -ntp -Pquick -pl "$MODULES" -am install
-      - run: mvn -B -ntp --fail-at-end -pl "$MODULES" verify
+      - run: mvn -B -ntp -Pquick -pl "$MODULES,$JOBS" -am install
+      - run: mvn -B -ntp --fail-at-end -pl "$MODULES,$JOBS" verify

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * in, and may do what the guide tells an administrator to allow. Every node has all records and all roles.
  */
 final class Cluster implements AutoCloseable {
-    /** The class path of a server: the module {@code stores/cassandra-server} writes it. */
-    private static final Path CLASS_PATH = Path.of("../cassandra-server/target/class-path");
+    /** The class path of a server: the module {@code verify/fixtures/cassandra} writes it. */
+    private static final Path CLASS_PATH = Path.of("../../../verify/fixtures/cassandra/target/class-path");
 
     private static final Duration START = Duration.ofMinutes(2);
     private static final Duration DEFINITION = Duration.ofSeconds(30);
