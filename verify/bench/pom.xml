@@ -144,6 +144,18 @@
       <version>${db-scheduler.version}</version>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>org.jobrunr</groupId>
+      <artifactId>jobrunr</artifactId>
+      <version>${jobrunr.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.dbos</groupId>
+      <artifactId>transact</artifactId>
+      <version>${dbos.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- The applications of the part "footprint", with the Spring of Spring Boot 4. -->
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>

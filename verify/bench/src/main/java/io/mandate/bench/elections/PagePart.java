@@ -4,6 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.mandate.bench.SideBySide;
+import io.mandate.bench.billing.BillingFaults;
 import io.mandate.bench.footprint.Footprint;
 import io.mandate.bench.guards.EnforcementCost;
 import io.mandate.bench.guards.FirstGuardedWrite;
@@ -38,9 +39,9 @@ import picocli.CommandLine;
 
 /** Measures one part of the page and writes its result. {@code verify/bench/page} starts a JVM for each. */
 final class PagePart {
-    private static final Pattern LIBRARY = Pattern.compile(
-            "(curator-recipes|db-scheduler|shedlock-core|kubernetes-client|jetcd-core|postgres-binaries)"
-                    + "(?:-linux-\\w+)?-([0-9.]+)\\.jar");
+    private static final Pattern LIBRARY =
+            Pattern.compile("(curator-recipes|db-scheduler|jobrunr|transact|shedlock-core|kubernetes-client|jetcd-core"
+                    + "|postgres-binaries)(?:-linux-\\w+)?-([0-9.]+(?:-m\\d+)?)\\.jar");
 
     private final Findings findings = new Findings();
     private final boolean smoke = Boolean.getBoolean("mandate.bench.short");
@@ -115,6 +116,7 @@ final class PagePart {
             case "session-guard" -> SessionGuardCost.measure(findings, smoke ? 10 : 1_000, directory);
             case "footprint" -> Footprint.measure(findings, Duration.ofSeconds(smoke ? 6 : 60), directory);
             case "job-partitions" -> PartitionScaling.measure(findings, smoke, directory);
+            case "billing" -> BillingFaults.measure(findings, smoke ? 1 : 3);
             case "job-defaults" -> DefaultFailover.measure(findings, smoke);
             case "jobs" -> JobCost.measure(findings, smoke, directory);
             case "run" -> {

@@ -6,7 +6,6 @@ import io.mandate.election.Election;
 import io.mandate.postgres.Postgres;
 import io.mandate.spring.boot.WithLock;
 import io.mandate.store.jdbc.JdbcStore;
-import io.mandate.verify.process.ReleasedBuild;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.File;
 import java.io.IOException;
@@ -26,8 +25,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Counts the connections, threads and statements of three instances, with ShedLock, with the latest release and with
- * this build. The three sides run at once, each in a database of its own. Statements are counted in the server's log.
+ * Counts the connections, threads and statements of three instances, with ShedLock and with Mandate. Both sides run at
+ * once, each in a database of its own. Statements are counted in the server's log.
  */
 public final class Footprint {
     static final String SHEDLOCK = "shedlock";
@@ -57,14 +56,10 @@ public final class Footprint {
 
     /** The instances settle for two thirds of the time for which they are then observed. */
     public static void measure(Findings findings, Duration observed, Path directory) throws Exception {
-        List<ReleasedBuild> releases = ReleasedBuild.all();
-        ReleasedBuild latest = releases.get(releases.size() - 1);
-        findings.fact("release", latest.name());
         List<Side> sides = List.of(
                 side(SHEDLOCK, jars(Pattern.compile("shedlock-.*\\.jar"))),
-                side("released", Stream.of(latest.home().resolve("library") + File.separator + "*")),
                 side(
-                        "present",
+                        "mandate",
                         Stream.of(Election.class, JdbcStore.class, WithLock.class)
                                 .map(Footprint::place)));
         Path log = directory.resolve("postgres.log");

@@ -20,7 +20,7 @@ import javax.sql.DataSource;
 
 /**
  * A leader that writes on demand. For a line "KIND COUNT" on its standard input it writes so often, and prints "took"
- * and the nanoseconds. It also runs on the jars of a release, so it uses only the API of that.
+ * and the nanoseconds.
  */
 final class TimedWriter {
     private final DataSource pool;
@@ -49,8 +49,6 @@ final class TimedWriter {
             }
             JdbcGuard guard = JdbcGuard.on(pool).resource("counter").build();
             guard.createTables();
-            System.out.println("classes "
-                    + JdbcGuard.class.getProtectionDomain().getCodeSource().getLocation());
             new TimedWriter(pool, guard, leadership.term()).obey();
         }
     }

@@ -1,54 +1,40 @@
 package io.mandate.bench.guards;
 
-import com.zaxxer.hikari.HikariDataSource;
 import io.mandate.bench.page.Findings;
 import io.mandate.demo.CandidateProcess;
 import io.mandate.fixtures.DurablePostgres;
 import io.mandate.fixtures.ServedStore;
-import io.mandate.verify.process.ReleasedBuild;
-import java.io.File;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 
-/**
- * The time of a guarded write with this build and with the latest release. Each has a JVM and a database of its own on
- * one server, and they write blocks in the order A B B A, so that both meet the same noise.
- */
+/** The time of a guarded write in a young JVM and in a warm one. */
 public final class WriteCost {
     private static final List<String> KINDS = List.of("update", "once", "enter");
     private static final int BLOCK = 100;
 
     /** Two JVMs with the same code can differ by a tenth for their whole lives, so the samples come from several. */
-    private static final int ROUNDS_PER_PAIR = 12;
+    private static final int ROUNDS_PER_JVM = 6;
 
-    private record Side(String name, CandidateProcess writer) {}
+    private static final int WARM_UP_FACTOR = 8;
 
     private final Findings findings;
     private final int rounds;
-    private final ReleasedBuild release;
     private final String store;
 
-    private WriteCost(Findings findings, int rounds, ReleasedBuild release, String store) {
+    private WriteCost(Findings findings, int rounds, String store) {
         this.findings = findings;
         this.rounds = rounds;
-        this.release = release;
         this.store = store;
     }
 
-    /** Each round gives one sample of each kind of write on each side, after three times as many of warm-up. */
+    /** Each round gives one warm sample of each kind of write, and each JVM one young sample. */
     public static void measure(Findings findings, int rounds, Path directory) throws Exception {
-        List<ReleasedBuild> releases = ReleasedBuild.all();
-        ReleasedBuild latest = releases.get(releases.size() - 1);
-        findings.fact("release", latest.name());
         try (DurablePostgres durable = new DurablePostgres(directory)) {
-            WriteCost cost = new WriteCost(findings, rounds, latest, durable.address());
+            WriteCost cost = new WriteCost(findings, rounds, durable.address());
             cost.measure("PostgreSQL", durable.address());
             try (ServedStore fast = ServedStore.postgres()) {
                 cost.measure("PostgreSQL without fsync", fast.address());
@@ -60,58 +46,28 @@ public final class WriteCost {
     }
 
     private void measure(String server, String url) throws Exception {
-        for (int pair = 0; pair * ROUNDS_PER_PAIR < rounds; pair++) {
-            measure(server, url, pair);
-        }
-    }
-
-    private void measure(String server, String url, int pair) throws Exception {
-        try (CandidateProcess released = writer(releasedClassPath(), url, "released" + pair);
-                CandidateProcess present = writer(Jvm.CLASS_PATH, url, "present" + pair)) {
-            String classes = released.await(0, line -> line.startsWith("classes "));
-            if (classes.equals(present.await(0, line -> line.startsWith("classes ")))) {
-                throw new IllegalStateException("both sides have the same " + classes);
-            }
-            List<Side> sides = new ArrayList<>(List.of(new Side("released", released), new Side("present", present)));
-            int samples = Math.min(ROUNDS_PER_PAIR, rounds - pair * ROUNDS_PER_PAIR);
-            for (int round = -3 * samples; round < samples; round++) {
-                for (String kind : KINDS) {
-                    for (Side side : sides) {
-                        double millis = millisOfOne(side.writer, kind);
-                        if (round >= 0) {
-                            findings.add(server + ", " + kind, side.name, millis);
+        for (int done = 0; done < rounds; done += ROUNDS_PER_JVM) {
+            try (CandidateProcess writer = writer(url, "writes" + done)) {
+                int samples = Math.min(ROUNDS_PER_JVM, rounds - done);
+                int first = -WARM_UP_FACTOR * samples;
+                for (int round = first; round < samples; round++) {
+                    for (String kind : KINDS) {
+                        double millis = millisOfOne(writer, kind);
+                        if (round == first || round >= 0) {
+                            findings.add(server + ", " + kind, round == first ? "young" : "warm", millis);
                         }
                     }
                 }
-                Collections.reverse(sides);
             }
         }
     }
 
-    private CandidateProcess writer(String classPath, String url, String database) throws SQLException {
+    private CandidateProcess writer(String url, String database) throws SQLException {
         try (Connection connection = DriverManager.getConnection(url);
                 Statement statement = connection.createStatement()) {
             statement.execute("CREATE DATABASE " + database);
         }
-        return Jvm.start(classPath, TimedWriter.class, store, url.replaceFirst("/\\w*\\?", "/" + database + "?"));
-    }
-
-    /** The drivers and the pool are those of this build. */
-    private String releasedClassPath() throws URISyntaxException, SQLException {
-        List<String> entries = new ArrayList<>();
-        for (Class<?> shared : List.of(
-                TimedWriter.class,
-                HikariDataSource.class,
-                DriverManager.getDriver("jdbc:postgresql:any").getClass(),
-                org.mariadb.jdbc.Driver.class)) {
-            entries.add(Path.of(shared.getProtectionDomain()
-                            .getCodeSource()
-                            .getLocation()
-                            .toURI())
-                    .toString());
-        }
-        entries.add(release.jars().resolve("*").toString());
-        return String.join(File.pathSeparator, entries);
+        return Jvm.start(Jvm.CLASS_PATH, TimedWriter.class, store, url.replaceFirst("/\\w*\\?", "/" + database + "?"));
     }
 
     private static double millisOfOne(CandidateProcess writer, String kind) throws InterruptedException {

@@ -23,11 +23,18 @@ final class Deployment implements AutoCloseable {
     final String database = "d" + UUID.randomUUID().toString().substring(0, 8);
     final List<CandidateProcess> jvms = new ArrayList<>();
     private final int instances;
+    private final boolean isWarm;
     private final DataSource source;
 
-    /** Starts a JVM for each number of instances. */
+    /** Starts a JVM for each number of instances, without the optimizing compiler. */
     Deployment(EmbeddedPostgres postgres, JobLibrary library, int jobs, List<Integer> instancesOfJvms)
             throws SQLException {
+        this(postgres, library, jobs, instancesOfJvms, false);
+    }
+
+    Deployment(EmbeddedPostgres postgres, JobLibrary library, int jobs, List<Integer> instancesOfJvms, boolean isWarm)
+            throws SQLException {
+        this.isWarm = isWarm;
         this.library = library;
         this.jobs = jobs;
         this.instances = instancesOfJvms.stream().mapToInt(Integer::intValue).sum();
@@ -42,7 +49,7 @@ final class Deployment implements AutoCloseable {
                                     .toString(),
                             "-Xmx1g",
                             "-XX:+UseSerialGC",
-                            "-XX:TieredStopAtLevel=1",
+                            "-XX:TieredStopAtLevel=" + (isWarm ? 4 : 1),
                             "-Dlogback.configurationFile=bench-logback.xml",
                             "-cp",
                             System.getProperty("java.class.path"),
@@ -63,7 +70,7 @@ final class Deployment implements AutoCloseable {
 
     /** As the page names the samples. */
     String subject() {
-        return library.title + ", " + jobs + ", " + instances;
+        return library.title + ", " + jobs + ", " + instances + (isWarm ? ", warm" : "");
     }
 
     /** Returns the runs of one JVM so far. */

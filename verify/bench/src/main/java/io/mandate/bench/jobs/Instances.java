@@ -24,6 +24,8 @@ final class Instances {
         IDLE,
         /** Starts jobs that do nothing. */
         BUSY,
+        /** Starts tuned jobs that do nothing ten times a second, so that the JVM compiles the library. */
+        WARM,
         /** As {@link #IDLE}, tuned, and the job in the middle writes a row. */
         WRITE,
         /** As {@link #WRITE}, and that job prints {@code inside} and never commits. */
@@ -86,6 +88,11 @@ final class Instances {
             }
         } else if (command == Command.UNTUNE) {
             tunesWriters = false;
+        } else if (command == Command.WARM) {
+            List<Plan.Job> all = IntStream.range(0, jobs)
+                    .mapToObj(job -> new Plan.Job("warm" + job, Duration.ofMillis(100), runs::incrementAndGet, null))
+                    .toList();
+            pools.forEach(pool -> started.add(library.start(pool, new Plan("warm", all, true))));
         } else if (command != Command.COUNT) {
             boolean writes = command == Command.WRITE || command == Command.HANG;
             String name = command == Command.BUSY ? "busy" : "idle";

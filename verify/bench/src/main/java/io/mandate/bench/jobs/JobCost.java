@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Measures Mandate's guarded jobs beside db-scheduler and ShedLock: while no job is due, while empty jobs run, and when
- * an instance is killed in a run. All share one server with fsync.
+ * Measures Mandate's exactly-once jobs beside db-scheduler and ShedLock: while no job is due, while empty jobs run, and
+ * when an instance is killed in a run. All share one server with fsync.
  */
 public final class JobCost {
     /** How much is measured, and for how long. */
@@ -79,6 +79,7 @@ public final class JobCost {
                 cost.measureLoad(instances);
                 cost.measureKills(instances);
             }
+            cost.measureWarm();
         }
     }
 
@@ -116,6 +117,34 @@ public final class JobCost {
         }
     }
 
+    /** Each library is warmed up alone, so that the compiler finds a free core. */
+    private void measureWarm() throws Exception {
+        List<Deployment> all = new ArrayList<>();
+        try {
+            for (JobLibrary library : JobLibrary.COMPARED) {
+                Deployment deployment = new Deployment(postgres, library, 10, List.of(1, 1, 1), true);
+                all.add(deployment);
+                start(List.of(deployment), Command.WARM);
+                Thread.sleep(extent.idle.multipliedBy(2).toMillis());
+                findings.add(deployment.subject(), "runs of warm-up", (double) deployment.runs());
+                stop(deployment);
+            }
+            start(all, Command.IDLE);
+            Thread.sleep(SETTLING.toMillis());
+            List<Use> idle = observe(all, extent.idle);
+            IntStream.range(0, all.size()).forEach(index -> noteIdle(all.get(index), idle.get(index)));
+            measureRuns(all, idle);
+        } finally {
+            all.forEach(Deployment::close);
+        }
+    }
+
+    private static void stop(Deployment deployment) throws InterruptedException {
+        for (int jvm = deployment.jvms.size() - 1; jvm >= 0; jvm--) {
+            deployment.tell(jvm, Command.STOP);
+        }
+    }
+
     /** The first JVM leads, and the second is next in the queue. */
     private static void start(List<Deployment> all, Command command) throws InterruptedException {
         for (int jvm = 0; jvm < all.get(0).jvms.size(); jvm++) {
@@ -134,9 +163,7 @@ public final class JobCost {
 
     private void measureRuns(List<Deployment> all, List<Use> idle) throws Exception {
         for (Deployment deployment : all) {
-            for (int jvm = deployment.jvms.size() - 1; jvm >= 0; jvm--) {
-                deployment.tell(jvm, Command.STOP);
-            }
+            stop(deployment);
         }
         start(all, Command.BUSY);
         // The observation begins and ends shortly before a slot, when the runs of the one before are over.

@@ -68,10 +68,9 @@ final class ElectionSections {
     }
 
     static Section footprint(Findings found) {
-        Table table =
-                new Table("what is counted", "ShedLock", found.fact("release").orElse("release"), "this build");
-        BiConsumer<String, String> row = (label, quantity) -> table.row(
-                label, Stream.of("shedlock", "released", "present").map(side -> tenths(found.series(side, quantity))));
+        Table table = new Table("what is counted", "ShedLock", "Mandate");
+        BiConsumer<String, String> row = (label, quantity) ->
+                table.row(label, Stream.of("shedlock", "mandate").map(side -> tenths(found.series(side, quantity))));
         row.accept("connections beside the pool, each", "connections");
         row.accept("threads, each", "threads");
         row.accept("timer threads of the JDK and the driver, each", "timers");
@@ -82,8 +81,8 @@ final class ElectionSections {
         row.accept("ms of CPU time a second: the leader", "cpu 0");
         row.accept("the same: the next candidate", "cpu 1");
         row.accept("the same: the third", "cpu 2");
-        BiConsumer<String, String> handOver = (label, quantity) -> table.row(
-                label, "n/a", Stream.of("released", "present").map(side -> spread(found.series(side, quantity), "")));
+        BiConsumer<String, String> handOver =
+                (label, quantity) -> table.row(label, "n/a", spread(found.series("mandate", quantity), ""));
         handOver.accept("ms of an orderly hand-over in an idle queue", "first");
         handOver.accept("the same: a second one 0.5 s later", "second-later");
         handOver.accept("the same: a second one at once", "second-at-once");

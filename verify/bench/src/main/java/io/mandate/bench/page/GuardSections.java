@@ -39,14 +39,14 @@ final class GuardSections {
     }
 
     static Section writeCost(Findings found) {
-        Table table = new Table("database", "write", found.fact("release").orElse("release"), "this build", "ratio");
+        Table table = new Table("database", "write", "young JVM", "warm JVM", "ratio");
         for (String server : List.of("PostgreSQL", "PostgreSQL without fsync", "MariaDB")) {
             for (String kind : List.of("update", "once", "enter")) {
                 String subject = server + ", " + kind;
                 table.row(
                         server,
                         "`" + kind + "`",
-                        compared(found.series(subject, "released"), found.series(subject, "present"), "ms"));
+                        compared(found.series(subject, "young"), found.series(subject, "warm"), "ms"));
             }
         }
         return new Section(table);

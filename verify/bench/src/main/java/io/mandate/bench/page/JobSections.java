@@ -24,10 +24,12 @@ final class JobSections {
     static Section besidePeers(Findings found) {
         JobSections section = new JobSections(found);
         section.rows("idle leader: ms of CPU time a second", "leader", Cells::tenths);
-        section.rows("idle follower: the same", "follower", Cells::tenths);
+        section.warmRow("leader");
+        section.rows("idle follower: ms of CPU time a second", "follower", Cells::tenths);
         section.rows("idle instances: statements a second", "idle statements", Cells::tenths);
         section.rows("empty run: statements", "run statements", Cells::tenths);
         section.rows("empty run: ms of CPU time", "run", Cells::tenths);
+        section.warmRow("run");
         section.rows("kill in a run: ms until a commit", "kill", kills -> spread(kills, ""));
         Series bare = found.series("a bare pool", "idle");
         if (!bare.values().isEmpty()) {
@@ -43,6 +45,26 @@ final class JobSections {
                     .map(millis -> millis / 1_000)
                     .toList();
             table.row(library, spread(new Series(seconds), ""));
+        }
+        return new Section(table);
+    }
+
+    static Section billing(Findings found) {
+        Table table =
+                new Table("library", "fault", "seconds until another instance bills", "billed twice", "not billed");
+        for (String library : List.of("JobRunr", "DBOS", "Mandate")) {
+            for (String fault : List.of("kill", "freeze")) {
+                String subject = library + ", " + fault;
+                Series doubled = found.series(subject, "doubled");
+                Series takeOvers = found.series(subject, "take-over");
+                int without = doubled.values().size() - takeOvers.values().size();
+                String seconds = without == 0
+                        ? spread(takeOvers, "")
+                        : takeOvers.values().isEmpty()
+                                ? "none takes over"
+                                : spread(takeOvers, "") + "; none in " + without;
+                table.row(library, fault, seconds, spread(doubled, ""), spread(found.series(subject, "missing"), ""));
+            }
         }
         return new Section(table);
     }
@@ -63,6 +85,14 @@ final class JobSections {
                     + " and " + tenths(found.series("256 partitions", "idle statements")) + " with 256.");
         }
         return new Section(table);
+    }
+
+    private void warmRow(String quantity) {
+        table.row(
+                "the same in warm JVMs",
+                10,
+                3,
+                LIBRARIES.stream().map(library -> tenths(found.series(library + ", 10, 3, warm", quantity))));
     }
 
     private void rows(String label, String quantity, Function<Series, String> cell) {

@@ -50,6 +50,7 @@ final class Page {
         fill("footprint", ElectionSections::footprint);
         fill("jobs", JobSections::besidePeers);
         fill("job-defaults", JobSections::defaultFailover);
+        fill("billing", JobSections::billing);
         fill("job-partitions", JobSections::partitions);
         fill("run", ElectionSections::supervisor);
         fill("resets", ElectionSections::resets);

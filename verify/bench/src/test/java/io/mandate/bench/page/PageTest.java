@@ -37,8 +37,8 @@ class PageTest {
         etcd.add("jetcd on etcd", Ending.KILL.title, 400);
         etcd.write(directory.resolve("etcd.json"));
         Findings cost = measured("bbbbbbbb", "large");
-        cost.add("MariaDB, once", "released", 1.0);
-        cost.add("MariaDB, once", "present", 1.05);
+        cost.add("MariaDB, once", "young", 1.0);
+        cost.add("MariaDB, once", "warm", 1.05);
         cost.write(directory.resolve("write-cost.json"));
         Page.main(directory.toString(), directory.toString());
         String fromAll = Files.readString(page);
