@@ -1,7 +1,7 @@
 // One Javadoc for all modules that are published with a stable API, as their POMs say.
 import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { delimiter, dirname, join } from 'node:path'
+import { basename, delimiter, dirname, join } from 'node:path'
 import { filesIn, PROJECT, read, TARGET, write } from './files.js'
 
 const SOURCES = 'src/main/java'
@@ -22,7 +22,7 @@ function publicPackages(project, module) {
     const descriptor = join(project, module, SOURCES, 'module-info.java')
     return existsSync(descriptor)
         ? (name) => read(descriptor).includes(`exports ${name};`)
-        : (name) => !name.split('.').includes('internal')
+        : (name) => !/\.(internal|boot\.(autoconfigure|console))(\.|$)/.test(name)
 }
 
 /** The modules with an API, and its files. Generated classes, which are etcd's messages, are left out. */
@@ -48,15 +48,40 @@ function classPath(modules) {
     return [...new Set(entries)].join(delimiter)
 }
 
+/** The groups of the overview, by the mark that each public type has in its @apiNote. */
+const GROUPS = ['For applications with jobs', 'For applications', 'For integrations', 'Kept for compatibility']
+
+/** Lists the types of each group by package. Javadoc's own groups cannot split a package. */
+export function overview(project, files) {
+    const types = files.map((file) => {
+        const source = read(project, file)
+        const [, group] = source.match(/@apiNote (.*)\./) ?? []
+        return { group, name: basename(file, '.java'), within: source.match(/^package (.*);/m)?.[1] }
+    })
+    const sections = GROUPS.map((group) => {
+        const members = types.filter((type) => type.group === group)
+        const packages = [...new Set(members.map(({ within }) => within))].sort().map((name) => {
+            const links = members.filter(({ within }) => within === name)
+                .map((type) => `{@link ${name}.${type.name} ${type.name}}`)
+            return `<dt>${name}</dt><dd>${links.join(', ')}</dd>`
+        })
+        return `<h2>${group}</h2><dl>${packages.join('\n')}</dl>`
+    })
+    return `<body><p>The types of Mandate, by whom they are for.</p>\n${sections.join('\n')}</body>`
+}
+
 /** On the class path, because some of the jars are no Java modules (docs/internals/packaging.md). */
 export function buildJavadoc(destination) {
     const api = apiModules(PROJECT)
+    const files = api.flatMap((module) => module.files)
+    const groups = join(TARGET, 'javadoc-overview.html')
+    write(groups, overview(PROJECT, files))
     const options = [
         '-d', destination, '-classpath', classPath(api.map(({ module }) => module)), '-sourcepath', destination,
         '--release', '17', '-encoding', 'UTF-8', '-quiet', '-notimestamp', '-Xdoclint:none',
         '-windowtitle', 'Mandate API', '-doctitle', 'Mandate API',
         '-header', '<a href="{@docRoot}/../index.html">Mandate</a>',
-        ...api.flatMap(({ files }) => files),
+        '-overview', groups, '-tag', 'apiNote:t:Audience:', ...files,
     ]
     const file = join(TARGET, 'javadoc-options')
     write(file, options.map((option) => JSON.stringify(option)).join('\n'))

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { read, write } from '../lib/files.js'
-import { apiModules } from '../lib/javadoc.js'
+import { apiModules, overview } from '../lib/javadoc.js'
 import { checkLinks } from '../lib/links.js'
 import { collectPages, siteLink } from '../lib/pages.js'
 import { sidebar } from '../lib/sidebar.js'
@@ -62,4 +62,15 @@ test('the Javadoc has the public packages of published modules', (context) => {
     })
     const files = apiModules(project).flatMap((module) => module.files)
     assert.deepEqual(files, ['plain/src/main/java/a/A.java', 'named/src/main/java/b/B.java'])
+})
+
+test('the overview of the Javadoc splits a package by its types\' marks', (context) => {
+    const project = tree(context, {
+        'Old.java': 'package a;\n/** @apiNote Kept for compatibility. */',
+        'Job.java': 'package a;\n/** @apiNote For applications with jobs. */',
+        'Hidden.java': 'package a;',
+    })
+    const page = overview(project, ['Old.java', 'Job.java', 'Hidden.java'])
+    assert.match(page, /with jobs.*a\.Job.*For integrations.*compatibility.*a\.Old/s)
+    assert.doesNotMatch(page, /Hidden/)
 })

@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Candidates of one {@link ElectionRuntime} that have the same store and lease settings share a lease and the thread
  * that renews it. They are otherwise independent. This class is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public final class Election extends ElectionForwards implements AutoCloseable {
     static {
@@ -106,6 +109,8 @@ public final class Election extends ElectionForwards implements AutoCloseable {
     /**
      * Waits until this candidate leads, runs work that has no result, and releases the election. The work is repeated,
      * and exceptions are thrown, as in {@link #whileLeading}.
+     *
+     * @since 0.0.2
      */
     @Override
     public void runWhileLeading(TermAction work) throws InterruptedException {
@@ -129,6 +134,8 @@ public final class Election extends ElectionForwards implements AutoCloseable {
     /**
      * Starts to campaign without blocking, and runs work that has no result when this candidate leads. The returned
      * future behaves like the future of {@link #whileLeadingAsync}.
+     *
+     * @since 0.0.2
      */
     @Override
     public CompletableFuture<@Nullable Void> runWhileLeadingAsync(TermAction work) {
@@ -177,6 +184,8 @@ public final class Election extends ElectionForwards implements AutoCloseable {
      * <p>The candidate campaigns until the schedule is closed; {@link #resign} only moves it to the end of the queue.
      * If a job is due that the leader does not have, a candidate that has the job requests a hand-over, and the leader
      * hands over when none of its runs is in progress.
+     *
+     * @since 0.0.2
      */
     public ScheduleBuilder schedule(Schedule schedule) {
         return new ScheduleBuilder(schedules, schedule);
@@ -185,6 +194,8 @@ public final class Election extends ElectionForwards implements AutoCloseable {
     /**
      * Returns an object that reads and controls the jobs of this election, on whichever candidate they run. The object
      * also works after {@link #close}.
+     *
+     * @since 0.0.3
      */
     public Jobs jobs() {
         return new Jobs(schedules.admin());
@@ -201,6 +212,7 @@ public final class Election extends ElectionForwards implements AutoCloseable {
      *
      * @throws IllegalStateException if this candidate is closed, already has work for every term, or campaigns for work
      *     other than schedules
+     * @since 0.0.2
      */
     public void runInEveryTerm(TermAction work) {
         schedules.runInEveryTerm(Objects.requireNonNull(work, "work"));

@@ -8,14 +8,24 @@ package io.mandate.election;
  * @param refusal why the candidate cannot write, with the remedy: guards refuse its terms, or its election has
  *     {@linkplain ElectionMove moved} away. The text is empty otherwise, and becomes empty ten minutes after the last
  *     refusal by a guard
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public record ElectionHealth(State state, String storeFailure, String refusal) {
-    /** Creates the health of a candidate that has no refusal. */
+    /**
+     * Creates the health of a candidate that has no refusal.
+     *
+     * @since 0.0.2
+     */
     public ElectionHealth(State state, String storeFailure) {
         this(state, storeFailure, "");
     }
 
-    /** The states of a candidate. */
+    /**
+     * The states of a candidate.
+     *
+     * @since 0.0.2
+     */
     public enum State {
         /** The candidate does not campaign. */
         NOT_CAMPAIGNING,
@@ -36,13 +46,19 @@ public record ElectionHealth(State state, String storeFailure, String refusal) {
         LEADING
     }
 
-    /** @deprecated use the constructor with a {@link State} */
+    /**
+     * @since 0.0.3
+     * @deprecated use the constructor with a {@link State}
+     */
     @Deprecated
     public ElectionHealth(Standing standing, String storeFailure) {
         this(standing == Standing.OUT ? State.NOT_CAMPAIGNING : State.valueOf(standing.name()), storeFailure);
     }
 
-    /** @deprecated use {@link #state} */
+    /**
+     * @since 0.0.3
+     * @deprecated use {@link #state}
+     */
     @Deprecated
     public Standing standing() {
         return state == State.NOT_CAMPAIGNING ? Standing.OUT : Standing.valueOf(state.name());

@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The target store remembers the name of each move, so a move takes effect only once. Every instance may therefore
  * run the move at every start, and an instance of an earlier deployment cannot undo a later move. This class is not
  * thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.4
  */
 public final class ElectionMove {
     private static final Duration TIMEOUT_DEFAULT = Duration.ofMinutes(5);
@@ -83,7 +86,7 @@ public final class ElectionMove {
      * Adds elections, locks or workloads that move together with the builder's name, and keep their names. No name
      * moves until all are ready to move.
      *
-     * @since 0.1
+     * @since 0.0.5
      */
     public ElectionMove also(String... names) {
         furtherNames.addAll(List.of(names));
@@ -177,7 +180,7 @@ public final class ElectionMove {
      * does not block. Call it before the process acquires its first lock.
      *
      * @throws IllegalArgumentException if no other store was given to {@link #from}, or a setting is out of its bounds
-     * @since 0.1
+     * @since 0.0.5
      */
     public MoveFollower follow() {
         return new MoveFollower(FollowerDriver.start(settings()));

@@ -22,6 +22,9 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Elections of one runtime share a lease if they have the same store, TTL, drift bound and grace for early
  * take-over. This class is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class ElectionRuntime implements AutoCloseable {
     static {

@@ -3,6 +3,9 @@ package io.mandate.election;
 /**
  * The policy for a slot whose run failed while its term continued. Every failure is logged, and no failure ends a
  * schedule.
+ *
+ * @apiNote For applications with jobs.
+ * @since 0.0.2
  */
 public enum FailedRuns {
     /** Does not retry the failed run: the schedule continues with the next slot. This is the default. */

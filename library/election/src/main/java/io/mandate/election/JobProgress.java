@@ -19,7 +19,8 @@ import java.util.Optional;
  * @param lost the last slots that have lost pieces and were not dismissed, the latest first
  * @param openRequest the requested slot that runs or waits, if there is one
  * @param pausedPartitions how many partitions are paused; 1 for a paused job without partitions
- * @since 0.1
+ * @apiNote For applications with jobs.
+ * @since 0.1.0
  */
 public record JobProgress(
         List<Running> runs,

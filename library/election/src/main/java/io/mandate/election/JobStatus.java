@@ -24,6 +24,8 @@ import java.util.Optional;
  * @param runs the number of runs that have ended, with any result
  * @param failures the number of ended runs that did not succeed
  * @param skips the number of slots that were {@linkplain SkippedSlots skipped}
+ * @apiNote For applications with jobs.
+ * @since 0.0.3
  */
 public record JobStatus(
         String name,

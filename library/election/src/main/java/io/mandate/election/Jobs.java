@@ -23,6 +23,9 @@ import java.util.concurrent.CompletableFuture;
  * may or may not have taken effect. It fails with a {@link NoSuchElementException} if the store has no job of the given
  * name, and with a {@link RefusedRequestException} if a request does not suit the job's state. A future may complete on
  * a thread of the store, so dependent stages must not block. This class is thread-safe.
+ *
+ * @apiNote For applications with jobs.
+ * @since 0.0.3
  */
 public final class Jobs {
     private final WholeJobs admin;
@@ -53,7 +56,7 @@ public final class Jobs {
     /**
      * Reads the jobs as {@link #list} does, each with its {@link #partitions}.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     public CompletableFuture<Map<JobStatus, List<JobStatus>>> listWithPartitions() {
         return admin.list();
@@ -73,7 +76,7 @@ public final class Jobs {
      * partitions.
      *
      * @throws IllegalArgumentException if no schedule can have this name
-     * @since 0.1
+     * @since 0.0.6
      */
     public CompletableFuture<List<JobStatus>> partitions(String job) {
         return admin.partitions(job);
@@ -85,7 +88,7 @@ public final class Jobs {
      * @return a future that fails with an {@link IllegalStateException} if the job runs with another count, or has not
      *     finished its slots with another count. The message names the steps
      * @throws IllegalArgumentException if no schedule can have this name or this count
-     * @since 0.1
+     * @since 0.0.6
      */
     public CompletableFuture<Void> checkPartitions(String job, int count) {
         return admin.checkPartitions(job, count);
@@ -101,7 +104,7 @@ public final class Jobs {
      * the job.
      *
      * @throws IllegalArgumentException if no schedule can have this name
-     * @since 0.1
+     * @since 0.0.5
      */
     public CompletableFuture<List<NumberedRun>> history(String job) {
         return admin.history(job);
@@ -131,7 +134,7 @@ public final class Jobs {
      * Reads the slots of a job that wait for a further attempt or were given up.
      *
      * @throws IllegalArgumentException if no schedule can have this name
-     * @since 0.1
+     * @since 0.0.6
      */
     public CompletableFuture<UnfinishedSlots> unfinished(String job) {
         return admin.unfinished(job);
@@ -144,7 +147,7 @@ public final class Jobs {
      *
      * @return a future that completes when the store has recorded the request. It fails with a
      *     {@link NoSuchElementException} if the job has no such unfinished slot
-     * @since 0.1
+     * @since 0.0.6
      */
     public CompletableFuture<JobStatus> retry(String job, Instant slot) {
         return admin.retry(job, slot);
@@ -154,7 +157,7 @@ public final class Jobs {
      * Reads how far the job's runs have got, and what the job has left undone.
      *
      * @throws IllegalArgumentException if no schedule can have this name
-     * @since 0.1
+     * @since 0.1.0
      */
     public CompletableFuture<JobProgress> progress(String job) {
         return admin.progress(job);
@@ -167,7 +170,7 @@ public final class Jobs {
      *
      * @return a future that fails with a {@link NoSuchElementException} if the job has no such slot, and with a
      *     {@link RefusedRequestException} while the slot runs
-     * @since 0.1
+     * @since 0.1.0
      */
     public CompletableFuture<JobStatus> dismiss(String job, Instant slot) {
         return admin.dismiss(job, slot);
@@ -181,7 +184,7 @@ public final class Jobs {
      *
      * @return a future that fails with a {@link RefusedRequestException} unless the job is paused, and while an
      *     instance runs it
-     * @since 0.1
+     * @since 0.1.0
      */
     public CompletableFuture<JobStatus> dismissAll(String job) {
         return admin.dismissAll(job);
@@ -212,7 +215,7 @@ public final class Jobs {
      *
      * @return a future that fails with a {@link RefusedRequestException} if the job is not paused, or if its last slot
      *     is none of the present schedule
-     * @since 0.1
+     * @since 0.1.0
      */
     public CompletableFuture<JobStatus> resumeAndCatchUp(String job) {
         return admin.resumeAndCatchUp(job);
@@ -221,7 +224,7 @@ public final class Jobs {
     /**
      * Returns the slots that {@link #dismiss} accepts, which are those that are unfinished or have lost pieces.
      *
-     * @since 0.1
+     * @since 0.1.0
      */
     public CompletableFuture<List<Instant>> undoneSlots(String job) {
         return admin.undoneSlots(job);

@@ -21,6 +21,9 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>An open schedule keeps the JVM alive, unless its election has no {@linkplain ElectionBuilder#shutdownHook shutdown
  * hook}. A schedule needs no thread of its own between runs. This class is thread-safe.
+ *
+ * @apiNote For applications with jobs.
+ * @since 0.0.2
  */
 public final class LeaderSchedule implements AutoCloseable {
     private final StartedSchedule schedule;

@@ -9,6 +9,9 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>If the term ends earlier, no thread is interrupted, and {@link Term#ended} reports the end. Close this object in
  * that case too, because the candidate cannot campaign again before. This class is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public final class Leadership implements AutoCloseable {
     private final Holding holding;
@@ -36,6 +39,7 @@ public final class Leadership implements AutoCloseable {
      * first reason.
      *
      * @param why the reason, for example {@link TermEnd#STORE_UNREACHABLE} if a renewal was overdue
+     * @since 0.0.2
      */
     public CompletableFuture<Void> release(TermEnd why) {
         return holding.release(why);

@@ -8,6 +8,9 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>If the lock is lost earlier, no thread is interrupted, and {@link Term#ended} reports the loss. Close the handle
  * in that case too. This class is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class LockHandle implements AutoCloseable {
     private final Holding holding;

@@ -11,7 +11,8 @@ import java.util.concurrent.CancellationException;
  * throw a plain {@link CancellationException} with this exception as the cause; {@link #rethrowFrom} handles both
  * forms.
  *
- * @since 0.1
+ * @apiNote For applications.
+ * @since 0.0.5
  */
 public final class LockMovedException extends CancellationException {
     private static final long serialVersionUID = 1L;

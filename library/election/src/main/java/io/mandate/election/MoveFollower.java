@@ -21,7 +21,8 @@ import java.util.concurrent.CompletableFuture;
  * <p>The follower reads each store once a second, and ends with its runtime or with either store. This class is
  * thread-safe.
  *
- * @since 0.1
+ * @apiNote For applications.
+ * @since 0.0.5
  */
 public final class MoveFollower implements AutoCloseable {
     private final FollowerDriver driver;

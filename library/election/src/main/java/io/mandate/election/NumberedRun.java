@@ -6,6 +6,7 @@ package io.mandate.election;
  * @param number counts the job's runs from 1, as {@link JobStatus#runs} does. A gap between two numbers stands for runs
  *     that the history has not kept
  * @param run a run that has ended
- * @since 0.1
+ * @apiNote For applications with jobs.
+ * @since 0.0.5
  */
 public record NumberedRun(long number, JobRun run) {}

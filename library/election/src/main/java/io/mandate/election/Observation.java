@@ -1,6 +1,10 @@
 package io.mandate.election;
 
-/** @deprecated use {@link LeaderObservation} */
+/**
+ * @apiNote Kept for compatibility.
+ * @since 0.0.1
+ * @deprecated use {@link LeaderObservation}
+ */
 @Deprecated
 public interface Observation extends AutoCloseable {
     @Override

@@ -10,6 +10,8 @@ import java.time.Instant;
  * @param slot when the run was due, or when it was requested
  * @param attempt the number of the attempt, which is 1 for the first run of a slot
  * @param requested whether {@link Jobs#runNow} caused the run
+ * @apiNote For applications with jobs.
+ * @since 0.0.4
  */
 public record Run(Term term, String job, Instant slot, int attempt, boolean requested) {
     /**

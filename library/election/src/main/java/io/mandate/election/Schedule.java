@@ -5,7 +5,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 
-/** The times at which a job is due, which are called its slots. Schedules are immutable. */
+/**
+ * The times at which a job is due, which are called its slots. Schedules are immutable.
+ *
+ * @apiNote For applications with jobs.
+ * @since 0.0.2
+ */
 public sealed interface Schedule permits Schedule.FixedRate, Schedule.FixedDelay, ComputedSchedule {
     /** The shortest period or delay: 100 ms. The bound exists because each run costs four writes to the store. */
     Duration PERIOD_MIN = Duration.ofMillis(100);

@@ -12,6 +12,8 @@ import java.util.Optional;
  * @param storeFailure a description of the last failure of the store; empty if the store has answered since
  * @param runFailure a description of the failure of the last run; empty if that run succeeded, or if this candidate has
  *     not run the job yet
+ * @apiNote For applications with jobs.
+ * @since 0.0.2
  */
 public record ScheduleHealth(
         State state, String waitsFor, Optional<Instant> slot, String storeFailure, String runFailure) {

@@ -2,7 +2,12 @@ package io.mandate.election;
 
 import java.time.Instant;
 
-/** Work that runs by a schedule on the leader. */
+/**
+ * Work that runs by a schedule on the leader.
+ *
+ * @apiNote For applications with jobs.
+ * @since 0.0.2
+ */
 @FunctionalInterface
 public interface ScheduledWork {
     /**

@@ -10,6 +10,8 @@ import java.time.Instant;
  * @param count the number of skipped slots; a number above 10,000 is estimated from the mean interval of the first
  *     slots
  * @param reason why the slots do not run
+ * @apiNote For applications with jobs.
+ * @since 0.0.3
  */
 public record SkippedSlots(Instant first, Instant last, long count, Reason reason) {
     /** The reason why slots do not run. */

@@ -23,6 +23,9 @@ import java.util.concurrent.CompletableFuture;
  * only a guard keeps their writes apart.
  *
  * <p>Only the library creates terms; tests get terms from the test kit. This class is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public final class Term {
     static {

@@ -1,6 +1,11 @@
 package io.mandate.election;
 
-/** The reason why a term ended. */
+/**
+ * The reason why a term ended.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
+ */
 public enum TermEnd {
     /** The holder's work returned and the election was released. */
     RESIGNED,

@@ -8,6 +8,9 @@ import java.time.Duration;
  * <p>Calls come in order and one at a time, on a worker thread that holds no lock. The beginning and the end of a term
  * are each reported once. A slow listener delays only its own later calls. A term may already have ended when a call
  * arrives, so call {@link Term#requireValid} before you act as the leader.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public interface TermListener {
     /** Called when a term has begun. */

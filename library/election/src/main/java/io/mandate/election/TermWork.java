@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
  * Work that runs while a candidate leads, and returns a result.
  *
  * @param <T> the type of the result
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 @FunctionalInterface
 public interface TermWork<T extends @Nullable Object> {

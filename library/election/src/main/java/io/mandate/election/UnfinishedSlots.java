@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param givenUp how often a slot of the job was given up
  * @param waitsForConnection whether the run in progress waits, because other exactly-once jobs have their share of the
  *     pool, or because other partitions have {@linkplain ScheduleBuilder#partitionsAtOnce all places}
- * @since 0.1
+ * @apiNote For applications with jobs.
+ * @since 0.0.6
  */
 public record UnfinishedSlots(List<Slot> slots, long givenUp, boolean waitsForConnection) {
     /**

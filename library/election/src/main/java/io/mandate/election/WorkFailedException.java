@@ -3,6 +3,9 @@ package io.mandate.election;
 /**
  * Thrown if the work of a leader failed within its term. The cause is the exception of the work. The election has been
  * released.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class WorkFailedException extends ElectionException {
     private static final long serialVersionUID = 1L;

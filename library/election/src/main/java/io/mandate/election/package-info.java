@@ -4,8 +4,6 @@
  * <p>Start with {@link io.mandate.election.Election}. Work that only one process at a time may do receives a
  * {@link io.mandate.election.Term}, and passes the term to the {@linkplain io.mandate.election.guard guard} of the
  * resource that it changes. The guard refuses the writes of a leader that has been replaced.
- *
- * @since 0.1
  */
 @NullMarked
 package io.mandate.election;

@@ -8,7 +8,12 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Retries requests to a store whose servers a test kills and restarts. */
+/**
+ * Retries requests to a store whose servers a test kills and restarts.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.2
+ */
 public final class Answers {
     private Answers() {}
 

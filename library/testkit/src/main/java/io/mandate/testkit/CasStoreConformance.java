@@ -35,6 +35,9 @@ import org.junit.jupiter.api.Timeout;
  *
  * <p>The store may be shared with other users. The suite writes a few hundred records with random names under
  * {@code test/}, and leaves them behind, because records cannot be deleted.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.2
  */
 @Timeout(180)
 public abstract class CasStoreConformance implements ConformanceSuite {
@@ -76,6 +79,8 @@ public abstract class CasStoreConformance implements ConformanceSuite {
     /**
      * Opens a connection like {@link #connect(InetSocketAddress)}, with the given request timeout. Unless you override
      * this method, the test of silently dropped connections is skipped.
+     *
+     * @since 0.0.3
      */
     protected CasStore connect(InetSocketAddress address, Duration timeout) throws Exception {
         return Assumptions.abort("override connect(InetSocketAddress, Duration) to test silent connections");
@@ -90,7 +95,7 @@ public abstract class CasStoreConformance implements ConformanceSuite {
      * Returns whether {@link CasStore#existing} must succeed; false by default. That method is optional, and the
      * account of a test may lack the permission to list. Whenever it succeeds, the suite checks its result.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     protected boolean mustListExisting() {
         return false;

@@ -29,6 +29,9 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  *     }
  * }
  * }</pre>
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public final class ElectionExtension implements ParameterResolver {
     private static final ExtensionContext.Namespace NAMESPACE =

@@ -28,6 +28,9 @@ import org.junit.jupiter.api.Timeout;
  * <p>The test is tagged {@code long}, because each round takes several seconds. The system property {@value #ROUNDS}
  * sets the number of rounds, which is 3 by default. For each round and for all rounds together, the test prints a
  * Markdown table row with the median and the worst time from the kill to the elections' next leaders.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.2
  */
 public abstract class ElectionFailoverConformance extends FailoverConformance {
     private static final String ROUNDS = "failover.rounds";
@@ -74,12 +77,20 @@ public abstract class ElectionFailoverConformance extends FailoverConformance {
         failOverUnderElections(Integer.getInteger(ROUNDS, rounds()));
     }
 
-    /** Returns the number of rounds in the long test if the system property is not set; 3 by default. */
+    /**
+     * Returns the number of rounds in the long test if the system property is not set; 3 by default.
+     *
+     * @since 0.0.3
+     */
     protected int rounds() {
         return ROUNDS_DEFAULT;
     }
 
-    /** Runs the given number of rounds of the long test. Call this method from a shorter test of your own. */
+    /**
+     * Runs the given number of rounds of the long test. Call this method from a shorter test of your own.
+     *
+     * @since 0.0.3
+     */
     protected final void failOverUnderElections(int rounds) throws Exception {
         String prefix =
                 "failover/" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + "/";

@@ -15,6 +15,9 @@ import java.util.function.Predicate;
  * <pre>{@code
  * eventually("two candidates wait", () -> election.candidates().get(), waiting -> waiting.size() == 2);
  * }</pre>
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class Eventually {
     /** The default timeout, 60 s. */
@@ -76,6 +79,7 @@ public final class Eventually {
      *
      * @return whether the condition held in time
      * @throws IllegalStateException if the thread is interrupted
+     * @since 0.0.4
      */
     public static boolean holdsWithin(Duration limit, BooleanSupplier condition) {
         long startNanos = System.nanoTime();

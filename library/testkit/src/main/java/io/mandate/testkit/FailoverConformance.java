@@ -36,6 +36,9 @@ import org.junit.jupiter.api.Timeout;
  *
  * <p>A store that fails this test can give a new leader the fencing token of an earlier leader, so tokens no longer
  * order the terms.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.2
  */
 @Timeout(600)
 public abstract class FailoverConformance implements ConformanceSuite {

@@ -16,6 +16,9 @@ import java.util.concurrent.CompletionStage;
  * methods such as {@code readAll} keep their default implementations, which call the single-key methods of this class.
  *
  * <p>This class is as thread-safe as the store that it wraps.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public class ForwardingStore implements LeaseStore {
     /** The store to which requests are forwarded. */

@@ -24,6 +24,9 @@ import java.util.stream.Collectors;
  * LeaseStore one = new EmulatedLeases(records.connect());
  * LeaseStore other = new EmulatedLeases(records.connect());
  * }</pre>
+ *
+ * @apiNote For integrations.
+ * @since 0.0.2
  */
 public class InMemoryCasStore implements CasStore {
     private static final CasGuarantees GUARANTEES =

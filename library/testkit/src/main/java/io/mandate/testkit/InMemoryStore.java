@@ -25,6 +25,9 @@ import java.util.function.Supplier;
  * <p>A new store inherits the identity of the last store that was closed or has no candidates left. Guards then treat
  * both as the same store, so tests that each create a store can share a guarded database. The new store's tokens begin
  * anew, however. To test how guards refuse another store, create both stores before you use either.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public final class InMemoryStore extends PlantingForwards implements LeaseStore {
     /** The limit of open watches for each connection. A test that needs more has forgotten to close them. */
@@ -53,7 +56,11 @@ public final class InMemoryStore extends PlantingForwards implements LeaseStore 
         return new InMemoryStore(keyspace, false);
     }
 
-    /** Makes the store violate its contract in the given way, to verify that a test detects the fault. */
+    /**
+     * Makes the store violate its contract in the given way, to verify that a test detects the fault.
+     *
+     * @since 0.0.2
+     */
     @Override
     public void plant(PlantedStoreFault fault) {
         keyspace.plant(fault);

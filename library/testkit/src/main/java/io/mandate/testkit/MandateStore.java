@@ -7,6 +7,9 @@ import java.util.List;
 /**
  * An in-memory store for one test, which {@link ElectionExtension} injects. Each simulated process gets its own
  * connection, which the test can pause. This class is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public final class MandateStore implements AutoCloseable {
     /** The limit of connections in one test. */

@@ -21,6 +21,9 @@ import java.util.function.Supplier;
  *
  * <p>The candidate's clocks keep running, so its {@link io.mandate.election.Term} ends at its deadline. Only a guard
  * stops work that does not check its term. This class is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public final class PausableStore implements LeaseStore {
     /** The limit of requests, answers and notifications that wait for the end of a pause. */

@@ -1,6 +1,10 @@
 package io.mandate.testkit;
 
-/** @deprecated use {@link PlantedStoreFault}, which has the same constants */
+/**
+ * @apiNote Kept for compatibility.
+ * @since 0.0.1
+ * @deprecated use {@link PlantedStoreFault}, which has the same constants
+ */
 @Deprecated
 public enum PlantedFault {
     CREATIONS_REPEAT,

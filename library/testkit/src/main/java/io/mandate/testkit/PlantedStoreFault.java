@@ -3,6 +3,9 @@ package io.mandate.testkit;
 /**
  * A violation of the store contract that a test can plant in an in-memory store, to verify that a simulation or a test
  * suite detects it.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.2
  */
 public enum PlantedStoreFault {
     /**

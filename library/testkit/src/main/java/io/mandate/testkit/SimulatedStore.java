@@ -32,6 +32,9 @@ import java.util.random.RandomGenerator;
  * without a simulated request.
  *
  * <p>Use this class only on the thread that runs the simulation.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public final class SimulatedStore extends PlantingForwards {
     static final StoreGuarantees GUARANTEES =
@@ -74,7 +77,11 @@ public final class SimulatedStore extends PlantingForwards {
         return faults;
     }
 
-    /** Makes the store violate its contract in the given way, to verify that a test detects the fault. */
+    /**
+     * Makes the store violate its contract in the given way, to verify that a test detects the fault.
+     *
+     * @since 0.0.2
+     */
     @Override
     public void plant(PlantedStoreFault fault) {
         keyspace.plant(fault);

@@ -37,6 +37,9 @@ import org.junit.jupiter.api.Timeout;
  * <p>The store may contain other keys and be shared with other users. Each test uses its own keys under
  * {@code conformance/<random>/}, and deletes them afterwards. A test takes a few times the store's
  * {@link io.mandate.election.store.StoreGuarantees#ttlMillisMin}, and at least half a second.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.1
  */
 @Timeout(180)
 public abstract class StoreConformance extends JobConformance implements ConformanceSuite {

@@ -20,6 +20,9 @@ import java.util.concurrent.ThreadLocalRandom;
  * <p>Nothing listens on a port between its selection and the node's start, so other processes must not select it in
  * that time. Each process therefore reserves blocks of ports by keeping the first port of each block bound until it
  * exits, and returns the other ports in turn.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class FreePorts {
     /**

@@ -58,6 +58,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Call {@link #start} with options from {@link NodeOptions#builder}, wait for {@link #ready}, and call
  * {@link #close} when you are done. This class is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -349,6 +352,8 @@ public final class Node implements AutoCloseable {
     /**
      * Returns a future that completes with the reason if the node is removed from the cluster. The caller must then
      * close the node.
+     *
+     * @since 0.0.2
      */
     public CompletableFuture<String> removal() {
         return removalShown.view();

@@ -1,8 +1,6 @@
 /**
  * Runs a Mandate node inside a JVM. Start with {@link io.mandate.server.Node} and
  * {@link io.mandate.server.NodeOptions}.
- *
- * @since 0.1
  */
 @NullMarked
 package io.mandate.server;

@@ -2,26 +2,13 @@ package io.mandate.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.spring.boot.JobProperties;
-import io.mandate.spring.boot.MethodProperties;
-import io.mandate.spring.boot.autoconfigure.GuardProperties;
-import io.mandate.spring.boot.autoconfigure.MandateProperties;
-import io.mandate.spring.boot.autoconfigure.MoveProperties;
-import io.mandate.spring.boot.autoconfigure.StoreProperties;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.RecordComponent;
-import java.lang.reflect.Type;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.core.annotation.MergedAnnotations;
 
 /** Properties and metrics. A name that ends with a star stands for all that begin so, and one of them must exist. */
 class NamesTest {
@@ -53,26 +40,11 @@ class NamesTest {
 
     @BeforeAll
     static void collectWhatExists() throws Exception {
-        for (Class<?> type : List.of(
-                MandateProperties.class,
-                StoreProperties.class,
-                GuardProperties.class,
-                JobProperties.class,
-                MethodProperties.class,
-                MoveProperties.class)) {
-            addProperties(
-                    MergedAnnotations.from(type)
-                            .get(ConfigurationProperties.class)
-                            .getString("prefix"),
-                    type);
+        for (StarterProperties.Property property : StarterProperties.all()) {
+            for (String name = property.name(); name.contains("."); name = name.substring(0, name.lastIndexOf('.'))) {
+                DOTTED_NAMES.add(name);
+            }
         }
-        // Parameters of a constructor of JobProperties, but no components.
-        DOTTED_NAMES.addAll(List.of(
-                "mandate.jobs.guarded",
-                "mandate.jobs.transactions-max",
-                "mandate.jobs.partitions-at-once",
-                "mandate.jobs.failure-messages-kept",
-                "mandate.jobs.unguarded-data-sources"));
         Set<String> library = Meters.ofTheLibrary();
         DOTTED_NAMES.addAll(library);
         // The keys of a run's MDC, and a system property.
@@ -80,18 +52,6 @@ class NamesTest {
         // Settings in PostgreSQL.
         DOTTED_NAMES.addAll(List.of("mandate.unguarded", "mandate.pgpool"));
         Stream.concat(library.stream(), Meters.ofANode().stream()).forEach(name -> METRICS.add(name.replace('.', '_')));
-    }
-
-    private static void addProperties(String name, Type type) {
-        DOTTED_NAMES.add(name);
-        if (type instanceof ParameterizedType map && map.getRawType().equals(Map.class)) {
-            addProperties(name + ".NAME", map.getActualTypeArguments()[1]);
-        } else if (type instanceof Class<?> group && group.isRecord()) {
-            for (RecordComponent part : group.getRecordComponents()) {
-                String dashed = part.getName().replaceAll("(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
-                addProperties(name + "." + dashed, part.getGenericType());
-            }
-        }
     }
 
     @Test

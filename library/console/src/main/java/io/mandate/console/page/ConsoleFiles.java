@@ -14,6 +14,9 @@ import java.util.Optional;
 /**
  * Loads the static files of the web console (HTML, CSS and scripts) from the class path. They contain no data from the
  * store, so they can be served without authentication.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.5
  */
 public final class ConsoleFiles {
     /** The content security policy of the page: nothing from other hosts, no inline script, and no frame around it. */

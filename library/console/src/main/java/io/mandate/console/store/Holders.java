@@ -13,6 +13,9 @@ import java.util.Optional;
 /**
  * Finds out whether a job's unfinished run is still in progress, by asking the store whether the term that started the
  * run is still the election's current term. Methods block, and throw a {@link StoreException} if the store fails.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.5
  */
 public final class Holders {
     private Holders() {}

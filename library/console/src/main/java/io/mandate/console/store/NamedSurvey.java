@@ -7,6 +7,9 @@ import java.util.List;
 /**
  * The default {@link Survey} for a store with native leases. It reads only the elections and workloads whose names are
  * given.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.5
  */
 public record NamedSurvey(LeaseStore store) implements Survey {
     /** The maximum number of keys that are read under one prefix. */

@@ -6,6 +6,9 @@ import io.mandate.election.store.StoreException;
 /**
  * Gives the console access to the store that it displays. The program that hosts the console implements it. Each method
  * throws a {@link StoreException} if it cannot reach the store.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.5
  */
 public interface ShownStore {
     /** Opens a connection to a Raft group of the store. Stores other than Mandate's own have only group 0. */

@@ -21,6 +21,9 @@ import java.util.stream.Stream;
  * An in-memory copy of the keys and leases that one poll of the store has read, from which the console builds its
  * views. Its size is limited, and it is marked as incomplete if keys did not fit. One thread fills it; afterwards any
  * thread may read it.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.5
  */
 public final class Snapshot implements KeySource {
     /** The maximum total length of all keys and values. */

@@ -28,6 +28,9 @@ import java.util.function.Supplier;
 /**
  * The back end of a web console that runs outside a Mandate node. It returns JSON views of a store's elections,
  * partitions and jobs, and steers jobs. Methods block, and report errors as a {@link Refusal}. Thread-safe.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.5
  */
 public final class StoreConsole implements AutoCloseable {
     /** The maximum number of elections and workloads that are read by name. */

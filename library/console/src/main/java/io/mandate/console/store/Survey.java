@@ -9,6 +9,9 @@ import java.util.stream.IntStream;
 /**
  * Reads the keys and leases that the console displays into a {@link Snapshot}, without writing to the store. Each kind
  * of store has its own implementation. Methods block. Not thread-safe.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.5
  */
 public interface Survey extends AutoCloseable {
     /**

@@ -20,6 +20,9 @@ import java.util.function.ToLongFunction;
  * as a candidate of the election {@code NAME} if it is named {@code NAME/LEASE} or {@code NAME/LEASE-…}, where
  * {@code LEASE} is the hexadecimal id of its lease. All other keys are recognised through the library's
  * {@link KeyLayout}. Thread-safe if its {@link KeySource} is.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.5
  */
 public final class ElectionIndex {
     /** The maximum number of leased keys that are examined, and also of the keys of histories and jobs. */

@@ -9,6 +9,9 @@ import java.util.function.LongFunction;
 /**
  * Builds the console's view of elections and locks: a table of them, and the candidates and history of the selected
  * one.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.5
  */
 public final class ElectionView {
     /** The longest history that is shown. The library writes none longer, but other programs may write to its key. */

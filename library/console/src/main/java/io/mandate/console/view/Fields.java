@@ -9,6 +9,9 @@ import java.util.StringJoiner;
  * Builds the JSON form of a {@code console.proto} message, in protobuf's JSON mapping as a node's HTTP gateway uses it:
  * a long becomes a string, and zeros and empty strings are omitted. The generated protobuf classes are not used,
  * because they would impose their protobuf version on the application. Not thread-safe.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.5
  */
 public final class Fields {
     private final Map<String, String> values = new LinkedHashMap<>();

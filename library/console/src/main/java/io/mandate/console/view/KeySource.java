@@ -4,7 +4,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Read access to a store's keys, from which the console builds its views. No method waits for the network. */
+/**
+ * Read access to a store's keys, from which the console builds its views. No method waits for the network.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.5
+ */
 public interface KeySource {
     /** Keys that are on a lease, in any order. */
     Stream<StoredKey> leased();

@@ -9,6 +9,9 @@ import java.util.Map;
 /**
  * Builds the console's view of partitioned workloads: a table of them, and the owner of each partition of the selected
  * one.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.5
  */
 public final class PartitionView {
     private static final int NO_OWNER = -1;

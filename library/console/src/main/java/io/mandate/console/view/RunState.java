@@ -3,6 +3,9 @@ package io.mandate.console.view;
 /**
  * The state of a job's run that has a recorded start but no recorded end. A leader that dies cannot record the end, so
  * the state is derived from whether the term that started the run is still current.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.5
  */
 public enum RunState {
     /** Its term is the election's current one. */

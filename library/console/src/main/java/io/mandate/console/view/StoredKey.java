@@ -3,6 +3,9 @@ package io.mandate.console.view;
 /**
  * A key with its value and metadata, as the console reads it from any kind of store. Key and value are bytes, because a
  * Mandate node also holds binary keys. The arrays are not copied, so callers must not modify them.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.5
  */
 public interface StoredKey {
     byte[] key();

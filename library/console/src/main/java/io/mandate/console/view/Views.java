@@ -2,7 +2,12 @@ package io.mandate.console.view;
 
 import java.util.Optional;
 
-/** The size limits that all console views share, and the methods that apply them to requests and displayed values. */
+/**
+ * The size limits that all console views share, and the methods that apply them to requests and displayed values.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.5
+ */
 public final class Views {
     /** The maximum number of rows in a table. Users reach further rows with a filter. */
     public static final int ROWS_MAX = 200;

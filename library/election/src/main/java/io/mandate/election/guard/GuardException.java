@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Thrown if a guarded resource could not be read or written. Nothing was written, unless the exception is an
  * {@link OutcomeUnknownException}. The message names the resource, the reason and a remedy.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public class GuardException extends RuntimeException {
     private static final long serialVersionUID = 1L;

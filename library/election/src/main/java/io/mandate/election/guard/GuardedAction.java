@@ -4,6 +4,8 @@ package io.mandate.election.guard;
  * The change that a guarded write makes, for work without a result. The rules of {@link GuardedWork} apply.
  *
  * @param <R> the type that the work acts on; the object is valid only until {@link #run} returns
+ * @apiNote For applications.
+ * @since 0.0.3
  */
 @FunctionalInterface
 public interface GuardedAction<R> {

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is for authors of guards that retry the work after a conflict. Call {@link #refuse(Term)} when a write
  * begins, and run the work through {@link #run(Term, Work)}. The check covers all guards of the resource, but only work
  * on the calling thread. This class is thread-safe.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.3
  */
 public final class NestedWrites {
     /**
@@ -49,6 +52,7 @@ public final class NestedWrites {
      * Checks that a write is not nested in another write. Call this method when the write begins.
      *
      * @throws IllegalStateException if the calling thread is running guarded work of this term on this resource
+     * @since 0.0.4
      */
     public void refuse(Term term) {
         refuse(Fence.of(term));
@@ -78,6 +82,7 @@ public final class NestedWrites {
      *
      * @return the result of the work
      * @throws X if the work throws it
+     * @since 0.0.4
      */
     public <T extends @Nullable Object, X extends Exception> T run(Term term, Work<T, X> work) throws X {
         return run(Fence.of(term), work);

@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
  * Thrown if the guard could not find out whether a write took effect, in whole or in part. A call of {@link Guard#once}
  * can be retried with the same operation id. After any other write, read the resource before you do anything that must
  * not be done twice.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class OutcomeUnknownException extends GuardException {
     private static final long serialVersionUID = 1L;

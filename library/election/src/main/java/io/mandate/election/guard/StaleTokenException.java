@@ -7,6 +7,9 @@ import io.mandate.election.internal.TermAccess;
 /**
  * Thrown if a guard refuses a write because another term has written to the resource: a term with a larger or the same
  * fencing token, or a term of another store. Nothing was written, and the refused term has been ended.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public final class StaleTokenException extends GuardException {
     private static final long serialVersionUID = 1L;

@@ -6,7 +6,12 @@ import io.mandate.election.internal.Refusal;
 import io.mandate.election.internal.TermAccess;
 import io.mandate.election.internal.TermOrigin;
 
-/** Thrown if a guard refuses a write because the resource belongs to another election. Nothing was written. */
+/**
+ * Thrown if a guard refuses a write because the resource belongs to another election. Nothing was written.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
+ */
 public final class WrongElectionException extends GuardException {
     private static final long serialVersionUID = 1L;
 

@@ -6,8 +6,6 @@
  * <p>There are guards for {@linkplain io.mandate.election.guard.file files}, {@linkplain io.mandate.election.guard.jdbc
  * relational databases} and {@linkplain io.mandate.election.guard.http objects over HTTP}. Separate modules have guards
  * for MongoDB, Kafka and the keys of the store. For any other resource, implement the interface.
- *
- * @since 0.1
  */
 @NullMarked
 package io.mandate.election.guard;

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The framework opens the connections of all its data sources through {@link #connect}. While a slot's or piece's
  * transaction is open, a write that would commit outside that transaction then throws an
  * {@link UnguardedWriteException}, and the run's other transactions are fenced. This class is thread-safe.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.5
  */
 public final class GuardedRuns {
     /**
@@ -51,6 +54,8 @@ public final class GuardedRuns {
         /**
          * Returns null unless the application has chosen another tenant since the transaction began, and otherwise a
          * text that names both tenants. Called within the work of {@link #inNew}.
+         *
+         * @since 0.0.6
          */
         default @Nullable String otherTenant() {
             return null;
@@ -59,13 +64,17 @@ public final class GuardedRuns {
         /**
          * Returns a value that changes with the tenant to which a new transaction of this thread would go.
          *
-         * @since 0.1
+         * @since 0.1.0
          */
         default @Nullable Object currentTenant() {
             return null;
         }
 
-        /** Returns whether the guard may create its tables in a database or schema that lacks them. */
+        /**
+         * Returns whether the guard may create its tables in a database or schema that lacks them.
+         *
+         * @since 0.0.6
+         */
         default boolean createsTables() {
             return true;
         }
@@ -74,7 +83,7 @@ public final class GuardedRuns {
          * Returns how many runs may have connections of one pool at once, or 0 for the default of
          * {@link JdbcJob#limitTransactions}.
          *
-         * @since 0.1
+         * @since 0.0.6
          */
         default int openMax() {
             return 0;
@@ -123,7 +132,7 @@ public final class GuardedRuns {
      * application can start during an outage.
      *
      * @throws GuardException if the database fails
-     * @since 0.1
+     * @since 0.0.6
      */
     public void createTables() {
         try {
@@ -156,7 +165,7 @@ public final class GuardedRuns {
     /**
      * As {@link #handOver(Callable)}, for a framework that knows more of the task and its executor.
      *
-     * @since 0.1
+     * @since 0.1.0
      */
     public static <T> Callable<T> handOver(Callable<T> task, TaskSubmission submission) {
         return JobRunner.handOver(SessionGuard.handOver(task, submission));
@@ -166,7 +175,7 @@ public final class GuardedRuns {
      * Returns work that runs on a thread of a fork-join pool of its own, so that a run within it knows the threads of
      * its parallel streams. That thread gets the caller's class loader, MDC and interruptions, and no thread-local.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     public static RunWork inOwnPool(RunWork work) {
         return run -> RunPool.run(() -> work.run(run));
@@ -177,7 +186,7 @@ public final class GuardedRuns {
      * another tenant than the transaction's. Returns the exception to throw.
      *
      * @param tenants the text from {@link Transactions#otherTenant}
-     * @since 0.1
+     * @since 0.0.6
      */
     public static UnguardedWriteException refuseForTenant(String write, String tenants) {
         return (UnguardedWriteException) JobRunner.refuseForTenant(write, tenants);

@@ -26,7 +26,12 @@ import java.util.WeakHashMap;
 import java.util.function.Function;
 import javax.sql.DataSource;
 
-/** Starts an exactly-once job without a framework. */
+/**
+ * Starts an exactly-once job without a framework.
+ *
+ * @apiNote For applications with jobs.
+ * @since 0.0.5
+ */
 public final class JdbcJob {
     /** The work of one slot. */
     @FunctionalInterface
@@ -57,7 +62,7 @@ public final class JdbcJob {
         /**
          * As {@link Pieces#atLeastOnce}.
          *
-         * @since 0.1
+         * @since 0.0.6
          */
         default void atLeastOnce(String name, GuardedAction<String> work) {
             once(name, connection -> work.run(name));
@@ -66,7 +71,7 @@ public final class JdbcJob {
         /**
          * As {@link Pieces#atMostOnce}. The work gets a key as in {@link #atLeastOnce}, for a message's id.
          *
-         * @since 0.1
+         * @since 0.0.6
          */
         default void atMostOnce(String name, GuardedAction<String> work) {
             once(name, connection -> work.run(name));
@@ -76,7 +81,7 @@ public final class JdbcJob {
     /**
      * The work of one partition for one slot.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     @FunctionalInterface
     public interface PartitionWork {
@@ -123,7 +128,7 @@ public final class JdbcJob {
      * connections stay free. A number that is set here does not.
      *
      * @throws IllegalArgumentException if the number is below 1
-     * @since 0.1
+     * @since 0.0.6
      */
     public static void limitTransactions(DataSource dataSource, int runs) {
         if (runs < 1) {
@@ -166,7 +171,7 @@ public final class JdbcJob {
      * As {@link #startInPieces}, for a job whose {@linkplain ScheduleBuilder#partitions partitions} run on all
      * instances.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     public static LeaderSchedule startPartitioned(
             Election election,
@@ -182,7 +187,7 @@ public final class JdbcJob {
      * As the method without {@code atOnce}, which is the {@linkplain ScheduleBuilder#partitionsAtOnce most runs} of the
      * job's partitions on one instance.
      *
-     * @since 0.1
+     * @since 0.1.0
      */
     public static LeaderSchedule startPartitioned(
             Election election,
@@ -219,7 +224,7 @@ public final class JdbcJob {
     /**
      * As {@link #guarded}, for {@link #startPartitioned}.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     public static RunWork guardedPartitioned(String name, DataSource dataSource, PartitionWork work) {
         Objects.requireNonNull(work, "work");

@@ -12,7 +12,8 @@ import java.util.Set;
  * The election in which an exactly-once job has last committed. This class is for integrations, which refuse to start
  * the job in another election, as {@link JdbcJob} does. It is immutable.
  *
- * @since 0.1
+ * @apiNote For integrations.
+ * @since 0.0.6
  */
 public final class JobOwner {
     final ElectionCheck check;

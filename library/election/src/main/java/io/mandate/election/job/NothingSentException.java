@@ -5,7 +5,8 @@ package io.mandate.election.job;
  * has refused the connection. The piece has then failed as in {@link Pieces#once}, and a retry runs it again. Never
  * throw it if the effect may have happened, as after a timeout.
  *
- * @since 0.1
+ * @apiNote For applications with jobs.
+ * @since 0.1.0
  */
 public final class NothingSentException extends RuntimeException {
     private static final long serialVersionUID = 1L;

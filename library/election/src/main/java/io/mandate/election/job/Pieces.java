@@ -10,6 +10,9 @@ import java.util.function.Consumer;
  * <p>If the run must move to another instance, the next piece throws an {@link Error}, which a loop that catches the
  * exceptions of single pieces lets pass. The slot goes on there, and the run counts neither as an attempt nor as a
  * failure.
+ *
+ * @apiNote For applications with jobs.
+ * @since 0.0.5
  */
 @FunctionalInterface
 public interface Pieces {
@@ -43,7 +46,7 @@ public interface Pieces {
      * @param name as in {@link #once}, and different from the names of all other pieces of the run
      * @param work gets the key: a UUID that depends only on the job's name, the partition, the slot and the piece's
      *     name
-     * @since 0.1
+     * @since 0.0.6
      */
     default void atLeastOnce(String name, Consumer<String> work) {
         once(name, () -> work.accept(name));
@@ -62,7 +65,7 @@ public interface Pieces {
      *
      * @param name as in {@link #once}, and different from the names of all other pieces of the run. The piece counts
      *     twice towards {@link #PIECES_MAX}
-     * @since 0.1
+     * @since 0.0.6
      */
     default void atMostOnce(String name, Runnable work) {
         once(name, work);

@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * primary, and no proxy that shares sessions among clients. Each database or schema gets the guard's tables at its
  * first use. Where the login cannot use those tables, the job can only read. This class is immutable and thread-safe.
  *
- * @since 0.1
+ * @apiNote For applications with jobs.
+ * @since 0.0.6
  */
 public final class SessionGuard {
     private final Settings settings;
@@ -83,7 +84,7 @@ public final class SessionGuard {
      * Returns this guard with one more data source, which is checked as in {@link #on}.
      *
      * @throws GuardException as {@link #on} does
-     * @since 0.1
+     * @since 0.1.0
      */
     public SessionGuard and(WatchedDataSource dataSource) {
         DataSource target = dataSource.unwatched();
@@ -148,7 +149,7 @@ public final class SessionGuard {
      * observer gets the target of the watched data source. It runs on the borrowing thread, and must not block or
      * throw.
      *
-     * @since 0.1
+     * @since 0.1.0
      */
     public SessionGuard observedBy(BiConsumer<DataSource, SessionUse> observer) {
         return new SessionGuard(settings, logins, Objects.requireNonNull(observer, "observer"));
@@ -205,7 +206,7 @@ public final class SessionGuard {
     /**
      * As {@link #handOver(Callable)}, for an integration that knows more of the task and its executor.
      *
-     * @since 0.1
+     * @since 0.1.0
      */
     public static <T extends @Nullable Object> Callable<T> handOver(Callable<T> task, TaskSubmission submission) {
         return Unguarded.isDeclared() ? task : GuardScope.current().handOver(task, submission);

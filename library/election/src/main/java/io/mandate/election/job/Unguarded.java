@@ -8,6 +8,9 @@ import java.util.concurrent.Callable;
  * twice, and a replaced leader can make them. Writes that join the guarded transaction stay guarded. Under a
  * {@link SessionGuard}, the declaration exempts from the guard the connections that the work borrows, and the tasks
  * that it hands over.
+ *
+ * @apiNote For applications with jobs.
+ * @since 0.0.5
  */
 public final class Unguarded {
     private Unguarded() {}
@@ -24,7 +27,7 @@ public final class Unguarded {
     /**
      * As {@link #run}, for work that has a result or throws checked exceptions.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     public static <T> T call(Callable<T> work) throws Exception {
         return Declaration.call(work);

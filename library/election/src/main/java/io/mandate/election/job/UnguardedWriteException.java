@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
  * commits nothing more and fails, even if it catches this exception.
  *
  * @see Unguarded
+ * @apiNote For applications with jobs.
+ * @since 0.0.5
  */
 public final class UnguardedWriteException extends GuardException {
     private static final long serialVersionUID = 1L;

@@ -1,11 +1,9 @@
 /**
  * Guards for jobs that write to a database.
  *
- * <p>{@link io.mandate.election.job.SessionGuard} leaves a job as it is, and keeps a replaced leader from committing.
+ * <p>{@link io.mandate.election.job.SessionGuard} makes a job session-guarded: it keeps a replaced leader from committing.
  * With {@link io.mandate.election.job.JdbcJob}, a job's writes commit once for each slot. The guides are
  * {@code docs/library/existing-jobs.md} and {@code docs/library/guarded-jobs.md}.
- *
- * @since 0.1
  */
 @NullMarked
 package io.mandate.election.job;

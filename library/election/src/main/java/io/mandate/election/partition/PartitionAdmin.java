@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>No method blocks. A returned future fails with a {@link StoreException} if the store fails. This class is
  * thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class PartitionAdmin {
     /** The limit of tries to write the settings. Only operators change them, so collisions are rare. */

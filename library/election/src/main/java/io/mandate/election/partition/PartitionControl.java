@@ -2,7 +2,11 @@ package io.mandate.election.partition;
 
 import java.util.concurrent.CompletableFuture;
 
-/** @deprecated use {@link PartitionAdmin}, where {@code state(true)} is {@code detailedState()} */
+/**
+ * @apiNote Kept for compatibility.
+ * @since 0.0.1
+ * @deprecated use {@link PartitionAdmin}, where {@code state(true)} is {@code detailedState()}
+ */
 @Deprecated
 public final class PartitionControl {
     private final PartitionAdmin admin;

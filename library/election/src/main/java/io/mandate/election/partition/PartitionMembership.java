@@ -34,6 +34,9 @@ import org.slf4j.LoggerFactory;
  * The membership of this process in a workload; {@link PartitionedWorkload#join} returns one. The member owns
  * partitions and runs their work until it is closed. Closing the membership hands its partitions over to the other
  * members. This class is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class PartitionMembership implements AutoCloseable {
     // How it works: the state machine Membership decides, and this class executes its effects on the event loop.

@@ -10,6 +10,8 @@ import java.util.Map;
  * @param token the fencing token of the owner's term. Send the token with each forwarded request, so that a later owner
  *     can refuse the request
  * @param labels the labels of the owner, such as its address; empty if the owner is no longer a member
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public record PartitionOwner(int partition, String member, long token, Map<String, String> labels) {
     /** Creates the owner, with an immutable copy of the labels. */

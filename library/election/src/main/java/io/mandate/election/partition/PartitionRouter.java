@@ -40,6 +40,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A router with a different number of partitions than its workload would send keys to the wrong members. As soon as
  * such a router has seen an owner, its methods fail with an {@link IllegalStateException}. This class is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public final class PartitionRouter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRouter.class);

@@ -3,7 +3,11 @@ package io.mandate.election.partition;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
-/** @deprecated use {@link PartitionMembership}, where {@code resume} is {@code undrain} */
+/**
+ * @apiNote Kept for compatibility.
+ * @since 0.0.1
+ * @deprecated use {@link PartitionMembership}, where {@code resume} is {@code undrain}
+ */
 @Deprecated
 public final class PartitionShare implements AutoCloseable {
     private final PartitionMembership membership;

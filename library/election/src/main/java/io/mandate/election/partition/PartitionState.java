@@ -13,6 +13,8 @@ import java.util.Optional;
  * @param since when the owner's term began, by the owner's clock; empty if the history lacks the term, or if the state
  *     was not read by {@link PartitionAdmin#detailedState}
  * @param pinned the member to which an operator has pinned the partition; empty if it is not pinned
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public record PartitionState(
         int partition,

@@ -6,6 +6,9 @@ import java.util.concurrent.CompletionStage;
 /**
  * The asynchronous work of a partition, which needs no thread while it is idle. Pass it to
  * {@link PartitionedWorkload#joinAsync}. {@link PartitionWork} is the blocking counterpart.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 @FunctionalInterface
 public interface PartitionTask {

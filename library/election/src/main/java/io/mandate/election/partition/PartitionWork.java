@@ -2,7 +2,12 @@ package io.mandate.election.partition;
 
 import java.util.List;
 
-/** The work that a member runs for each partition that it owns, on one thread for each partition. */
+/**
+ * The work that a member runs for each partition that it owns, on one thread for each partition.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
+ */
 @FunctionalInterface
 public interface PartitionWork {
     /**

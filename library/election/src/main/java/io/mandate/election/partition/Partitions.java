@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
+ * @apiNote Kept for compatibility.
+ * @since 0.0.1
  * @deprecated use {@link PartitionedWorkload}, where {@code settle} is {@code rebalanceDelay} and {@code control} is
  *     {@code admin}
  */
@@ -92,7 +94,11 @@ public final class Partitions {
         return this;
     }
 
-    /** Replaced by the method {@code workload} of the test kit's {@code VirtualScheduler}. */
+    /**
+     * Replaced by the method {@code workload} of the test kit's {@code VirtualScheduler}.
+     *
+     * @since 0.0.3
+     */
     public Partitions scheduler(RuntimeSource process, long seed) {
         workload.runtime(process.electionRuntime(seed));
         return this;

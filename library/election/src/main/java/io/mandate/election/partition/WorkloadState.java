@@ -10,6 +10,8 @@ import java.util.List;
  * @param paused whether an operator has paused rebalancing
  * @param members the members, sorted by name
  * @param partitions the partitions, sorted by number; empty before the first member has joined
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public record WorkloadState(
         String workload, boolean paused, List<MemberState> members, List<PartitionState> partitions) {

@@ -1,8 +1,6 @@
 /**
  * Partitioned workloads, in which each partition has its own leader, and the members share the partitions. Start with
  * {@link io.mandate.election.partition.PartitionedWorkload}.
- *
- * @since 0.1
  */
 @NullMarked
 package io.mandate.election.partition;

@@ -4,7 +4,11 @@ import io.mandate.election.Election;
 import io.mandate.election.MissedRuns;
 import io.mandate.election.store.LeaseStore;
 
-/** @deprecated use {@code election.schedule(schedule).missedRuns(policy).start(work)} */
+/**
+ * @apiNote Kept for compatibility.
+ * @since 0.0.1
+ * @deprecated use {@code election.schedule(schedule).missedRuns(policy).start(work)}
+ */
 @Deprecated
 public final class LeaderSchedule implements AutoCloseable {
     private final Election election;

@@ -1,6 +1,10 @@
 package io.mandate.election.schedule;
 
-/** @deprecated use {@link io.mandate.election.MissedRuns} */
+/**
+ * @apiNote Kept for compatibility.
+ * @since 0.0.1
+ * @deprecated use {@link io.mandate.election.MissedRuns}
+ */
 @Deprecated
 public enum Missed {
     /** Replaced by {@link io.mandate.election.MissedRuns#CATCH_UP}. */

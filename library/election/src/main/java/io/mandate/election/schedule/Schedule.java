@@ -4,13 +4,21 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 
-/** @deprecated use {@link io.mandate.election.Schedule}, which has the same methods */
+/**
+ * @apiNote Kept for compatibility.
+ * @since 0.0.1
+ * @deprecated use {@link io.mandate.election.Schedule}, which has the same methods
+ */
 @Deprecated
 public sealed interface Schedule permits Schedule.FixedRate, Schedule.FixedDelay, Cron {
     /** Replaced by {@link io.mandate.election.Schedule#PERIOD_MIN}. */
     Duration PERIOD_MIN = io.mandate.election.Schedule.PERIOD_MIN;
 
-    /** Returns the same schedule in the type that {@link io.mandate.election.Election#schedule} accepts. */
+    /**
+     * Returns the same schedule in the type that {@link io.mandate.election.Election#schedule} accepts.
+     *
+     * @since 0.0.3
+     */
     io.mandate.election.Schedule current();
 
     /** Replaced by {@link io.mandate.election.Schedule#next}. */

@@ -1,6 +1,10 @@
 package io.mandate.election.schedule;
 
-/** @deprecated use {@link io.mandate.election.ScheduledWork} */
+/**
+ * @apiNote Kept for compatibility.
+ * @since 0.0.1
+ * @deprecated use {@link io.mandate.election.ScheduledWork}
+ */
 @Deprecated
 @FunctionalInterface
 public interface ScheduledWork extends io.mandate.election.ScheduledWork {}

@@ -1,8 +1,4 @@
-/**
- * Deprecated: {@link io.mandate.election.Election#schedule} starts a schedule.
- *
- * @since 0.1
- */
+/** Deprecated: {@link io.mandate.election.Election#schedule} starts a schedule. */
 @NullMarked
 package io.mandate.election.schedule;
 

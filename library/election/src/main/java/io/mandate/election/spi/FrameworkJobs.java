@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * when another candidate begins a run of the job. When the framework {@linkplain ElectionShutdown shuts down}, the run
  * has as long as the framework waits for it. This class is thread-safe.
  *
- * @since 0.1
+ * @apiNote For integrations.
+ * @since 0.1.0
  */
 public final class FrameworkJobs {
     private FrameworkJobs() {}

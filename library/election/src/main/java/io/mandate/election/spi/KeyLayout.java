@@ -21,6 +21,9 @@ import java.util.stream.Stream;
  * Maps the keys of a store to its elections, workloads and jobs, for a tool that reads the keys directly, such as a
  * console. The methods that examine a key accept any string, because other programs write to the store too. This class
  * is thread-safe.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.3
  */
 public final class KeyLayout {
     private KeyLayout() {}
@@ -47,7 +50,7 @@ public final class KeyLayout {
      * Returns whether a key has the form of a candidate's key. Such a key belongs to a candidate only if the key also
      * has a lease.
      *
-     * @since 0.1
+     * @since 0.0.4
      */
     public static boolean canBeCandidate(String key) {
         int slash = key.lastIndexOf('/');
@@ -59,7 +62,7 @@ public final class KeyLayout {
      *
      * @param election the election in which the job was started, even if the job is spread
      * @param name the name of the job; empty for a schedule that was given no name
-     * @since 0.1
+     * @since 0.0.4
      */
     public record Job(String election, String name) {
         /**
@@ -77,6 +80,7 @@ public final class KeyLayout {
          *
          * @param record the value that is stored under this job's {@link #key}
          * @throws IllegalArgumentException if the value is not a job record that this version can read
+         * @since 0.0.5
          */
         public List<NumberedRun> history(String record) {
             return JobAdmin.historyOf(record);
@@ -87,6 +91,7 @@ public final class KeyLayout {
          *
          * @param record the value that is stored under this job's {@link #key}
          * @throws IllegalArgumentException if the value is not a job record that this version can read
+         * @since 0.0.6
          */
         public UnfinishedSlots unfinished(String record) {
             return JobAdmin.unfinishedOf(record);
@@ -113,7 +118,7 @@ public final class KeyLayout {
      *
      * @param election the election of the term, which is the job's own election if the job is spread
      * @param token the fencing token of the term
-     * @since 0.1
+     * @since 0.0.4
      */
     public record Holder(String election, long token) {}
 
@@ -121,7 +126,7 @@ public final class KeyLayout {
      * Returns the job whose record has the given key, or an empty optional for any other key. The keys of job records
      * begin with the {@link #historyPrefix}.
      *
-     * @since 0.1
+     * @since 0.0.4
      */
     public static Optional<Job> jobOf(String key) {
         return JobKeys.ofRecord(key).map(keys -> new Job(keys.election(), keys.name()));
@@ -131,7 +136,7 @@ public final class KeyLayout {
      * Returns the prefixes to list for the named election or workload, in a store that cannot list all its keys. Pass
      * the keys that are found to {@link #prefixesBehind} to get further prefixes.
      *
-     * @since 0.1
+     * @since 0.0.4
      */
     public static List<String> prefixesOf(String name) {
         return List.of(name + "/", historyKey(name), JobKeys.listings(name), planKey(name));
@@ -142,7 +147,7 @@ public final class KeyLayout {
      * partitions. For a job's key in the index of an election's jobs, they are the prefixes of that job. For any other
      * key, the list is empty.
      *
-     * @since 0.1
+     * @since 0.0.4
      */
     public static List<String> prefixesBehind(String key, String value) {
         Optional<JobKeys> job = JobKeys.ofListing(key);
@@ -160,7 +165,11 @@ public final class KeyLayout {
                 .toList();
     }
 
-    /** Returns the prefix of the keys that record {@linkplain io.mandate.election.ElectionMove moves}. */
+    /**
+     * Returns the prefix of the keys that record {@linkplain io.mandate.election.ElectionMove moves}.
+     *
+     * @since 0.0.4
+     */
     public static String movePrefix() {
         return Origins.PREFIX;
     }
@@ -170,6 +179,7 @@ public final class KeyLayout {
      * version of its key plus this offset.
      *
      * @param moves the values of all keys that begin with the {@link #movePrefix}
+     * @since 0.0.4
      */
     public static ToLongFunction<String> tokenOffsets(List<String> moves) {
         Origins origins = Origins.ofMoves(moves);

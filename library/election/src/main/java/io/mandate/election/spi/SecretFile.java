@@ -11,6 +11,9 @@ import java.util.function.Predicate;
  * Reads passwords or tokens from a file that may be replaced while the process runs. The file is in UTF-8 or UTF-16,
  * with or without a byte order mark, and has at most {@value #BYTES_MAX} bytes. No message shows the content of the
  * file. This class is thread-safe.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.3
  */
 public final class SecretFile {
     /** The maximum size of the file, in bytes. */

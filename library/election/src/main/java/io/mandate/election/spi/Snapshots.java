@@ -10,7 +10,8 @@ import java.sql.SQLException;
  * Finds out whether a JDBC transaction at REPEATABLE READ may be reading from a snapshot that it took earlier, and so
  * may miss later commits. It does not report transactions at other levels, including SERIALIZABLE.
  *
- * @since 0.1
+ * @apiNote For integrations.
+ * @since 0.0.5
  */
 public final class Snapshots {
     private Snapshots() {}
@@ -29,7 +30,9 @@ public final class Snapshots {
      * As {@link #mayHaveBegun}, but returns false without evidence of a snapshot. On PostgreSQL, any statement begins a
      * snapshot. On other databases only a query without locks begins a snapshot, and the connections of an exactly-once
      * job or of a check can tell such queries from other statements. On any other connection, a transaction counts as
-     * soon as its driver reports that it has begun. @since 0.1
+     * soon as its driver reports that it has begun.
+     *
+     * @since 0.0.6
      */
     public static boolean hasBegun(Connection connection) throws SQLException {
         boolean isFollowed =

@@ -31,6 +31,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * of its process. {@link Entry#creation} plus the {@link #tokenOffset} is the fencing token with which the candidate
  * leads or will lead. A store without native leases keeps the entry of a dead candidate until another candidate has
  * seen the lease expire.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.3
  */
 public final class StoredElections {
     private StoredElections() {}
@@ -65,6 +68,8 @@ public final class StoredElections {
      * Reads the offset that turns the creation version of a candidate's entry into its fencing token. The offset is 0
      * unless the election was {@linkplain io.mandate.election.ElectionMove moved} to this store. The result is also 0
      * if the caller has no permission to read the store's moves.
+     *
+     * @since 0.0.4
      */
     public static CompletionStage<Long> tokenOffset(LeaseStore store, String election) {
         return Origins.readOrNone(store)
@@ -76,7 +81,7 @@ public final class StoredElections {
      * process does not follow. The result maps each such name to a text that names the move. It is empty if the caller
      * has no permission to read the store's moves.
      *
-     * @since 0.1
+     * @since 0.0.5
      */
     public static CompletionStage<Map<String, String>> lostLocks(LeaseStore store, List<String> locks) {
         Map<String, String> lost = new ConcurrentSkipListMap<>();
@@ -101,7 +106,7 @@ public final class StoredElections {
      * still held. Moves that release 0.0.4 has made have not searched. The result is false if the store's moves cannot
      * be read.
      *
-     * @since 0.1
+     * @since 0.0.5
      */
     public static CompletionStage<Boolean> hasCarriedLocks(LeaseStore store, String move) {
         return Origins.readOrNone(store)
@@ -112,7 +117,7 @@ public final class StoredElections {
     /**
      * Reads the names that a move has brought to the store. The result is empty if the store's moves cannot be read.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     public static CompletionStage<List<String>> namesMovedBy(LeaseStore store, String move) {
         return Origins.readOrNone(store)
@@ -125,13 +130,17 @@ public final class StoredElections {
     /**
      * Returns the text by which {@link io.mandate.election.JobStatus#schedule} describes a schedule.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     public static String textOf(Schedule schedule) {
         return ScheduleText.of(schedule);
     }
 
-    /** Returns the {@link Entry#creation} of the entry with which the term's candidate leads. */
+    /**
+     * Returns the {@link Entry#creation} of the entry with which the term's candidate leads.
+     *
+     * @since 0.0.4
+     */
     public static long creationOf(Term term) {
         return TermAccess.stateOf(term).origin().creation();
     }

@@ -16,7 +16,8 @@ import java.util.Map;
  * A job with its partitions as {@link io.mandate.election.Jobs} shows it, for a tool that has read the records itself.
  * This class is immutable.
  *
- * @since 0.1
+ * @apiNote For integrations.
+ * @since 0.0.6
  */
 public final class StoredJob {
     private final JobFamily family;
@@ -59,7 +60,11 @@ public final class StoredJob {
         return shown.history();
     }
 
-    /** Returns the progress of the whole job. */
+    /**
+     * Returns the progress of the whole job.
+     *
+     * @since 0.1.0
+     */
     public JobProgress progress() {
         return family.progress();
     }

@@ -30,6 +30,9 @@ import java.util.stream.Stream;
  * hexadecimal. The SQL of {@code GuardFunctions} reads the same fields.
  *
  * <p>This class is thread-safe.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.4
  */
 public final class TermText {
     /** The environment variable in which {@code mandate run} and {@code mandate lock} pass the text. */

@@ -9,6 +9,9 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * One acquisition of a lock from {@link TimedLocks}. This class is thread-safe: a change of the lock waits for a change
  * that is in progress.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.3
  */
 public final class TimedLock {
     private final LockKey key;

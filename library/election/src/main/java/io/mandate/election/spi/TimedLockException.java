@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Thrown if a {@link TimedLock} could not be acquired, changed or released, because the store failed, the lock's key
  * holds other data, or the locks were moved to another store. The message names the lock.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.3
  */
 public final class TimedLockException extends RuntimeException {
     private static final long serialVersionUID = 1L;

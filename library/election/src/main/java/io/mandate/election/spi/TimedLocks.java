@@ -34,6 +34,9 @@ import org.slf4j.LoggerFactory;
  * <p>If a release fails, or the outcome of an acquisition is unknown, the lock is released in the background for as
  * long as the store is open. Up to 1,000 such releases can be pending; further locks are left to expire. This class is
  * thread-safe.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.3
  */
 public final class TimedLocks {
     private static final Logger LOG = LoggerFactory.getLogger(TimedLocks.class);

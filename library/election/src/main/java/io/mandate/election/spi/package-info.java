@@ -6,8 +6,6 @@
  * <p>Nothing in this package extends a {@link io.mandate.election.Term} beyond what its key in the store allows, with
  * one exception: a term from {@link io.mandate.election.spi.TermText#parse} has no deadline, and relies on guards
  * alone.
- *
- * @since 0.1
  */
 @NullMarked
 package io.mandate.election.spi;

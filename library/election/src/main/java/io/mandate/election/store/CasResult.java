@@ -2,7 +2,12 @@ package io.mandate.election.store;
 
 import org.jspecify.annotations.Nullable;
 
-/** The result of a compare-and-set. */
+/**
+ * The result of a compare-and-set.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.2
+ */
 public sealed interface CasResult {
     /**
      * The key was written.

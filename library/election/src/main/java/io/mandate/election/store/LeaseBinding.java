@@ -3,6 +3,9 @@ package io.mandate.election.store;
 /**
  * The tie between a lease and a connection of its holder, as {@link LeaseStore#bindToConnection} creates it.
  * Implementations are thread-safe.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.3
  */
 public interface LeaseBinding extends AutoCloseable {
     /** The binding that a store returns if it cannot bind leases to connections. */

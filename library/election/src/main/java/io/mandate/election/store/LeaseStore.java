@@ -21,6 +21,9 @@ import java.util.function.Consumer;
  * <p>An implementation must be thread-safe, have a timeout for every request, and pass the conformance suite of the
  * test kit. The library checks every answer, so an adapter that throws or returns null cannot harm an election; it is
  * treated like a store that does not answer.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public interface LeaseStore extends AutoCloseable {
     /**
@@ -66,7 +69,7 @@ public interface LeaseStore extends AutoCloseable {
      * wraps another store must forward it. The default stage fails with an {@link UnsupportedOperationException} if
      * {@linkplain StoreGuarantees.Expiry#OBSERVER observers} end the store's leases, because such stores omit keys.
      *
-     * @since 0.1
+     * @since 0.0.5
      */
     default CompletionStage<List<Entry>> scan(List<String> prefixes) {
         if (guarantees().expiry() == StoreGuarantees.Expiry.OBSERVER) {
@@ -116,6 +119,8 @@ public interface LeaseStore extends AutoCloseable {
      * <p>If renewals are expensive, a store may keep such a lease for longer than its TTL and skip the write. The store
      * then takes longer to notice that the holder has died, and the holder takes longer to notice that its lease was
      * revoked.
+     *
+     * @since 0.0.2
      */
     default CompletionStage<Optional<Long>> renewStandby(long leaseId) {
         return renew(leaseId);
@@ -132,6 +137,7 @@ public interface LeaseStore extends AutoCloseable {
      *
      * @param lease a lease that this store object has granted, and that is not bound yet
      * @param graceMillis the grace in milliseconds: at least 1, and less than the TTL
+     * @since 0.0.3
      */
     default LeaseBinding bindToConnection(LeaseGrant lease, long graceMillis, LeaseBinding.Listener listener) {
         listener.unsupported("this store does not report closed connections");
@@ -154,6 +160,7 @@ public interface LeaseStore extends AutoCloseable {
      *
      * @return a stage with true if the lease has ended, and with false if the lease is alive or the store ends leases
      *     itself
+     * @since 0.0.3
      */
     default CompletionStage<Boolean> endIfAbandoned(long leaseId) {
         return CompletableFuture.completedFuture(false);
@@ -233,7 +240,11 @@ public interface LeaseStore extends AutoCloseable {
         return watch(prefix, () -> changed.accept(Optional.empty()));
     }
 
-    /** Returns whether {@link #close} was called on this object. Elections refuse to start on a closed store. */
+    /**
+     * Returns whether {@link #close} was called on this object. Elections refuse to start on a closed store.
+     *
+     * @since 0.0.2
+     */
     boolean isClosed();
 
     /**

@@ -4,7 +4,8 @@ package io.mandate.election.store;
  * Signals that an operator's request to a job does not suit the state of the job or of its instances, and has changed
  * nothing. The message says what to do.
  *
- * @since 0.1
+ * @apiNote For applications.
+ * @since 0.1.0
  */
 public final class RefusedRequestException extends StoreException {
     private static final long serialVersionUID = 1L;

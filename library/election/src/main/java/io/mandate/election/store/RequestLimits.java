@@ -12,6 +12,9 @@ import java.util.function.Function;
 /**
  * Argument checks for adapters, which refuse the requests that {@link LeaseStore} does not allow. A failed check throws
  * an {@link IllegalArgumentException} whose message names the value, its bounds and the remedy.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.2
  */
 public final class RequestLimits {
     /**

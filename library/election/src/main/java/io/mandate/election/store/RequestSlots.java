@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A request that has spent more than three quarters of its timeout in the queue fails without being sent. Otherwise,
  * under overload, every request would be sent at the last moment, and the store would work only on requests whose
  * answers come too late. A request for a lease is sent as long as any of its timeout is left.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.3
  */
 public final class RequestSlots {
     /**
@@ -44,7 +47,11 @@ public final class RequestSlots {
         this(store, count, RequestTimeout.fixed(timeout));
     }
 
-    /** Creates a limiter for requests whose timeout may follow the TTL. */
+    /**
+     * Creates a limiter for requests whose timeout may follow the TTL.
+     *
+     * @since 0.0.4
+     */
     public RequestSlots(String store, int count, RequestTimeout timeout) {
         this(store, count, timeout, System::nanoTime);
     }

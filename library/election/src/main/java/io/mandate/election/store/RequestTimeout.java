@@ -15,7 +15,8 @@ import java.util.function.LongSupplier;
  * silent connection by its timeout. While no lease is being renewed, the longest requested TTL counts, because the
  * store may be too slow for the shorter TTLs. This class is thread-safe.
  *
- * @since 0.1
+ * @apiNote For integrations.
+ * @since 0.0.4
  */
 public final class RequestTimeout {
     private static final int RENEWALS_PER_TTL = 3;

@@ -3,6 +3,9 @@ package io.mandate.election.store;
 /**
  * Signals that a request to the store failed, usually because the store could not be reached or did not answer in time.
  * The operation may or may not have taken effect. The message names the store and a remedy.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public sealed class StoreException extends RuntimeException permits RefusedRequestException {
     private static final long serialVersionUID = 1L;

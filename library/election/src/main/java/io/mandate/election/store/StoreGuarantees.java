@@ -11,6 +11,8 @@ package io.mandate.election.store;
  * @param creationsGrow whether {@link Entry#creation} always grows, even across deletes, restarts and failovers, as
  *     fencing tokens require
  * @param watches whether {@link LeaseStore#watch} reports changes; if not, candidates poll more often
+ * @apiNote For integrations.
+ * @since 0.0.1
  */
 public record StoreGuarantees(
         String store, Expiry expiry, long ttlMillisMin, long ttlMillisStep, boolean creationsGrow, boolean watches) {

@@ -7,6 +7,9 @@ import java.util.List;
  * A service that opens stores by their address, for programs that are configured by text, such as the {@code mandate}
  * command. An adapter declares its provider in {@code META-INF/services} and in its module declaration, where
  * {@link Stores} finds the provider.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.2
  */
 public interface StoreProvider {
     /**

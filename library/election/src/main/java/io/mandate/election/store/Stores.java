@@ -8,7 +8,12 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.TreeSet;
 
-/** Opens stores by their address, with the {@link StoreProvider} of an adapter on the class path or module path. */
+/**
+ * Opens stores by their address, with the {@link StoreProvider} of an adapter on the class path or module path.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
+ */
 public final class Stores {
     /**
      * The minimum request timeout of a store that is opened without a timeout: 1 s. The timeout grows with the TTL, as

@@ -2,8 +2,6 @@
  * The interface between elections and their stores. An adapter implements {@link io.mandate.election.store.LeaseStore},
  * and {@link io.mandate.election.store.Stores} opens a store by its address. For a store that has no leases of its own,
  * see {@code io.mandate.election.store.records}.
- *
- * @since 0.1
  */
 @NullMarked
 package io.mandate.election.store;

@@ -23,6 +23,9 @@ import java.util.concurrent.ConcurrentHashMap;
  * {@code other}. The meters of jobs have the tags {@code election} and {@code name} instead.
  *
  * <p>This class is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class ElectionMetrics implements MeterBinder, AutoCloseable {
     private final ElectionRuntime runtime;

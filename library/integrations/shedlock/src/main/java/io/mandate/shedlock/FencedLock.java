@@ -20,6 +20,9 @@ import net.javacrumbs.shedlock.support.LockException;
  *
  * <p>After {@link #extend} has succeeded, use the lock that it returned: the old object then throws
  * {@link IllegalStateException}. This class is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class FencedLock implements SimpleLock {
     /**

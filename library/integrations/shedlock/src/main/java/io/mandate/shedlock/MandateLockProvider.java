@@ -34,6 +34,9 @@ import net.javacrumbs.shedlock.support.Utils;
  * acquired, the provider keeps trying to release it in the background while the store is open.
  *
  * <p>This class is thread-safe.
+ *
+ * @apiNote For applications with jobs.
+ * @since 0.0.2
  */
 public final class MandateLockProvider implements ExtensibleLockProvider {
     /** How long failed requests are retried. It equals HikariCP's default timeout for getting a connection. */
@@ -70,7 +73,7 @@ public final class MandateLockProvider implements ExtensibleLockProvider {
     /**
      * As {@link #currentTerm}, but empty if the current thread holds no such lock.
      *
-     * @since 0.1
+     * @since 0.1.0
      */
     public static Optional<Term> findCurrentTerm() {
         return FencedLock.innermostTerm();
@@ -80,7 +83,7 @@ public final class MandateLockProvider implements ExtensibleLockProvider {
      * Sets the one observer of this provider, for integrations. It is told of each lock on the thread that has acquired
      * the lock, and must not block or throw.
      *
-     * @since 0.1
+     * @since 0.1.0
      */
     public void observeWith(Consumer<Term> acquired) {
         observer = Objects.requireNonNull(acquired, "acquired");

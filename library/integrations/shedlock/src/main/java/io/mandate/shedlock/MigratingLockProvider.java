@@ -15,6 +15,9 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  * <p>The change takes two rolling deployments: first from the old provider to this class, and then from this class to
  * the new provider. Instances of two successive versions always share a provider, so they exclude each other. This
  * class is thread-safe.
+ *
+ * @apiNote For applications with jobs.
+ * @since 0.0.3
  */
 public final class MigratingLockProvider implements ExtensibleLockProvider {
     private final LockProvider from;

@@ -16,7 +16,8 @@ import java.util.function.Supplier;
  * {@link io.mandate.election.job.JdbcJob#start}, and differ from those of a
  * {@link io.mandate.election.ScheduleBuilder}. This class is not thread-safe.
  *
- * @since 0.1
+ * @apiNote For applications with jobs.
+ * @since 0.0.6
  */
 public final class CheckedJob {
     private static final AtomicLong LAST_MILLIS = new AtomicLong();

@@ -33,6 +33,9 @@ import org.junit.jupiter.api.function.ThrowingConsumer;
  * <p>Steps on other threads count for the run that is active, so nothing else may use these data sources meanwhile. A
  * crash makes all further statements fail; unlike a real one, it lets {@code catch} and {@code finally} blocks run.
  * This class is thread-safe, and runs one check at a time.
+ *
+ * @apiNote For applications with jobs.
+ * @since 0.0.5
  */
 public final class JobCheck {
     /**
@@ -71,7 +74,7 @@ public final class JobCheck {
      * @param lock the name of the lock
      * @param staleWork a description of the work if it used a snapshot or entities from before the lock, and otherwise
      *     null
-     * @since 0.1
+     * @since 0.0.6
      */
     public void observeLock(String lock, @Nullable String staleWork) {
         Instance owner = ownerOfThisThread();
@@ -113,7 +116,7 @@ public final class JobCheck {
      * Runs the check as {@link #verify(RunWork, Executable, Executable)} does, with the job's own settings. If the
      * settings do not repeat a run that failed or was cut off, the assertion must hold without the repetition.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     public Report verify(CheckedJob job, Executable setUp, Executable assertion) {
         return run(job.name, new Trials(job, setUp, assertion, active::set, Trials.Promise.ONCE));
@@ -129,7 +132,7 @@ public final class JobCheck {
      *
      * @param assertion throws unless the database has the effect of exactly one run
      * @throws AssertionError as {@link #verify(RunWork, Executable, Executable)} does
-     * @since 0.1
+     * @since 0.0.6
      */
     public Report verifyFence(RunWork job, Executable setUp, Executable assertion) {
         return verifyFence(CheckedJob.of(job), setUp, assertion);
@@ -140,7 +143,7 @@ public final class JobCheck {
      * election.
      *
      * @param terms returns a later term at each call. The term may already have ended
-     * @since 0.1
+     * @since 0.0.6
      */
     public Report verifyFence(String name, Supplier<Term> terms, RunWork job, Executable setUp, Executable assertion) {
         return verifyFence(CheckedJob.of(job).name(name).terms(terms), setUp, assertion);
@@ -150,7 +153,7 @@ public final class JobCheck {
      * Runs the check as {@link #verifyFence(RunWork, Executable, Executable)} does. The job's policies do not matter,
      * because this guard does not promise that a slot completes.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     public Report verifyFence(CheckedJob job, Executable setUp, Executable assertion) {
         return run(job.name, new Trials(job, setUp, assertion, active::set, Trials.Promise.FENCE));
@@ -165,7 +168,7 @@ public final class JobCheck {
      * @param assertion receives the slots, oldest first, and throws unless each has had its effect
      * @throws AssertionError if a run or the assertion fails
      * @throws IllegalArgumentException if the period is too short, or the job does not catch up on its missed slots
-     * @since 0.1
+     * @since 0.1.0
      */
     public synchronized void verifyCatchUp(
             CheckedJob job, Duration period, Executable setUp, ThrowingConsumer<List<Instant>> assertion) {

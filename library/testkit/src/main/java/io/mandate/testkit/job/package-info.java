@@ -1,8 +1,4 @@
-/**
- * Tests a job with a pause and a crash at each of its steps. Start with {@link io.mandate.testkit.job.JobCheck}.
- *
- * @since 0.1
- */
+/** Tests a job with a pause and a crash at each of its steps. Start with {@link io.mandate.testkit.job.JobCheck}. */
 @NullMarked
 package io.mandate.testkit.job;
 

@@ -4,6 +4,9 @@ package io.mandate.testkit.time;
  * A callback that decides what happens to a simulated process in the middle of a task, on the process's event loop or
  * on any of its other threads. The callback may pause the task ({@link VirtualScheduler#pauseHere},
  * {@link VirtualScheduler#stallHere}), change the clocks, or do nothing.
+ *
+ * @apiNote For applications.
+ * @since 0.0.3
  */
 @FunctionalInterface
 public interface Preemption {

@@ -11,6 +11,9 @@ import java.util.random.RandomGenerator;
  *
  * <p>A task takes no virtual time. To simulate work that takes time, chain its steps with {@link #after}. Use this
  * class only on the thread that runs the simulation.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public final class VirtualExecutor implements Executor {
     private final VirtualScheduler process;

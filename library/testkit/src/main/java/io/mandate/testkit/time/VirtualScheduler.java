@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * {@link VirtualTime}.
  *
  * <p>Use this class only on the thread that runs the simulation.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 @SuppressWarnings("deprecation") // It has a deprecated supertype for earlier programs.
 public final class VirtualScheduler implements Scheduler, io.mandate.election.RuntimeSource {
@@ -88,6 +91,7 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
      * Returns a builder for an election that runs on this process's event loop and clocks.
      *
      * @param seed the seed of this process's random choices. Only the seed of the first election or workload is used
+     * @since 0.0.2
      */
     public ElectionBuilder election(LeaseStore store, long seed) {
         return Election.on(store).runtime(runtime(seed));
@@ -98,6 +102,7 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
      *
      * @param workload the name of the workload
      * @param seed the seed of this process's random choices, as for {@link #election}
+     * @since 0.0.2
      */
     public PartitionedWorkload workload(LeaseStore store, String workload, int partitions, long seed) {
         return PartitionedWorkload.of(store, workload, partitions).runtime(runtime(seed));
@@ -109,13 +114,17 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
      * @param records the record store, which is closed when the returned store is closed
      * @param driftBound see {@link EmulatedLeases#EmulatedLeases(CasStore, double)}
      * @param seed the seed of the returned store's random choices
+     * @since 0.0.2
      */
     public EmulatedLeases emulatedLeases(CasStore records, double driftBound, long seed) {
         return EmulationAccess.of(
                 new EmulationAccess.Parts(records, new Loop(), driftBound, new SplittableRandom(seed)));
     }
 
-    /** @deprecated use {@link #election} or {@link #workload} */
+    /**
+     * @since 0.0.3
+     * @deprecated use {@link #election} or {@link #workload}
+     */
     @Deprecated
     @Override
     public ElectionRuntime electionRuntime(long seed) {
@@ -254,6 +263,8 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
     /**
      * Sets the callback that is called at every preemption point in this process's tasks, replacing any previous
      * callback.
+     *
+     * @since 0.0.3
      */
     public void preemptBy(Preemption next) {
         preemption = next;
@@ -262,6 +273,8 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
     /**
      * Marks a preemption point, and calls the {@link Preemption} if a task of this process is running. A simulated
      * resource calls this method before it accepts a request.
+     *
+     * @since 0.0.3
      */
     public void reach(Preemption.Point point) {
         if (insideTask && preemption != null) {
@@ -279,6 +292,8 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
      * Pauses the process in the middle of the current task, and returns when the process resumes. The rest of the
      * simulation continues meanwhile. If another task is paused in that time until a later moment, this method returns
      * only after that task has resumed. Only a {@link Preemption} may call this method.
+     *
+     * @since 0.0.3
      */
     public void pauseHere(long nanos) {
         pause(nanos);
@@ -289,6 +304,8 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
      * Pauses only the thread of the current task, and otherwise works like {@link #pauseHere}. The process's other
      * threads continue. They do not block on a lock that the task holds, because all simulated threads share one real
      * thread.
+     *
+     * @since 0.0.3
      */
     public void stallHere(long nanos) {
         boolean onLoop = insideLoop;
@@ -328,6 +345,8 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
     /**
      * Makes the monotonic clock jump forward, as after the migration of a virtual machine. Timers that are already set
      * fire late by at most the size of the jump.
+     *
+     * @since 0.0.3
      */
     public void setMonotonicForward(long nanos) {
         monotonicShiftNanos += nanos;

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class holds the true time. Simulated processes see only their own clocks, through
  * {@link VirtualScheduler#now}. This class is not thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public final class VirtualTime {
     /**

@@ -1,8 +1,6 @@
 /**
  * Virtual time for deterministic tests: one timeline, and simulated processes that have their own clocks and can be
  * paused and suspended.
- *
- * @since 0.1
  */
 @NullMarked
 package io.mandate.testkit.time;

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *     of the client's certificate
  * @param auditLog the file that receives a line for each call and for each watcher that is created or refused, or null
  *     for no audit log
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public record AuthOptions(
         Duration tokenTtl,
@@ -53,6 +55,8 @@ public record AuthOptions(
         /**
          * Reads the key files, and returns why a node would refuse the algorithm or the keys, or empty if they are
          * usable.
+         *
+         * @since 0.0.4
          */
         public Optional<String> fault() {
             try {

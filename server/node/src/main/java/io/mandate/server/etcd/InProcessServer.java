@@ -11,6 +11,9 @@ import java.util.List;
 /**
  * Serves a node's client API to callers in the same JVM, without sockets and without serializing messages. Get it from
  * {@link io.mandate.server.Node#inProcess()}. This class is thread-safe.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.2
  */
 @SuppressWarnings("deprecation") // It has a deprecated supertype for earlier programs.
 public final class InProcessServer implements InProcessDoor {

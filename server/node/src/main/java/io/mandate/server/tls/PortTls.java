@@ -39,6 +39,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Each port computes its handshakes on its own threads, so that clients can delay neither heartbeats nor the
  * handshakes of members. This class is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class PortTls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PortTls.class);

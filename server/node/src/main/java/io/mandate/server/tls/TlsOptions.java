@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  *     secrecy and AEAD
  * @param connecting the certificate and key that the node presents when it connects to another member, or null to use
  *     {@code certificate}
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public record TlsOptions(
         @Nullable Path certificate,
@@ -45,7 +47,11 @@ public record TlsOptions(
         }
     }
 
-    /** The PEM files of a certificate, followed by any intermediate certificates, and of its private key. */
+    /**
+     * The PEM files of a certificate, followed by any intermediate certificates, and of its private key.
+     *
+     * @since 0.0.3
+     */
     public record KeyFiles(Path certificate, Path key) {}
 
     /** Creates options that use the same certificate for incoming and outgoing connections. */
@@ -63,6 +69,7 @@ public record TlsOptions(
      *
      * @throws IllegalArgumentException if only one of {@code certificate} and {@code key} is given, or
      *     {@code protocols} is empty or has an unsupported version
+     * @since 0.0.3
      */
     public TlsOptions {
         protocols = List.copyOf(protocols);

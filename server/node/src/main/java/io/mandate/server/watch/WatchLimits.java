@@ -13,6 +13,8 @@ import java.time.Duration;
  * @param bytesQueuedMax the maximum size of the keys and values of the queued events, in bytes
  * @param progressInterval the interval between progress notifications to an idle watcher that requested them, at least
  *     100 ms
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public record WatchLimits(
         int watchersPerStreamMax,
@@ -46,7 +48,11 @@ public record WatchLimits(
         }
     }
 
-    /** Returns a copy with another interval between progress notifications. */
+    /**
+     * Returns a copy with another interval between progress notifications.
+     *
+     * @since 0.0.2
+     */
     public WatchLimits withProgressInterval(Duration interval) {
         return new WatchLimits(watchersPerStreamMax, watchersMax, eventsQueuedMax, bytesQueuedMax, interval);
     }
@@ -54,6 +60,8 @@ public record WatchLimits(
     /**
      * Returns one group's equal share of these limits, so that all groups together use no more memory than a single
      * group would.
+     *
+     * @since 0.0.2
      */
     public WatchLimits share(int groups) {
         return new WatchLimits(

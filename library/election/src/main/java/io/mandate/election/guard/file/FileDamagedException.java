@@ -6,6 +6,9 @@ import java.nio.file.Path;
 /**
  * Thrown if the newest version of a guarded file is damaged on the disk. The guard refuses all reads and writes until
  * that version is restored from a backup or removed.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public final class FileDamagedException extends GuardException {
     private static final long serialVersionUID = 1L;

@@ -1,6 +1,10 @@
 package io.mandate.election.guard.file;
 
-/** @deprecated use {@link FileGuard#once}, whose work writes to a draft and returns the result */
+/**
+ * @apiNote Kept for compatibility.
+ * @since 0.0.1
+ * @deprecated use {@link FileGuard#once}, whose work writes to a draft and returns the result
+ */
 @Deprecated
 public final class FileEffect {
     private final FileContent content;

@@ -110,6 +110,9 @@ import org.jspecify.annotations.Nullable;
  * most {@value #CONTENT_BYTES_MAX} bytes, and takes about eleven times its size on the disk.
  *
  * <p>This class is immutable and thread-safe. Threads compete for the file in the same way as processes.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class FileGuard implements Guard<FileDraft> {
     /**

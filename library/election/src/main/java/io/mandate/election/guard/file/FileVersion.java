@@ -2,7 +2,12 @@ package io.mandate.election.guard.file;
 
 import java.nio.ByteBuffer;
 
-/** One version of a guarded file, with its content. This class is immutable. */
+/**
+ * One version of a guarded file, with its content. This class is immutable.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
+ */
 public final class FileVersion {
     private final long version;
     private final long token;

@@ -2,7 +2,11 @@ package io.mandate.election.guard.file;
 
 import org.jspecify.annotations.Nullable;
 
-/** @deprecated use {@link FileGuard#write}, which returns a {@link io.mandate.election.guard.GuardedWrite} */
+/**
+ * @apiNote Kept for compatibility.
+ * @since 0.0.1
+ * @deprecated use {@link FileGuard#write}, which returns a {@link io.mandate.election.guard.GuardedWrite}
+ */
 @Deprecated
 public sealed interface FileWrite {
     /** The write took effect as this version. */

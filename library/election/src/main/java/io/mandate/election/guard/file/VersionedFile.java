@@ -20,6 +20,8 @@ import java.util.function.Supplier;
  * {@link UncheckedIOException}, whose message says whether anything was written. A file of another election is an
  * {@link IllegalStateException}.
  *
+ * @apiNote Kept for compatibility.
+ * @since 0.0.1
  * @deprecated use {@link FileGuard}
  */
 @Deprecated

@@ -1,8 +1,6 @@
 /**
  * The guard for a local file. Start with {@link io.mandate.election.guard.file.FileGuard}, which also explains the
  * algorithm.
- *
- * @since 0.1
  */
 @NullMarked
 package io.mandate.election.guard.file;

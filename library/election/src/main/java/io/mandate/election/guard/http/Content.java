@@ -7,6 +7,9 @@ import java.util.Arrays;
 /**
  * The content of an object: its bytes and their media type. This class is immutable. Two contents are equal if both
  * their bytes and their media types are equal.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public final class Content {
     private static final String TYPE_DEFAULT = "application/octet-stream";

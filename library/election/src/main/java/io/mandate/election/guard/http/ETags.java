@@ -5,6 +5,9 @@ package io.mandate.election.guard.http;
  *
  * <p>A conditional write is safe only if each write changes the ETag. If a new leader writes the same content and the
  * ETag stays the same, the condition of a stale writer still holds, and its smaller token replaces the larger token.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public enum ETags {
     /**

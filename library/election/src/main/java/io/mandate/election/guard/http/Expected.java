@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The condition of a write: the version that the writer has read, which the object must still have. This class is
  * immutable.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public final class Expected {
     private static final Expected ABSENT = new Expected(null);

@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The content of a guarded object, as the guarded work reads and replaces it. If the work writes nothing to the draft,
  * the content stays unchanged. A draft is valid only until the work returns, and is not thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class ObjectDraft {
     private static final Content EMPTY = Content.of(new byte[0]);

@@ -14,6 +14,9 @@ import java.nio.ByteBuffer;
  * <p>A signer may also set headers of the object, such as its tags or its encryption. These headers replace the
  * object's previous values. In that case the guard calls the signer a second time, with a request that lacks the
  * previous values.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 @FunctionalInterface
 public interface RequestSigner {

@@ -8,5 +8,7 @@ package io.mandate.election.guard.http;
  *     the object was overwritten before the guard could read it, this is a placeholder that matches no version, so a
  *     write that expects it reports a conflict
  * @param token the fencing token of the term that wrote this version; 0 if it was not written through a guard
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public record StoredObject(Content content, String etag, long token) {}

@@ -2,8 +2,6 @@
  * The guard for objects behind HTTP: in S3-compatible stores, and in APIs that support conditional requests (RFC 9110,
  * section 13). Start with {@link io.mandate.election.guard.http.ObjectGuard}. The guide is
  * {@code docs/library/guards/object.md}.
- *
- * @since 0.1
  */
 @NullMarked
 package io.mandate.election.guard.http;

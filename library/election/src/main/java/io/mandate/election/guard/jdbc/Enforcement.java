@@ -38,6 +38,9 @@ import org.slf4j.Logger;
  *
  * <p>Enforcement needs PostgreSQL 13 or later; other databases are refused. Each setter throws an
  * {@link IllegalArgumentException} for a value out of its bounds. This class is not thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.4
  */
 public final class Enforcement {
     /** The SQLState of a refused write. */

@@ -24,6 +24,9 @@ import java.sql.SQLException;
  * }</pre>
  *
  * <p>Roll the transaction back after any exception. This class is not thread-safe.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.3
  */
 public final class FencedTransaction {
     private final GuardedTransaction transaction;
@@ -73,7 +76,7 @@ public final class FencedTransaction {
     /**
      * Fences the connection's transaction as {@link JdbcGuard#enter} does, or passes its fence again.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     public void enter(Connection connection) throws SQLException {
         transaction.enter(connection);
@@ -85,7 +88,7 @@ public final class FencedTransaction {
      * cannot tell. Only two kinds of writes count: writes that have passed this fence, and writes that this process has
      * made under the term's lock.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     public boolean enterAfter(ReadTime reads, Connection connection) throws SQLException {
         return transaction.enterAfter(reads.point, connection);
@@ -95,7 +98,7 @@ public final class FencedTransaction {
      * Notes that the transaction has committed. Call this method after the commit, so that {@link #enterAfter} knows
      * that later reads include this write.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     public void committed() {
         transaction.committed();
@@ -104,7 +107,7 @@ public final class FencedTransaction {
     /**
      * Returns whether the transaction has a fence that is neither confirmed nor {@link #undone}.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     public boolean isFenced() {
         return transaction.isFenced();
@@ -113,7 +116,7 @@ public final class FencedTransaction {
     /**
      * Notes that the transaction was rolled back to a savepoint that is older than its fence.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     public void undone() {
         transaction.undone();
@@ -122,7 +125,7 @@ public final class FencedTransaction {
     /**
      * Does what {@link #confirm} does, and also checks the term. A fence that was {@link #undone} is passed again.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     public void beforeCommit(Connection connection) throws SQLException {
         transaction.beforeCommit(connection);
@@ -133,7 +136,7 @@ public final class FencedTransaction {
      * throws as {@link JdbcGuard#throwIfEvicted} does. If the fence was already confirmed, it always returns normally,
      * because the commit may have been sent.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     public void sessionLost(Exception failure) {
         transaction.sessionLost(failure);

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * A builder for a database guard; {@link JdbcGuard#on} returns one. Only the {@link #resource} is required.
  * {@link #build} validates the settings, and the message of its exception names the setting, its bounds and the remedy.
  * This class is not thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public final class JdbcGuardBuilder {
     private final DataSource dataSource;
@@ -74,6 +77,8 @@ public final class JdbcGuardBuilder {
      * default is true. With false, this guard neither ends other transactions nor marks its own transactions for other
      * guards to end, so a frozen leader blocks its successor. Behind Pgpool-II and Vitess, the guard always behaves as
      * with false.
+     *
+     * @since 0.0.4
      */
     public JdbcGuardBuilder endStaleTransactions(boolean end) {
         this.endsStaleTransactions = end;

@@ -5,6 +5,9 @@ import java.sql.Connection;
 /**
  * The isolation level of a guarded transaction. The guard refuses stale writes at every level; the level affects only
  * what the work reads.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public enum JdbcIsolation {
     /** The level {@link Connection#TRANSACTION_READ_COMMITTED}. */

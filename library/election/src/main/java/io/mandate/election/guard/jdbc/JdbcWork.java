@@ -4,7 +4,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/** @deprecated use {@link io.mandate.election.guard.GuardedWork} */
+/**
+ * @apiNote Kept for compatibility.
+ * @since 0.0.1
+ * @deprecated use {@link io.mandate.election.guard.GuardedWork}
+ */
 @Deprecated
 @FunctionalInterface
 public interface JdbcWork<R extends @Nullable Object> {

@@ -7,7 +7,8 @@ import io.mandate.election.internal.jdbc.fence.ReadPoint;
  * {@code FencedTransaction.enterAfter} uses it to find out whether a guarded write may have made that data stale. This
  * class is for integrations, and is immutable.
  *
- * @since 0.1
+ * @apiNote For integrations.
+ * @since 0.0.6
  */
 public final class ReadTime {
     final ReadPoint point;

@@ -3,8 +3,6 @@
  * hide the token of a later leader.
  *
  * <p>Start with {@link io.mandate.election.guard.jdbc.JdbcGuard}. The guide is {@code docs/library/guards/jdbc.md}.
- *
- * @since 0.1
  */
 @NullMarked
 package io.mandate.election.guard.jdbc;

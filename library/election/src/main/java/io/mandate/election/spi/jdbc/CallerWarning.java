@@ -7,7 +7,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A warning about the application's code, which is logged once for each place in that code. This class is thread-safe.
  *
- * @since 0.1
+ * @apiNote For integrations.
+ * @since 0.0.5
  */
 public final class CallerWarning {
     /** The limit of places that are remembered. Further places are not logged. */
@@ -28,7 +29,7 @@ public final class CallerWarning {
     /**
      * Creates a warning for the logger with this name.
      *
-     * @since 0.1
+     * @since 0.1.0
      */
     public CallerWarning(String logger, String event, String consequence, String remedy) {
         this.logger = logger;

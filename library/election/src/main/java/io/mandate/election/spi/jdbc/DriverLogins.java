@@ -8,7 +8,8 @@ import javax.sql.DataSource;
  * Logs in with the URL, credentials and driver's properties of a pool, but outside that pool. The pool's settings for
  * new sessions, such as its initial SQL, are not applied. This class is for adapters, and is thread-safe.
  *
- * @since 0.1
+ * @apiNote For integrations.
+ * @since 0.1.0
  */
 public final class DriverLogins {
     /** The name of HikariCP's data source. */

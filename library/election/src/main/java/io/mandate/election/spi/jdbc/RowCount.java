@@ -7,6 +7,9 @@ import java.sql.SQLException;
 /**
  * A way to find out how many rows a conditional write has changed. The number decides whether the write was refused, so
  * a missing count is reported as a failure, and never as 0.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.3
  */
 public enum RowCount {
     /** Uses the update count that the driver reports. */

@@ -11,6 +11,9 @@ import java.util.stream.Stream;
  * Determines the SQLState of a failure, even for drivers that report no state or a misleading state: the drivers of SQL
  * Server, Oracle, MySQL, MariaDB, Spanner and SQLite. The vendor codes of these drivers overlap, so a code is used only
  * if the exception also identifies its driver.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.3
  */
 public final class SqlStates {
     private static final String GENERAL = "HY000";
@@ -76,7 +79,7 @@ public final class SqlStates {
      * the server is starting, stopping or full, or it has ended the session. Conflicts and lock timeouts are not
      * outages. A pool's timeout is an outage only if its state or its cause says so.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     public static boolean isOutage(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)

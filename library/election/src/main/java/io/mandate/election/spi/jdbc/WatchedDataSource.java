@@ -6,7 +6,8 @@ import javax.sql.DataSource;
  * A data source proxy that an integration installs so that jobs with a guard can check the connections that they open.
  * On threads that do not work for such a job, it behaves as its target does.
  *
- * @since 0.1
+ * @apiNote For applications.
+ * @since 0.0.5
  */
 public interface WatchedDataSource extends DataSource {
     /** Returns the target of this proxy. */

@@ -3,7 +3,12 @@ package io.mandate.election.spi.retry;
 import java.nio.file.FileSystemException;
 import java.util.concurrent.CompletionException;
 
-/** Helpers that unwrap and describe exceptions. This class is thread-safe. */
+/**
+ * Helpers that unwrap and describe exceptions. This class is thread-safe.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.3
+ */
 public final class Causes {
     private Causes() {}
 

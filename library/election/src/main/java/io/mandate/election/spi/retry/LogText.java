@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Escapes values for log lines of the form {@code event key=value}, so that no value can add a field or a line. This
  * class is thread-safe.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.3
  */
 public final class LogText {
     private LogText() {}

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * on the others. Unlike {@link CompletableFuture#copy}, a view for which nobody waits is not retained, so a loop may
  * ask for one in each turn. This class is thread-safe.
  *
- * @since 0.1
+ * @apiNote For integrations.
+ * @since 0.1.0
  */
 public final class SharedFuture<T extends @Nullable Object> {
     private static final int SWEEP_AT_MIN = 256;

@@ -1,8 +1,6 @@
 /**
  * Helpers for asynchronous code in adapters and guards: describing a failure, logging it, computing the backoff of a
  * retry, and sharing a future.
- *
- * @since 0.1
  */
 @NullMarked
 package io.mandate.election.spi.retry;

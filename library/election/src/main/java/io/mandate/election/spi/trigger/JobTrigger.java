@@ -8,7 +8,8 @@ import java.util.Optional;
  * answer, so its successor keeps the rhythm. The times are asked for on a worker thread, where the application's code
  * may run; the other methods must return at once.
  *
- * @since 0.1
+ * @apiNote For integrations.
+ * @since 0.1.0
  */
 public interface JobTrigger {
     /** Describes the rule for operators. If the text changes, the job's times count from that change. */

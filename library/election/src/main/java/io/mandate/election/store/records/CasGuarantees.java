@@ -15,6 +15,8 @@ package io.mandate.election.store.records;
  * @param pollMillisMin the shortest interval between two polls, in milliseconds, for stores that charge for each
  *     request; 0 for no minimum
  * @param watches whether {@link CasStore#watch} reports changes; if not, records are polled
+ * @apiNote For integrations.
+ * @since 0.0.2
  */
 public record CasGuarantees(
         String store,

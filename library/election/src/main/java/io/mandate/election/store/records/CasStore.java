@@ -30,6 +30,9 @@ import java.util.function.BooleanSupplier;
  * its own write.
  *
  * <p>Implementations are thread-safe. The conformance suite of the test kit tests these rules.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.2
  */
 public interface CasStore extends AutoCloseable {
     /**
@@ -38,6 +41,8 @@ public interface CasStore extends AutoCloseable {
      * <p>An adapter that queues requests, for example for a connection, must serve requests for leases first, and must
      * never refuse them because its queue is full. A late renewal ends all terms of the process. A {@link #readAll}
      * counts as a request for leases if all its records are leases.
+     *
+     * @since 0.0.3
      */
     static boolean isLease(String name) {
         return name.startsWith("lease/");
@@ -64,7 +69,7 @@ public interface CasStore extends AutoCloseable {
      * the records. The results may be outdated, and their versions must not be used in a write. An adapter must
      * override this method if its reads create a table or write to one.
      *
-     * @since 0.1
+     * @since 0.0.4
      */
     default CompletionStage<List<VersionedRecord>> peek(List<String> names) {
         return readAll(names);
@@ -73,7 +78,7 @@ public interface CasStore extends AutoCloseable {
     /**
      * Returns whether the store supports {@link #list}; false by default.
      *
-     * @since 0.1
+     * @since 0.0.4
      */
     default boolean lists() {
         return false;
@@ -85,7 +90,7 @@ public interface CasStore extends AutoCloseable {
      * unless {@link #lists} returns true.
      *
      * @param prefix lower-case letters, followed by a slash
-     * @since 0.1
+     * @since 0.0.4
      */
     default CompletionStage<Map<String, String>> list(String prefix) {
         return CompletableFuture.failedStage(
@@ -98,7 +103,7 @@ public interface CasStore extends AutoCloseable {
      * possible. By default the stage fails with an {@link UnsupportedOperationException}.
      *
      * @param prefix lower-case letters, followed by a slash
-     * @since 0.1
+     * @since 0.0.6
      */
     default CompletionStage<Set<String>> existing(String prefix) {
         return CompletableFuture.failedStage(
@@ -121,7 +126,7 @@ public interface CasStore extends AutoCloseable {
      * Returns whether a write with a {@link Witness} can currently succeed; false by default. Such a write saves the
      * caller a read before the write.
      *
-     * @since 0.1
+     * @since 0.0.4
      */
     default boolean checksWitness() {
         return false;
@@ -132,7 +137,7 @@ public interface CasStore extends AutoCloseable {
      * the {@code witness}, also had its expected version at some moment between this call and the write. A store may
      * refuse the write even if both versions match; the default implementation always refuses.
      *
-     * @since 0.1
+     * @since 0.0.4
      */
     default CompletionStage<Optional<String>> compareAndSet(
             String name, String expectedVersion, String content, String summary, Witness witness) {
@@ -145,7 +150,7 @@ public interface CasStore extends AutoCloseable {
      *
      * @param name the name of the record
      * @param version the version that was last read or written
-     * @since 0.1
+     * @since 0.0.4
      */
     record Witness(String name, String version) {}
 
@@ -169,7 +174,7 @@ public interface CasStore extends AutoCloseable {
      *
      * @param urgent returns false while a call may come a fraction of a second late, as for a candidate that is not
      *     next in its queue. It is thread-safe and does not block
-     * @since 0.1
+     * @since 0.0.5
      */
     default Watch watch(String name, Runnable changed, BooleanSupplier urgent) {
         return watch(name, changed);
@@ -182,6 +187,7 @@ public interface CasStore extends AutoCloseable {
      *
      * @param ttlMillis the TTL in milliseconds; neither side may close the connection because the other side has been
      *     silent for a shorter time
+     * @since 0.0.3
      */
     default LeaseBinding keepConnection(long ttlMillis, ConnectionListener listener) {
         listener.unsupported("clients of this store cannot see each other's connections");
@@ -193,6 +199,7 @@ public interface CasStore extends AutoCloseable {
      * a connection that ended together with its server, in a restart or a failover.
      *
      * @param connections the names of the connections, at most {@link CasGuarantees#readAllMax}
+     * @since 0.0.3
      */
     default CompletionStage<Set<String>> closedAmong(Set<String> connections) {
         return CompletableFuture.completedFuture(Set.of());
@@ -201,6 +208,8 @@ public interface CasStore extends AutoCloseable {
     /**
      * Receives the events of a kept connection. Its methods are called on any thread, in the order of the events, and
      * must not block.
+     *
+     * @since 0.0.3
      */
     interface ConnectionListener {
         /** Called when a connection has been opened. The name is short, not empty, and unique among all connections. */

@@ -17,7 +17,8 @@ import java.util.function.Function;
  * <p>No method blocks. A stage fails with a {@link StoreException} if the store fails, or if a record was written by
  * another program. This class is thread-safe.
  *
- * @since 0.1
+ * @apiNote For integrations.
+ * @since 0.0.4
  */
 public final class RecordReader {
     /**

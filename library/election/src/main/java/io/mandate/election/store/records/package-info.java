@@ -2,8 +2,6 @@
  * Leases for databases that have none of their own. An adapter implements
  * {@link io.mandate.election.store.records.CasStore}, and {@link io.mandate.election.store.records.EmulatedLeases}
  * turns it into a {@link io.mandate.election.store.LeaseStore}.
- *
- * @since 0.1
  */
 @NullMarked
 package io.mandate.election.store.records;

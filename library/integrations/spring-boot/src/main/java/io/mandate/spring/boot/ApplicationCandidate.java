@@ -41,6 +41,9 @@ import org.springframework.context.SmartLifecycle;
  * <p>When a term begins, the candidate admits calls of {@link LeaderOnly} methods, starts the leader-only beans, and
  * publishes a {@link LeadershipGainedEvent}. Before it hands over, it stops the beans, waits for running calls and
  * jobs, and publishes a {@link LeadershipLostEvent}. This class is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class ApplicationCandidate {
     private static final Logger LOG = LoggerFactory.getLogger(ApplicationCandidate.class);
@@ -99,6 +102,8 @@ public final class ApplicationCandidate {
      *
      * <p>This method is meant for a test that runs within a transaction and requests a hand-over, which would otherwise
      * wait for the test itself.
+     *
+     * @since 0.0.4
      */
     public void releaseFromTransactions() {
         Calls.transactionsOfThread().open().forEach(transaction -> transaction.release(this));

@@ -28,6 +28,9 @@ import org.springframework.context.event.ContextStartedEvent;
  * <p>The candidates start in the last phase of Spring's lifecycle. At shutdown they therefore hand over first, before
  * the web server, message listeners and connection pools stop. If a stopped context is started again, they campaign
  * again. This class is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class ApplicationCandidates implements SmartLifecycle, ApplicationListener<ContextStartedEvent> {
     private final Elections elections;
@@ -55,7 +58,11 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
         this(elections, defaultElection, stopTimeout, events, true);
     }
 
-    /** Creates the bean like the other constructor. If {@code enabled} is false, the candidates never campaign. */
+    /**
+     * Creates the bean like the other constructor. If {@code enabled} is false, the candidates never campaign.
+     *
+     * @since 0.0.3
+     */
     public ApplicationCandidates(
             Elections elections,
             String defaultElection,
@@ -77,7 +84,11 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
         return List.copyOf(candidates.values());
     }
 
-    /** Returns the sorted lock names of all {@link WithLock} annotations, without their keys. */
+    /**
+     * Returns the sorted lock names of all {@link WithLock} annotations, without their keys.
+     *
+     * @since 0.0.4
+     */
     public List<String> lockNames() {
         return List.copyOf(lockNames);
     }
@@ -162,7 +173,7 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
      * The auto-configuration calls this method when the election has moved. It does not block, and has no effect unless
      * the candidates are running.
      *
-     * @since 0.1
+     * @since 0.0.5
      */
     public synchronized void rejoin(String election) {
         ApplicationCandidate candidate = in(election);

@@ -11,6 +11,9 @@ import io.mandate.spring.boot.internal.calls.TermScope;
  * <p>The term stays the same for the whole call, even if the instance loses the election and wins it again meanwhile.
  * In a Kotlin {@code suspend} function, the term follows the coroutine from thread to thread. Reactor operators must
  * read the term from their Reactor context instead, under the key {@code Term.class}.
+ *
+ * @apiNote For applications with jobs.
+ * @since 0.0.2
  */
 public final class CurrentTerm {
     private CurrentTerm() {}

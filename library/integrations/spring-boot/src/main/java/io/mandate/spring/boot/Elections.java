@@ -5,6 +5,9 @@ import io.mandate.election.ElectionBuilder;
 /**
  * A bean that returns builders for elections and locks, configured with the application's store and its
  * {@code mandate.*} properties. It is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 @FunctionalInterface
 public interface Elections {

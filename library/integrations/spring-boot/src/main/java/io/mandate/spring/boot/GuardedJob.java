@@ -24,7 +24,8 @@ import org.springframework.core.annotation.AliasFor;
  * Threads that a service starts without Spring, effects outside the database such as mail, and your own calls of the
  * method are not guarded.
  *
- * @since 0.1
+ * @apiNote For applications with jobs.
+ * @since 0.0.5
  */
 @Documented
 @LeaderScheduled
@@ -58,7 +59,7 @@ public @interface GuardedJob {
      * Whether the job has an election of its own, as in {@link LeaderScheduled#spread}. To change this for an existing
      * job, make a {@linkplain io.mandate.election.ElectionMove move}.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     @AliasFor(annotation = LeaderScheduled.class)
     boolean spread() default false;
@@ -66,7 +67,7 @@ public @interface GuardedJob {
     /**
      * The number of partitions, as in {@link LeaderScheduled#partitions}. Each partition commits once for each slot.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     @AliasFor(annotation = LeaderScheduled.class)
     int partitions() default 1;

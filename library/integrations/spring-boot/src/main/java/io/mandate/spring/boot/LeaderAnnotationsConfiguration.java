@@ -1,6 +1,7 @@
 package io.mandate.spring.boot;
 
 import io.mandate.spring.boot.internal.JobObserver;
+import io.mandate.spring.boot.internal.JobSettings;
 import io.mandate.spring.boot.internal.annotations.AnnotationTexts;
 import io.mandate.spring.boot.internal.annotations.BehaveLike;
 import io.mandate.spring.boot.internal.annotations.WithLockAdvisor;
@@ -20,6 +21,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -33,10 +35,13 @@ import org.springframework.core.type.AnnotationMetadata;
 /**
  * Registers the beans that process {@link LeaderOnly}, {@link LeaderScheduled} and {@link WithLock}. The
  * auto-configuration imports this class, so applications do not need to.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.2
  */
 @Configuration(proxyBeanMethods = false)
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-@EnableConfigurationProperties({JobProperties.class, MethodProperties.class})
+@EnableConfigurationProperties({JobSettings.class, MethodProperties.class})
 @Import(LeaderAnnotationsConfiguration.Proxies.class)
 public class LeaderAnnotationsConfiguration {
     @Bean
@@ -106,9 +111,16 @@ public class LeaderAnnotationsConfiguration {
         return election -> beans.getBean(ApplicationCandidates.class).in(new AnnotationTexts(beans).resolve(election));
     }
 
+    /** Has the name that Spring Boot gives to a bean of properties, by which applications may refer to it. */
+    @Bean(JobSettings.PREFIX + "-io.mandate.spring.boot.JobProperties")
+    @ConditionalOnMissingBean
+    JobProperties mandateJobProperties(JobSettings all) {
+        return new JobProperties(all.enabled(), all.spread(), all.waitForReady(), all.lateTolerance(), all.timeLimit());
+    }
+
     @Bean
-    JobDefaults mandateJobDefaults(JobProperties properties, ApplicationContext context) {
-        return new JobDefaults(properties, context);
+    JobDefaults mandateJobDefaults(JobProperties properties, JobSettings settings, ApplicationContext context) {
+        return new JobDefaults(properties, settings, context);
     }
 
     @Bean

@@ -31,6 +31,9 @@ import java.lang.annotation.Target;
  *
  * <p>A leader can be paused at any time and continue after its term has ended, so protect writes with a guard, as
  * {@link #guarded} does.
+ *
+ * @apiNote For applications with jobs.
+ * @since 0.0.2
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -57,7 +60,7 @@ public @interface LeaderOnly {
      * rhythm, and a run goes on after a pause or an outage of the store unless another instance replaces it.
      * {@link LeaderTasks} does the same for a task that is registered in code.
      *
-     * @since 0.1
+     * @since 0.1.0
      */
     boolean guarded() default false;
 }

@@ -25,6 +25,9 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>If the method returns {@code void}, its thread is interrupted when the term ends. The method may instead return a
  * future or a reactive type such as {@code Mono}, or be a Kotlin {@code suspend} function. The run then lasts until the
  * result completes, and the result is cancelled when the term ends.
+ *
+ * @apiNote For applications with jobs.
+ * @since 0.0.2
  */
 @Documented
 @Reflective
@@ -64,7 +67,7 @@ public @interface LeaderScheduled {
      * change this for a job that writes through a guard, make a {@linkplain io.mandate.election.ElectionMove move}.
      *
      * @see io.mandate.election.ScheduleBuilder#spread
-     * @since 0.1
+     * @since 0.0.6
      */
     boolean spread() default false;
 
@@ -74,7 +77,7 @@ public @interface LeaderScheduled {
      * pause the job between two slots, deploy, and resume it; otherwise the instance does not start.
      *
      * @see io.mandate.election.ScheduleBuilder#partitions
-     * @since 0.1
+     * @since 0.0.6
      */
     int partitions() default 1;
 
@@ -91,7 +94,7 @@ public @interface LeaderScheduled {
      * {@code mandate.jobs.guarded} turns it on for all jobs.
      *
      * @see io.mandate.election.job.SessionGuard
-     * @since 0.1
+     * @since 0.0.6
      */
     boolean guarded() default false;
 
@@ -104,23 +107,31 @@ public @interface LeaderScheduled {
     /**
      * How long after its slot a run may still start under {@link MissedRuns#SKIP}. Defaults to the property
      * {@code mandate.jobs.late-tolerance}, which is one minute unless it is set.
+     *
+     * @since 0.0.3
      */
     String lateTolerance() default "";
 
     /**
      * The maximum duration of a run, after which the run is interrupted or cancelled. Defaults to the property
      * {@code mandate.jobs.time-limit}; if neither is set, there is no limit.
+     *
+     * @since 0.0.3
      */
     String timeLimit() default "";
 
     /**
      * The maximum number of attempts for one slot on all instances together, including the first. Unlimited by default.
+     *
+     * @since 0.0.3
      */
     int attemptsMax() default Integer.MAX_VALUE;
 
     /**
      * How long this instance waits after its start before it takes part in the job. Other instances may run the job
      * meanwhile. See {@link io.mandate.election.ScheduleBuilder#initialDelay}.
+     *
+     * @since 0.0.3
      */
     String initialDelay() default "";
 }

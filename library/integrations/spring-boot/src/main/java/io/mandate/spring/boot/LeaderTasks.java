@@ -20,7 +20,8 @@ import java.util.function.Function;
  * <p>Inject it by a field or a parameter, because the starter looks for that before it creates the data sources. This
  * class is thread-safe.
  *
- * @since 0.1
+ * @apiNote For applications with jobs.
+ * @since 0.1.0
  */
 public final class LeaderTasks {
     private final KeptJobs jobs;

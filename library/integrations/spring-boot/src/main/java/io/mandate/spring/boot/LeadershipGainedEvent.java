@@ -7,5 +7,7 @@ import io.mandate.election.Term;
  * hand-over waits until the listeners have returned.
  *
  * @param term the new term, which may already have ended by the time a listener acts
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public record LeadershipGainedEvent(Term term) {}

@@ -4,6 +4,9 @@ package io.mandate.spring.boot;
  * Thrown when a {@link WithLock} method cannot acquire its lock within the timeout, because another call holds the lock
  * or the store does not answer. It is thrown without waiting if the lock has moved to a store that this instance does
  * not know. The method has not run.
+ *
+ * @apiNote For applications.
+ * @since 0.0.3
  */
 public final class LockNotAcquiredException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -11,7 +14,7 @@ public final class LockNotAcquiredException extends RuntimeException {
     /**
      * Creates the exception.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     public LockNotAcquiredException(String message, Throwable cause) {
         super(message, cause);

@@ -5,6 +5,9 @@ import org.springframework.util.StringUtils;
 /**
  * Thrown when the application cannot start because a Mandate property or annotation is invalid. Spring Boot reports the
  * problem and the remedy without a stack trace.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class MandateConfigurationException extends RuntimeException {
     private static final long serialVersionUID = 1L;

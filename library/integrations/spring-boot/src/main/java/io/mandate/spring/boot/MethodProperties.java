@@ -9,6 +9,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param deferReactive Whether a reactive leader-only method is called at each subscription to its result. If false,
  *     the method is called at once, a follower throws NotLeaderException, and the result is neither awaited by a
  *     hand-over nor cancelled when the term ends.
+ * @apiNote For applications.
+ * @since 0.0.4
  */
 @ConfigurationProperties(prefix = "mandate.methods", ignoreUnknownFields = false)
 public record MethodProperties(@DefaultValue("true") boolean deferReactive) {}

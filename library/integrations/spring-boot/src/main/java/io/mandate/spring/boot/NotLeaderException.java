@@ -3,7 +3,12 @@ package io.mandate.spring.boot;
 import java.lang.reflect.Method;
 import org.springframework.util.ClassUtils;
 
-/** Thrown when a {@link LeaderOnly} method is called on an instance that is not the leader. The method has not run. */
+/**
+ * Thrown when a {@link LeaderOnly} method is called on an instance that is not the leader. The method has not run.
+ *
+ * @apiNote For applications with jobs.
+ * @since 0.0.2
+ */
 public final class NotLeaderException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -19,6 +19,9 @@ import java.lang.annotation.Target;
  * the result completes, and the result is cancelled if the lock is lost. Losing the lock never interrupts a thread.
  *
  * <p>As with {@code @Transactional}, a call from within the same bean is not intercepted.
+ *
+ * @apiNote For applications.
+ * @since 0.0.3
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

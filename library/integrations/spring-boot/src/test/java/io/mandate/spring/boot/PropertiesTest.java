@@ -67,6 +67,18 @@ class PropertiesTest {
                 });
     }
 
+    @Test
+    void anApplicationMayRegisterThePublicPropertiesOfJobsItself() {
+        application
+                .withUserConfiguration(OwnRegistration.class)
+                .withPropertyValues("mandate.enabled=false", "mandate.jobs.spread=true", "mandate.jobs.guarded=false")
+                .run(context -> assertThat(context.getBean(JobProperties.class).spread())
+                        .isTrue());
+    }
+
+    @EnableConfigurationProperties(JobProperties.class)
+    static class OwnRegistration {}
+
     @ConfigurationProperties("own")
     record Own(Duration timeout) {}
 

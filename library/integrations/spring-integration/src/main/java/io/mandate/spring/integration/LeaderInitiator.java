@@ -22,6 +22,9 @@ import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
  *
  * <p>{@link Candidate#onGranted} may block for the whole term; its thread is interrupted when the method must return.
  * This class is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class LeaderInitiator implements SmartLifecycle, ApplicationEventPublisherAware {
     /**

@@ -18,6 +18,9 @@ import org.springframework.integration.support.locks.LockRegistry;
  *
  * <p>The registry keeps only the locks that are currently held, so unused locks do not need to be expired. This class
  * is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class MandateLockRegistry implements LockRegistry, AutoCloseable {
     private static final int KEY_CHARS_MAX = 128;

@@ -7,6 +7,9 @@ import org.springframework.integration.leader.Context;
 /**
  * The Spring Integration {@link Context} that a candidate's callbacks and events receive. Each context belongs to one
  * term. This class is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class TermContext implements Context {
     private final Election election;

@@ -29,6 +29,9 @@ import org.springframework.dao.CannotAcquireLockException;
  * <p>If a thread acquires a lost lock again before unlocking it, the call throws
  * {@link io.mandate.election.TermEndedException}. If the lock has moved to a store that this process does not follow,
  * every acquisition throws {@link CannotAcquireLockException}. This class is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class TermLock implements Lock {
     private static final long ANSWER_SECONDS_MAX = 10;

@@ -15,6 +15,9 @@ import io.mandate.election.store.records.EmulatedLeases;
  *
  * <p>The minimum TTL is two seconds. The store does not use Azure's blob leases, because those last at least 15 seconds
  * and provide no increasing number for a fencing token.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class AzureBlobStore {
     private AzureBlobStore() {}

@@ -15,6 +15,9 @@ import java.util.regex.Pattern;
  *
  * <p>As with the Azure CLI, the account key is read from the environment variable {@value #KEY_VARIABLE}, or else a
  * shared access signature from {@value #SIGNATURE_VARIABLE}. If neither is set, the managed identity is used.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.2
  */
 public final class AzureBlobStoreProvider implements StoreProvider {
     static final String KEY_VARIABLE = "AZURE_STORAGE_KEY";

@@ -11,6 +11,9 @@ import java.util.regex.Pattern;
 /**
  * A credential that authorizes a store's requests to Azure Storage. Instances are immutable and thread-safe, and
  * {@code toString()} shows no secret.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class AzureCredential {
     private static final Pattern SIGNATURE = Pattern.compile("(?:[!-~&&[^#]]*&)?sig=[!-~&&[^#]]+");
@@ -74,6 +77,7 @@ public final class AzureCredential {
      * Returns a credential that gets the account key from a supplier, so that the key can be rotated.
      *
      * @param source supplies the key in Base64, and is called in the same way as the supplier of {@link #token}
+     * @since 0.0.3
      */
     public static AzureCredential keys(Supplier<String> source) {
         return new AzureCredential(Kind.KEY, () -> Issued.of(checkedKey(source.get())));
@@ -108,6 +112,7 @@ public final class AzureCredential {
      * before it expires.
      *
      * @param source supplies the query string, and is called in the same way as the supplier of {@link #token}
+     * @since 0.0.3
      */
     public static AzureCredential signatures(Supplier<String> source) {
         return new AzureCredential(Kind.SIGNATURE, () -> Issued.of(checkedSignature(source.get())));

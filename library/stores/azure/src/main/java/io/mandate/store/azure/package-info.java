@@ -1,8 +1,4 @@
-/**
- * Elections on Azure Blob Storage. Start with {@link io.mandate.store.azure.AzureBlobStore}.
- *
- * @since 0.1
- */
+/** Elections on Azure Blob Storage. Start with {@link io.mandate.store.azure.AzureBlobStore}. */
 @NullMarked
 package io.mandate.store.azure;
 

@@ -16,6 +16,9 @@ import io.mandate.election.store.records.EmulatedLeases;
  *
  * <p>The minimum TTL is two seconds. The keyspace must contain a table named {@code mandate}. If the table is missing,
  * requests fail with a message that contains the statement to create it.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class CassandraStore {
     private CassandraStore() {}

@@ -18,6 +18,9 @@ import java.util.regex.Pattern;
  * <p>The optional user and password are read from the environment variables {@value OwnSession#USER} and
  * {@value OwnSession#PASSWORD}. Alternatively, {@value OwnSession#PASSWORD_FILE} names a file with the password.
  * Configure TLS in the driver's configuration file or system properties.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.2
  */
 public final class CassandraStoreProvider implements StoreProvider {
     private static final int PORT_DEFAULT = 9042;

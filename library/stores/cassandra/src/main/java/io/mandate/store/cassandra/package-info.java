@@ -1,8 +1,4 @@
-/**
- * Elections on Apache Cassandra. Start with {@link io.mandate.store.cassandra.CassandraStore}.
- *
- * @since 0.1
- */
+/** Elections on Apache Cassandra. Start with {@link io.mandate.store.cassandra.CassandraStore}. */
 @NullMarked
 package io.mandate.store.cassandra;
 

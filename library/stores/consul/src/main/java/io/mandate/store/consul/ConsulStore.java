@@ -16,6 +16,9 @@ import java.net.URI;
  *
  * <p>The minimum TTL is one second. The store does not use Consul's sessions, because their TTL is at least ten seconds
  * and they expire only after twice their TTL.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class ConsulStore {
     private ConsulStore() {}

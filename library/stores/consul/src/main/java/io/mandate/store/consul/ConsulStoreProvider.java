@@ -15,6 +15,9 @@ import java.util.Map;
  * <p>The ACL token is read from the environment variable {@value #TOKEN_VARIABLE}, or else from the file that
  * {@value #TOKEN_FILE_VARIABLE} names. The provider also reads {@value #DATACENTER_VARIABLE},
  * {@value #NAMESPACE_VARIABLE} and {@value #PARTITION_VARIABLE}. All of these variables are optional.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.2
  */
 public final class ConsulStoreProvider implements StoreProvider {
     static final String TOKEN_VARIABLE = "CONSUL_HTTP_TOKEN";

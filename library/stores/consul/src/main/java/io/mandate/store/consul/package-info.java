@@ -1,8 +1,4 @@
-/**
- * Elections on Consul. Start with {@link io.mandate.store.consul.ConsulStore}.
- *
- * @since 0.1
- */
+/** Elections on Consul. Start with {@link io.mandate.store.consul.ConsulStore}. */
 @NullMarked
 package io.mandate.store.consul;
 

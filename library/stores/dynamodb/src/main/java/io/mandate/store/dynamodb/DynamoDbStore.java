@@ -20,6 +20,9 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbAsyncClient;
  *
  * <p>The minimum TTL is two seconds. A global table with replicas in other regions is refused, because two regions
  * could accept conflicting writes to the same record.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class DynamoDbStore {
     private DynamoDbStore() {}

@@ -10,6 +10,9 @@ import java.util.List;
  * Opens a {@link DynamoDbStore} from an address such as {@code dynamodb:mandate}, which names the table or gives its
  * ARN. The parameters {@code ?region=…} and {@code &endpoint=…} are optional, and default to what the AWS SDK finds.
  * Credentials always come from the SDK's sources.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.2
  */
 public final class DynamoDbStoreProvider implements StoreProvider {
     @Override

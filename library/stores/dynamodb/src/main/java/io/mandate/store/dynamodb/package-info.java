@@ -1,8 +1,4 @@
-/**
- * Elections on Amazon DynamoDB. Start with {@link io.mandate.store.dynamodb.DynamoDbStore}.
- *
- * @since 0.1
- */
+/** Elections on Amazon DynamoDB. Start with {@link io.mandate.store.dynamodb.DynamoDbStore}. */
 @NullMarked
 package io.mandate.store.dynamodb;
 

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If any TLS setting is present, all endpoints use TLS, even those without {@code https}. Otherwise only the
  * {@code https} endpoints use TLS, with the CAs that the JVM trusts.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class EtcdSecurity {
     /** The settings without certificates and without a user. */

@@ -9,6 +9,9 @@ import java.util.List;
  * Opens an {@link EtcdStore} on Mandate or etcd from an address such as {@code etcd://a:2379,b:2379}, or with
  * {@code etcds://} for TLS. {@link EtcdOptions#ofAddress} lists the parameters. In a cluster with several Raft groups,
  * the store uses group 0; see {@link EtcdStore#connectFor} for the others.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.2
  */
 public final class EtcdStoreProvider implements StoreProvider {
     @Override

@@ -16,6 +16,9 @@ import java.util.Set;
  * and are not relative to the resource.
  *
  * <p>An instance is valid only while the work that received it runs. This class is not thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.1
  */
 public final class StoreChanges {
     /**

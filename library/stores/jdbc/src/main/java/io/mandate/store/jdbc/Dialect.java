@@ -8,6 +8,9 @@ import java.sql.SQLException;
 /**
  * The databases that {@link JdbcStore} supports. Use {@link #tableDefinition} to create the store's table in a
  * migration.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public enum Dialect {
     /** PostgreSQL 10 or later, and databases that use its protocol. */
@@ -28,13 +31,25 @@ public enum Dialect {
     /** Oracle. */
     ORACLE("VARCHAR", "BLOB"),
 
-    /** CockroachDB, which reports itself as PostgreSQL and uses the same table definition. */
+    /**
+     * CockroachDB, which reports itself as PostgreSQL and uses the same table definition.
+     *
+     * @since 0.0.3
+     */
     COCKROACHDB("VARCHAR", "BYTEA"),
 
-    /** A Spanner database with the GoogleSQL dialect. */
+    /**
+     * A Spanner database with the GoogleSQL dialect.
+     *
+     * @since 0.0.3
+     */
     SPANNER("STRING", "BYTES(MAX)"),
 
-    /** A Spanner database with the PostgreSQL dialect, accessed through Spanner's own JDBC driver. */
+    /**
+     * A Spanner database with the PostgreSQL dialect, accessed through Spanner's own JDBC driver.
+     *
+     * @since 0.0.3
+     */
     SPANNER_POSTGRESQL("VARCHAR", "BYTEA");
 
     private final String textType;

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The user and the password may be in the URL, in the driver's syntax, or in the environment variables
  * {@value #USER} and {@value #PASSWORD}. Alternatively, {@value #PASSWORD_FILE} names a file with the password. That
  * file is read for each new connection, so the password can be rotated.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.2
  */
 public final class JdbcStoreProvider implements StoreProvider {
     static final String USER = "MANDATE_JDBC_USER";

@@ -4,6 +4,9 @@ package io.mandate.store.jdbc;
  * Declares whether a database failover can lose acknowledged commits. After such a loss, a later leader could get the
  * same fencing token as an earlier leader, unless the database numbers its failovers, as PostgreSQL does with its
  * timeline.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public enum Replication {
     /** The replication mode is unknown. The store logs a warning if the database does not number its failovers. */

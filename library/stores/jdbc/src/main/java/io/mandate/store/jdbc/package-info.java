@@ -1,8 +1,4 @@
-/**
- * Elections on the application's relational database. Start with {@link io.mandate.store.jdbc.JdbcStore}.
- *
- * @since 0.1
- */
+/** Elections on the application's relational database. Start with {@link io.mandate.store.jdbc.JdbcStore}. */
 @NullMarked
 package io.mandate.store.jdbc;
 

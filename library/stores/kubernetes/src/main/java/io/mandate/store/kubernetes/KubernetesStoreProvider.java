@@ -10,6 +10,9 @@ import java.util.List;
  * Opens a {@link KubernetesStore} from the address {@code kubernetes:namespace}, or from {@code kubernetes:} for the
  * current namespace. In a pod without the variable {@code KUBECONFIG}, the store uses the pod's cluster. Otherwise it
  * uses the current context of {@code kubectl}.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.2
  */
 public final class KubernetesStoreProvider implements StoreProvider {
     @Override

@@ -1,8 +1,4 @@
-/**
- * Elections on the Lease objects of Kubernetes. Start with {@link io.mandate.store.kubernetes.KubernetesStore}.
- *
- * @since 0.1
- */
+/** Elections on the Lease objects of Kubernetes. Start with {@link io.mandate.store.kubernetes.KubernetesStore}. */
 @NullMarked
 package io.mandate.store.kubernetes;
 

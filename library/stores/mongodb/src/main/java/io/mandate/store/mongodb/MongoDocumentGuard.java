@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * after a conflict with another writer, including a writer that bypasses the guard.
  *
  * <p>{@link Guard} describes the exceptions. This class is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.3
  */
 public final class MongoDocumentGuard implements Guard<Document> {
     private static final int RETENTION_DEFAULT = 100;
@@ -94,6 +97,7 @@ public final class MongoDocumentGuard implements Guard<Document> {
      * @param collection the document's collection. The guard uses its name and codecs, but not its read preference,
      *     read concern or write concern
      * @param id the {@code _id} of the document, which does not have to exist
+     * @since 0.0.4
      */
     public static MongoDocumentGuard on(MongoClient client, MongoCollection<Document> collection, Object id) {
         MongoNamespace namespace = collection.getNamespace();

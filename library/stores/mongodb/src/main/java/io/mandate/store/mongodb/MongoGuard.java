@@ -43,6 +43,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>{@link Guard} describes the exceptions. This class is thread-safe, and the writes of one term run one at a time in
  * the order of their calls.
+ *
+ * @apiNote For applications.
+ * @since 0.0.3
  */
 public final class MongoGuard implements Guard<ClientSession> {
     private static final Logger LOG = LoggerFactory.getLogger(MongoGuard.class);

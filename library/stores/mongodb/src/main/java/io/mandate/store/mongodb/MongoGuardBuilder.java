@@ -7,6 +7,9 @@ import java.time.Duration;
 /**
  * A builder for a {@link MongoGuard}. Only {@link #resource} is required, and {@link #build} validates all settings.
  * This class is not thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.3
  */
 public final class MongoGuardBuilder {
     private final MongoClient client;

@@ -16,6 +16,9 @@ import io.mandate.election.store.records.EmulatedLeases;
  *
  * <p>Writes use a journaled majority write concern and reads are linearizable, regardless of the client's settings. The
  * minimum TTL is one second. On a standalone server, which is not part of a replica set, the first request fails.
+ *
+ * @apiNote For applications.
+ * @since 0.0.3
  */
 public final class MongoStore {
     private MongoStore() {}

@@ -15,6 +15,9 @@ import java.util.Map;
  * <p>If the address has no credentials, they are read from the environment variables {@code MANDATE_MONGODB_USER} and
  * {@code MANDATE_MONGODB_PASSWORD}, or from the files that the same variables with the suffix {@code _FILE} name. The
  * files are read again when the server refuses the login.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.3
  */
 public final class MongoStoreProvider implements StoreProvider {
     private final Map<String, String> environment;

@@ -2,8 +2,6 @@
  * Elections on MongoDB ({@link io.mandate.store.mongodb.MongoStore}), and guards for transactions
  * ({@link io.mandate.store.mongodb.MongoGuard}) and for single documents
  * ({@link io.mandate.store.mongodb.MongoDocumentGuard}).
- *
- * @since 0.1
  */
 @NullMarked
 package io.mandate.store.mongodb;

@@ -25,6 +25,9 @@ import software.amazon.awssdk.utils.http.SdkHttpUtils;
  *         .signer(S3Signer.of("eu-central-1"))
  *         .build(URI.create("https://ledger.s3.eu-central-1.amazonaws.com/manifest.json"));
  * }</pre>
+ *
+ * @apiNote For applications.
+ * @since 0.0.3
  */
 public final class S3Signer implements RequestSigner {
     private static final Pattern REGION = Pattern.compile("[A-Za-z0-9_-]{1,64}");

@@ -10,6 +10,9 @@ import java.util.List;
  * Opens an {@link S3Store} from an address such as {@code s3://my-elections} or {@code s3:my-elections}. The bucket may
  * be followed by a slash and a prefix for the object keys. The parameters {@code ?region=…} and {@code &endpoint=…} are
  * optional, and default to what the AWS SDK finds. Credentials always come from the SDK's sources.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.2
  */
 public final class S3StoreProvider implements StoreProvider {
     @Override

@@ -1,8 +1,6 @@
 /**
  * Experimental elections on Amazon S3, and a request signer for guarded objects. Start with
  * {@link io.mandate.store.s3.S3Store}.
- *
- * @since 0.1
  */
 @NullMarked
 package io.mandate.store.s3;

@@ -9,6 +9,9 @@ import java.util.regex.Pattern;
  * Caches a bearer token from a source that does not report when the token expires. The source is asked again every
  * minute. That suffices because most tokens last an hour, and their source replaces them in time, as the kubelet does
  * for pods. This class is thread-safe.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.3
  */
 public final class BearerToken {
     private static final Pattern VISIBLE = Pattern.compile("[!-~]*");

@@ -6,7 +6,8 @@ import java.util.Optional;
  * The HTTP statuses of a server that cannot serve at present. Rate limiters and proxies send them as plain text or
  * HTML, so an unexpected body is no sign of a wrong address.
  *
- * @since 0.1
+ * @apiNote For integrations.
+ * @since 0.0.5
  */
 public final class BusyStatus {
     private static final int TOO_MANY_REQUESTS = 429;

@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Each request in flight uses one thread and one connection. At most {@value #UNDER_WAY_MAX} requests for leases and
  * as many for other records are in flight, and further requests wait. The limit exists because servers restrict the
  * connections from one host; a Consul agent allows 200 for all processes together.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.3
  */
 public final class HttpRequests implements AutoCloseable {
     /** The limit of lease requests in flight, and separately of other requests. */
@@ -84,7 +87,11 @@ public final class HttpRequests implements AutoCloseable {
         this(store, threadName, RequestTimeout.fixed(timeout), tls, remedy);
     }
 
-    /** Creates a client like the other constructor, with a timeout that may grow with the TTL. */
+    /**
+     * Creates a client like the other constructor, with a timeout that may grow with the TTL.
+     *
+     * @since 0.0.4
+     */
     public HttpRequests(
             String store,
             String threadName,

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * keeps running while a machine is suspended.
  *
  * @param <T> the type of the credential, whose values are compared with {@code equals}
+ * @apiNote For integrations.
+ * @since 0.0.3
  */
 public final class RenewedCredential<T> {
     /**

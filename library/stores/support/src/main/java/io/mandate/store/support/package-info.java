@@ -1,8 +1,4 @@
-/**
- * An HTTP client, a JSON parser and credential caches for store adapters, with no third-party HTTP or JSON library.
- *
- * @since 0.1
- */
+/** An HTTP client, a JSON parser and credential caches for store adapters, with no third-party HTTP or JSON library. */
 @NullMarked
 package io.mandate.store.support;
 

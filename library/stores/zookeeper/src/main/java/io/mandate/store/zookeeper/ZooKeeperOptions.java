@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param digestFile a file that is used instead of {@code digest}, or null; see {@link #withDigestFile}
  * @param timeoutFollowsTtl whether a request may take a third of the TTL when that is longer than {@code timeout}; true
  *     unless you set a timeout
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public record ZooKeeperOptions(
         String servers,
@@ -55,6 +57,7 @@ public record ZooKeeperOptions(
      * Creates the options.
      *
      * @throws IllegalArgumentException if a value is malformed or out of range
+     * @since 0.0.4
      */
     public ZooKeeperOptions {
         requireServers(servers);
@@ -69,7 +72,11 @@ public record ZooKeeperOptions(
         clientProperties = Map.copyOf(clientProperties);
     }
 
-    /** Creates options with a fixed request timeout, which does not grow with the TTL. */
+    /**
+     * Creates options with a fixed request timeout, which does not grow with the TTL.
+     *
+     * @since 0.0.3
+     */
     public ZooKeeperOptions(
             String servers,
             String root,
@@ -163,6 +170,7 @@ public record ZooKeeperOptions(
      * identity, so the file needs both the old and the new password while you change the records' ACLs.
      *
      * @param file a file with 1 to 8 lines of the form {@code user:password}
+     * @since 0.0.3
      */
     public ZooKeeperOptions withDigestFile(Path file) {
         return new ZooKeeperOptions(

@@ -15,6 +15,9 @@ import io.mandate.election.store.records.EmulatedLeases;
  *
  * <p>The minimum TTL is one second. Leases do not depend on ZooKeeper's sessions, so a lost connection or an expired
  * session does not by itself end a term.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 public final class ZooKeeperStore {
     private ZooKeeperStore() {}

@@ -14,6 +14,9 @@ import java.util.Map;
  * <p>The environment variable {@value #DIGEST_VARIABLE} may hold {@code user:password}, as for
  * {@link ZooKeeperOptions#withDigest}. Otherwise {@value #DIGEST_FILE_VARIABLE} may name a file, as for
  * {@link ZooKeeperOptions#withDigestFile}. Configure TLS and SASL with the system properties of the ZooKeeper client.
+ *
+ * @apiNote For integrations.
+ * @since 0.0.2
  */
 public final class ZooKeeperStoreProvider implements StoreProvider {
     static final String DIGEST_VARIABLE = "ZOOKEEPER_DIGEST";

@@ -1,8 +1,4 @@
-/**
- * Elections on a ZooKeeper ensemble. Start with {@link io.mandate.store.zookeeper.ZooKeeperStore}.
- *
- * @since 0.1
- */
+/** Elections on a ZooKeeper ensemble. Start with {@link io.mandate.store.zookeeper.ZooKeeperStore}. */
 @NullMarked
 package io.mandate.store.zookeeper;
 

@@ -12,7 +12,8 @@ import org.springframework.test.context.TestPropertySource;
 /**
  * Adds a {@link JobChecks} bean to a test, and includes {@link AutoConfigureMandate}. No job runs by its schedule.
  *
- * @since 0.1
+ * @apiNote For applications with jobs.
+ * @since 0.0.5
  */
 @Documented
 @Inherited

@@ -16,6 +16,9 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
  *
  * <p>Cached application contexts may share a guarded database. While a test uses one context, the idle contexts with
  * the same election stop their candidates, and start them again when a test uses those contexts.
+ *
+ * @apiNote For applications with jobs.
+ * @since 0.0.2
  */
 @Documented
 @Inherited

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.function.ThrowingConsumer;
  * A bean that runs a {@link JobCheck} on a {@code @GuardedJob} or {@code @LeaderScheduled} method, and observes all
  * data sources of the application. {@link AutoConfigureJobChecks} adds it to the context. This class is thread-safe.
  *
- * @since 0.1
+ * @apiNote For applications with jobs.
+ * @since 0.0.5
  */
 public final class JobChecks {
     private final ObservedJobs jobs;
@@ -53,7 +54,7 @@ public final class JobChecks {
      * a lock or a cache of completed work. Use this if {@code verify} cannot judge a job because of something that real
      * instances share too, such as a directory or another service.
      *
-     * @since 0.1
+     * @since 0.0.6
      */
     public JobCheck.Report verifyStateless(String job, Executable setUp, Executable assertion) {
         return verify(job, work -> CheckedJob.perInstance(() -> work), setUp, assertion);
@@ -70,7 +71,7 @@ public final class JobChecks {
      * @param assertion receives the slots, oldest first, and throws unless each has had its effect
      * @throws AssertionError if a run or the assertion fails
      * @throws IllegalArgumentException if the period is too short, or the job does not catch up on its missed slots
-     * @since 0.1
+     * @since 0.1.0
      */
     public void verifyCatchUp(
             String job, Duration period, Executable setUp, ThrowingConsumer<List<Instant>> assertion) {

@@ -27,8 +27,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     PostgreSQL, MySQL and MariaDB. If false, a paused leader can block its successor.
  * @param refreshEntities Whether a transaction that passes a fence reloads the JPA entities that it has loaded earlier.
  *     If false, those entities can lack the writes of earlier leaders.
- * @param alwaysRefreshEntities Whether those JPA entities are reloaded even if no other holder has passed the fence
- *     since they were loaded. Set it if their rows are written without a fence too, or are read from a replica.
+ * @param alwaysRefreshEntities Whether JPA entities are reloaded at a fence even if no other holder has passed the
+ *     fence since they were loaded. Set it if their rows are written without a fence too, or are read from a replica.
  */
 @ConfigurationProperties(prefix = "mandate.guard", ignoreUnknownFields = false)
 public record GuardProperties(

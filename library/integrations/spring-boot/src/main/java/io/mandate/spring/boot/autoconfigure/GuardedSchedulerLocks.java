@@ -6,7 +6,7 @@ import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.spring.boot.MandateConfigurationException;
 import io.mandate.spring.boot.internal.AsyncCalls;
-import io.mandate.spring.boot.internal.SessionGuarding;
+import io.mandate.spring.boot.internal.JobSettings;
 import io.mandate.spring.boot.internal.SessionGuards;
 import io.mandate.spring.boot.internal.sessions.Escapes;
 import io.mandate.spring.boot.internal.sessions.GuardReports;
@@ -181,8 +181,7 @@ final class GuardedSchedulerLocks implements BeanPostProcessor, SmartInitializin
                 warnOfOtherProviders();
             }
         } catch (IllegalArgumentException refused) {
-            throw new MandateConfigurationException(
-                    refused, "Correct that, or remove " + SessionGuarding.ALL_JOBS + ".");
+            throw new MandateConfigurationException(refused, "Correct that, or remove " + JobSettings.GUARDED + ".");
         }
     }
 

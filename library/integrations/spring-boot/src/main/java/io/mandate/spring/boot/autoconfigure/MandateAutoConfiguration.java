@@ -13,7 +13,8 @@ import io.mandate.spring.boot.LeaderAnnotationsConfiguration;
 import io.mandate.spring.boot.LeaderScheduled;
 import io.mandate.spring.boot.MandateConfigurationException;
 import io.mandate.spring.boot.internal.JobGuards;
-import io.mandate.spring.boot.internal.SessionGuarding;
+import io.mandate.spring.boot.internal.JobSettings;
+import io.mandate.spring.boot.internal.JobSettings.SessionGuarding;
 import io.mandate.spring.boot.internal.SessionGuards;
 import io.mandate.spring.boot.internal.WatchedDataSources;
 import io.mandate.spring.boot.internal.jpa.EarlierEntities;
@@ -255,11 +256,10 @@ public class MandateAutoConfiguration {
          * The guard is off with {@code mandate.enabled=false}, because each start would issue the same tokens again.
          */
         private static boolean areGuarded(ConfigurableListableBeanFactory beans, Environment environment) {
-            boolean areGuarded =
-                    SessionGuarding.of(environment).coversAllJobs() && MandateProperties.isEnabled(environment);
+            boolean areGuarded = SessionGuarding.of(environment).guarded() && MandateProperties.isEnabled(environment);
             if (areGuarded && !ClassUtils.isPresent(JDBC, beans.getBeanClassLoader())) {
                 throw new MandateConfigurationException(
-                        SessionGuarding.ALL_JOBS + " protects SQL databases, and Spring JDBC is missing.",
+                        JobSettings.GUARDED + " protects SQL databases, and Spring JDBC is missing.",
                         "Add spring-boot-starter-jdbc, or remove the property.");
             }
             return areGuarded;

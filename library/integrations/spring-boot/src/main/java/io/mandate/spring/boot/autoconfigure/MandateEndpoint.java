@@ -120,7 +120,6 @@ public final class MandateEndpoint {
      * Returns the {@linkplain Jobs#history history} of a job under the key {@code runs}, the latest run first.
      *
      * @param action {@code history}
-     * @since 0.1
      */
     @ReadOperation
     public Map<String, Object> history(@Selector String action, String election, String job) {

@@ -1,8 +1,8 @@
 package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.spi.retry.LogText;
-import io.mandate.spring.boot.JobProperties;
 import io.mandate.spring.boot.MethodProperties;
+import io.mandate.spring.boot.internal.JobSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,12 +30,18 @@ final class PropertyWarnings implements BindHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PropertyWarnings.class);
 
     private static final Map<String, Class<?>> SECTIONS = Map.of(
-            "mandate", MandateProperties.class,
-            "mandate.store", StoreProperties.class,
-            "mandate.guard", GuardProperties.class,
-            "mandate.methods", MethodProperties.class,
-            "mandate.move", MoveProperties.class,
-            "mandate.jobs", JobProperties.class);
+            "mandate",
+            MandateProperties.class,
+            "mandate.store",
+            StoreProperties.class,
+            "mandate.guard",
+            GuardProperties.class,
+            "mandate.methods",
+            MethodProperties.class,
+            "mandate.move",
+            MoveProperties.class,
+            JobSettings.PREFIX,
+            JobSettings.class);
 
     /** The names that the binder has asked for. */
     private final Set<String> known = new TreeSet<>();

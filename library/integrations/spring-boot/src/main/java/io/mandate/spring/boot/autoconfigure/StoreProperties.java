@@ -51,7 +51,8 @@ public record StoreProperties(
      * The properties {@code mandate.store.jdbc.*}, for a store in a SQL database.
      *
      * @param table Name of the store's table, optionally qualified with its schema.
-     * @param replication How the database is replicated, which tells the store whether a failover can lose commits.
+     * @param replication How the database is replicated, which tells the store whether a failover can lose commits:
+     *     'undeclared', 'synchronous' or 'asynchronous'.
      * @param notifications Whether to use PostgreSQL's LISTEN and NOTIFY, with which a hand-over takes milliseconds. A
      *     store that borrows from the application's pool keeps one connection for this. A store at a JDBC URL always
      *     listens.

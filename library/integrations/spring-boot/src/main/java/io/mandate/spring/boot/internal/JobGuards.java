@@ -24,9 +24,6 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
-import org.springframework.boot.context.properties.bind.BindResult;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -34,8 +31,6 @@ import org.springframework.util.function.SingletonSupplier;
  * the job, such as a data source whose statements cannot be intercepted. Thread-safe.
  */
 public final class JobGuards {
-    private static final String TRANSACTIONS_MAX = "mandate.jobs.transactions-max";
-
     /**
      * How long startup waits to read the {@link JobOwner} of all jobs. Without this limit, the connection pool would
      * wait much longer for a database that is down.
@@ -73,8 +68,15 @@ public final class JobGuards {
         if (!names.add(job)) {
             throw new IllegalArgumentException("two exactly-once jobs have the name '" + job + "': rename one");
         }
-        SingletonSupplier<GuardedRuns> runs = SingletonSupplier.of(
-                () -> prepare(job, JobTransactions.of(beans, bean, method, manager, createsTables, transactionsMax())));
+        SingletonSupplier<GuardedRuns> runs = SingletonSupplier.of(() -> prepare(
+                job,
+                JobTransactions.of(
+                        beans,
+                        bean,
+                        method,
+                        manager,
+                        createsTables,
+                        beans.getBean(JobSettings.class).transactionsMaxOrZero())));
         if (jobsRun) {
             runs.obtain();
         }
@@ -148,16 +150,6 @@ public final class JobGuards {
         }
         guards.put(job, guard);
         return runs;
-    }
-
-    /** Returns the configured limit of open job transactions, or 0 if the application has set none. */
-    private int transactionsMax() {
-        BindResult<Integer> set = Binder.get(beans.getBean(Environment.class)).bind(TRANSACTIONS_MAX, Integer.class);
-        if (set.orElse(1) < 1) {
-            throw new IllegalArgumentException(
-                    TRANSACTIONS_MAX + " is " + set.get() + ", so no job could run: choose at least 1");
-        }
-        return set.orElse(0);
     }
 
     private static WatchedDataSource watched(DataSource dataSource) {

@@ -4,6 +4,7 @@ import io.mandate.election.guard.GuardException;
 import io.mandate.election.job.SessionGuard;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
 import io.mandate.election.spi.retry.LogText;
+import io.mandate.spring.boot.internal.JobSettings.SessionGuarding;
 import java.sql.SQLException;
 import java.util.Comparator;
 import java.util.List;
@@ -65,7 +66,7 @@ public final class SessionGuards {
                     + " define one, or run the job without the guard");
         }
         if (!names.containsAll(unguarded)) {
-            throw new IllegalArgumentException(SessionGuarding.UNGUARDED_DATA_SOURCES + " names " + unguarded
+            throw new IllegalArgumentException(JobSettings.UNGUARDED_DATA_SOURCES + " names " + unguarded
                     + ", but the data sources are " + names + ": list only the names of these beans");
         }
         if (ClassUtils.isPresent(
@@ -94,7 +95,7 @@ public final class SessionGuards {
                 && aware.getTargetDataSource() instanceof WatchedDataSource target) {
             dataSource = target;
         }
-        String orLeaveOut = ". If jobs need no guard on it, name it in " + SessionGuarding.UNGUARDED_DATA_SOURCES;
+        String orLeaveOut = ". If jobs need no guard on it, name it in " + JobSettings.UNGUARDED_DATA_SOURCES;
         try {
             guard = guard.and(watched(dataSource, name, orLeaveOut));
         } catch (GuardException unfit) {

@@ -3,6 +3,7 @@ package io.mandate.spring.boot.internal;
 import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.Unguarded;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
+import io.mandate.spring.boot.internal.JobSettings.SessionGuarding;
 import io.mandate.spring.boot.internal.methods.KeptMethods;
 import io.mandate.spring.boot.internal.sessions.Escapes;
 import io.mandate.spring.boot.internal.sessions.GuardReports;
@@ -59,7 +60,7 @@ public final class WatchedDataSources implements BeanPostProcessor {
         this.reports = SingletonSupplier.of(() -> beans.getBean(GuardReports.class));
         this.observer = SingletonSupplier.of(
                 () -> beans.getBeanProvider(JobObserver.class).stream().findFirst());
-        this.hasJob = SingletonSupplier.of(() -> guarding.coversAllJobs()
+        this.hasJob = SingletonSupplier.of(() -> guarding.guarded()
                 || KeptMethods.areUsed(beans)
                 || Stream.of(beans.getBeanNamesForType(Object.class, true, false))
                         .flatMap(name -> Stream.ofNullable(beans.getType(name, false)))
@@ -73,7 +74,7 @@ public final class WatchedDataSources implements BeanPostProcessor {
         if (bean instanceof TaskExecutor && hasJob.obtain()) {
             AsyncCalls.decorateIfKnown(bean);
         }
-        if (guarding.coversAllJobs()) {
+        if (guarding.guarded()) {
             Escapes.watchIfProvider(bean);
         }
         return bean;
@@ -136,7 +137,7 @@ public final class WatchedDataSources implements BeanPostProcessor {
     }
 
     private Connection connect(DataSource target, MethodInvocation call) throws Exception {
-        if (guarding.coversAllJobs()) {
+        if (guarding.guarded()) {
             Escapes.warnOfLockInCode();
         }
         return GuardedRuns.connect(target, () -> {

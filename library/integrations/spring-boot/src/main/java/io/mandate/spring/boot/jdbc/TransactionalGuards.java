@@ -3,6 +3,9 @@ package io.mandate.spring.boot.jdbc;
 /**
  * A bean that creates guards for the application's database, configured by the {@code mandate.guard.*} properties. It
  * is thread-safe.
+ *
+ * @apiNote For applications.
+ * @since 0.0.2
  */
 @FunctionalInterface
 public interface TransactionalGuards {

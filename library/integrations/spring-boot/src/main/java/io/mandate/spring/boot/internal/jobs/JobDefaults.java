@@ -5,16 +5,14 @@ import io.mandate.election.job.SessionGuard;
 import io.mandate.spring.boot.JobProperties;
 import io.mandate.spring.boot.LeaderScheduled;
 import io.mandate.spring.boot.internal.JobGuards;
-import io.mandate.spring.boot.internal.SessionGuarding;
+import io.mandate.spring.boot.internal.JobSettings;
 import io.mandate.spring.boot.internal.sessions.Escapes;
 import io.mandate.spring.boot.internal.sessions.GuardReports;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 
@@ -24,11 +22,13 @@ import org.springframework.context.ApplicationListener;
  */
 public final class JobDefaults implements ApplicationListener<ApplicationReadyEvent> {
     private final JobProperties properties;
+    private final JobSettings settings;
     private final ApplicationContext context;
     private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
 
-    public JobDefaults(JobProperties properties, ApplicationContext context) {
+    public JobDefaults(JobProperties properties, JobSettings settings, ApplicationContext context) {
         this.properties = properties;
+        this.settings = settings;
         this.context = context;
     }
 
@@ -57,8 +57,7 @@ public final class JobDefaults implements ApplicationListener<ApplicationReadyEv
 
     /** Returns the session guard, if the job's annotation or the properties ask for it. */
     Optional<SessionGuard> sessionGuard(LeaderScheduled annotation) {
-        if (!annotation.guarded()
-                && !SessionGuarding.of(context.getEnvironment()).coversAllJobs()) {
+        if (!annotation.guarded() && !settings.guarded()) {
             return Optional.empty();
         }
         return Optional.of(sessions());
@@ -79,7 +78,7 @@ public final class JobDefaults implements ApplicationListener<ApplicationReadyEv
 
     /** Warns of a method with {@code @LeaderOnly} or {@code @WithLock} if the properties seem to guard it. */
     public void warnIfLeftOut(Method method) {
-        if (SessionGuarding.of(context.getEnvironment()).coversAllJobs()) {
+        if (settings.guarded()) {
             Escapes.warnIfScheduled(method);
         }
     }
@@ -91,12 +90,8 @@ public final class JobDefaults implements ApplicationListener<ApplicationReadyEv
     public ScheduleBuilder applyTo(ScheduleBuilder job) {
         job.enabled(properties.enabled()).lateTolerance(properties.lateTolerance());
         Optional.ofNullable(properties.timeLimit()).ifPresent(job::timeLimit);
-        Binder.get(context.getEnvironment())
-                .bind("mandate.jobs.failure-messages-kept", Duration.class)
-                .ifBound(job::failureMessagesKept);
-        Binder.get(context.getEnvironment())
-                .bind("mandate.jobs.partitions-at-once", Integer.class)
-                .ifBound(job::partitionsAtOnce);
+        job.failureMessagesKept(settings.failureMessagesKept());
+        Optional.ofNullable(settings.partitionsAtOnce()).ifPresent(job::partitionsAtOnce);
         return properties.waitForReady() ? job.notBefore(ready) : job;
     }
 }
