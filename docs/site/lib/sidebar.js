@@ -24,7 +24,7 @@ const SECTIONS = [
             ...library('elections', 'spring/methods', 'partitions', 'run', 'testing', ''),
         ],
     },
-    { text: 'Guard other writes', paths: library('guards/index', 'guards/jdbc', 'guards/', 'guards/custom') },
+    { text: 'Guard other writes', paths: library('guards/index', 'guards/jdbc', 'spring/guards', 'guards/', 'guards/custom') },
     { text: 'Replace another library', paths: library('migration', 'spring/shedlock', 'spring/integration') },
     {
         text: "Run Mandate's store",
