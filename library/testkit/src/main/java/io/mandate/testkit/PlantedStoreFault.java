@@ -4,7 +4,7 @@ package io.mandate.testkit;
  * A violation of the store contract that a test can plant in an in-memory store, to verify that a simulation or a test
  * suite detects it.
  *
- * @apiNote For integrations.
+ * @apiNote For applications.
  * @since 0.0.2
  */
 public enum PlantedStoreFault {

@@ -64,16 +64,18 @@ public final class TermFutures implements SharedFuture.Futility {
         this.request = new SharedFuture<>(() -> requested, this);
     }
 
-    /** Returns the futures of a term whose holder is never asked to resign. */
+    /** Returns the futures of a term whose holder is never asked to resign. It holds up no next term. */
     public static TermFutures withoutRequest(TermState term, Supplier<CompletableFuture<TermEnd>> end) {
         Executor later = CompletableFuture.delayedExecutor(FAILURE_DELAY_NANOS, TimeUnit.NANOSECONDS);
         SharedFuture<TermEnd> loss = new SharedFuture<>(() -> end.get().thenApplyAsync(why -> why, later));
-        return new TermFutures(
+        TermFutures futures = new TermFutures(
                 term,
                 end,
                 new CompletableFuture<>(),
                 () -> Optional.ofNullable(loss.view().getNow(null)),
                 later);
+        futures.left();
+        return futures;
     }
 
     /** Notes that the work has returned, or that the holder has closed its handle. */
@@ -106,6 +108,11 @@ public final class TermFutures implements SharedFuture.Futility {
     @Override
     public void isAwaited() {
         failLater();
+    }
+
+    @Override
+    public boolean sparesStages() {
+        return isLeft;
     }
 
     private boolean isLost() {

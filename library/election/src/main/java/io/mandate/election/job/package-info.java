@@ -1,8 +1,8 @@
 /**
  * Guards for jobs that write to a database.
  *
- * <p>{@link io.mandate.election.job.SessionGuard} makes a job session-guarded: it keeps a replaced leader from committing.
- * With {@link io.mandate.election.job.JdbcJob}, a job's writes commit once for each slot. The guides are
+ * <p>{@link io.mandate.election.job.SessionGuard} makes a job session-guarded: it keeps a replaced leader from
+ * committing. With {@link io.mandate.election.job.JdbcJob}, a job's writes commit once for each slot. The guides are
  * {@code docs/library/existing-jobs.md} and {@code docs/library/guarded-jobs.md}.
  */
 @NullMarked

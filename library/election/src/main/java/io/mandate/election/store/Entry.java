@@ -9,7 +9,7 @@ package io.mandate.election.store;
  * @param creation the version at which the key was created. Among keys that are equal up to their last slash, a key
  *     that was created later always has a larger creation version, even if the earlier keys have been deleted
  * @param leaseId the lease whose end deletes the key; 0 if the key has no lease
- * @apiNote For integrations.
+ * @apiNote For applications.
  * @since 0.0.1
  */
 public record Entry(String key, String value, long version, long creation, long leaseId) {}

@@ -63,6 +63,7 @@ class TermFuturesTest {
         end.complete(TermEnd.SUPERSEDED);
         futures.left();
         pass(1);
+        var unused = request.isDone();
 
         assertThat(stage).isNotDone();
         assertThat(delayed).isEmpty();

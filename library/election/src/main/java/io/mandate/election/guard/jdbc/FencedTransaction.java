@@ -25,7 +25,7 @@ import java.sql.SQLException;
  *
  * <p>Roll the transaction back after any exception. This class is not thread-safe.
  *
- * @apiNote For integrations.
+ * @apiNote For applications.
  * @since 0.0.3
  */
 public final class FencedTransaction {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * Server, Oracle, MySQL, MariaDB, Spanner and SQLite. The vendor codes of these drivers overlap, so a code is used only
  * if the exception also identifies its driver.
  *
- * @apiNote For integrations.
+ * @apiNote For applications.
  * @since 0.0.3
  */
 public final class SqlStates {

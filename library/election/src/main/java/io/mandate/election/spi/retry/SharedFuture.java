@@ -65,6 +65,11 @@ public final class SharedFuture<T extends @Nullable Object> {
 
         /** Called when a view gets a stage or a waiting thread, which only {@link #failViews} can reach. */
         default void isAwaited() {}
+
+        /** Whether it is too late for stages to run, so that a view with a stage fails for no caller. */
+        default boolean sparesStages() {
+            return false;
+        }
     }
 
     /**
@@ -87,7 +92,7 @@ public final class SharedFuture<T extends @Nullable Object> {
                     .filter(view -> view.waiters.get() > 0 || (withStages && view.getNumberOfDependents() > 0))
                     .toList();
         }
-        awaited.forEach(view -> view.fail(failure));
+        awaited.forEach(view -> view.giveUp(failure));
     }
 
     /** Returns a new future that completes as the shared one does. */
@@ -218,11 +223,17 @@ public final class SharedFuture<T extends @Nullable Object> {
             completeExceptionally(failure instanceof CompletionException ? failure : new CompletionException(failure));
         }
 
+        void giveUp(Throwable failure) {
+            if (lastStage == null || !futility.sparesStages()) {
+                fail(failure);
+            }
+        }
+
         private void poll() {
             isPolled = true;
             catchUp();
             if (!isPassedOn && !isSettled()) {
-                futility.failure().ifPresent(this::fail);
+                futility.failure().ifPresent(this::giveUp);
             }
             isPassedOn = false;
         }
