@@ -22,7 +22,11 @@ class PropertiesPageTest {
     /** The name of a property that code reads by itself, or that it keeps in a constant for that purpose. */
     private static final Pattern READ_BY_HAND =
             Pattern.compile("(?:(?:bind|getProperty|getBoolean|getInteger|getLong)\\(\\s*"
-                    + "|OnProperty\\(name = |String (?:PROPERTY|ENABLED) = )" + "\"((?:io\\.)?mandate\\.[\\w.-]+)\"");
+                    + "|OnProperty\\(name = |String [A-Z_]+ =\\s*|\\$\\{)"
+                    + "\"?((?:io\\.)?mandate\\.[a-z][\\w.-]+)[\":}]");
+
+    /** Prefixes, names of classes, and a setting in PostgreSQL. */
+    private static final String NO_PROPERTIES = "mandate\\.(store|jobs|client\\.|script_may_not_commit)|.*\\.[A-Z]\\w+";
 
     @Test
     void thePageIsUpToDate() throws IOException {
@@ -51,8 +55,7 @@ class PropertiesPageTest {
                 .filter(file -> file.matches("library/.*/src/main/.*\\.java") && !file.startsWith("library/testkit/"))
                 .flatMap(file -> READ_BY_HAND.matcher(Project.read(file)).results())
                 .map(found -> found.group(1))
-                // This name is read only to refuse the command's variable MANDATE_STORE.
-                .filter(name -> !name.equals("mandate.store"))
+                .filter(name -> !name.matches(NO_PROPERTIES))
                 .toList();
 
         assertThat(names).contains("mandate.behave-like");

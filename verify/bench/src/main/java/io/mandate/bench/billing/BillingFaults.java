@@ -86,8 +86,9 @@ public final class BillingFaults {
         start("second").await(0, Biller.READY::equals);
         first.send("go on");
         first.await(0, Invoices.INSIDE::equals);
-        struck = Instant.now();
         first.signal(fault.equals(KILL) ? "KILL" : "STOP");
+        // Read afterwards, so that no invoice of this instance can pass for a take-over.
+        struck = Instant.now();
     }
 
     private void comeBack() throws Exception {

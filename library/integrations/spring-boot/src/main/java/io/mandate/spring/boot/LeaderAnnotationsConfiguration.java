@@ -21,7 +21,6 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -41,7 +40,7 @@ import org.springframework.core.type.AnnotationMetadata;
  */
 @Configuration(proxyBeanMethods = false)
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-@EnableConfigurationProperties({JobSettings.class, MethodProperties.class})
+@EnableConfigurationProperties({JobSettings.class, JobProperties.class, MethodProperties.class})
 @Import(LeaderAnnotationsConfiguration.Proxies.class)
 public class LeaderAnnotationsConfiguration {
     @Bean
@@ -109,13 +108,6 @@ public class LeaderAnnotationsConfiguration {
     /** The candidates are looked up late, because Spring would stop the beans that depend on them before them. */
     private static Function<String, ApplicationCandidate> candidatesOf(ConfigurableListableBeanFactory beans) {
         return election -> beans.getBean(ApplicationCandidates.class).in(new AnnotationTexts(beans).resolve(election));
-    }
-
-    /** Has the name that Spring Boot gives to a bean of properties, by which applications may refer to it. */
-    @Bean(JobSettings.PREFIX + "-io.mandate.spring.boot.JobProperties")
-    @ConditionalOnMissingBean
-    JobProperties mandateJobProperties(JobSettings all) {
-        return new JobProperties(all.enabled(), all.spread(), all.waitForReady(), all.lateTolerance(), all.timeLimit());
     }
 
     @Bean

@@ -23,6 +23,8 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 @Tag("integration")
@@ -76,6 +78,23 @@ class PropertiesTest {
                         .isTrue());
     }
 
+    @Test
+    void anApplicationMayDecorateThePublicPropertiesOfJobs() {
+        application
+                .withUserConfiguration(Decoration.class)
+                .withPropertyValues("mandate.enabled=false", "mandate.jobs.time-limit=1m")
+                .run(context -> assertThat(context.getBean(JobProperties.class))
+                        .isEqualTo(new JobProperties(false, false, false, Duration.ZERO, Duration.ofMinutes(1))));
+    }
+
+    static class Decoration {
+        @Bean
+        @Primary
+        JobProperties withoutJobs(JobProperties bound) {
+            return new JobProperties(false, false, false, Duration.ZERO, bound.timeLimit());
+        }
+    }
+
     @EnableConfigurationProperties(JobProperties.class)
     static class OwnRegistration {}
 
@@ -101,6 +120,18 @@ class PropertiesTest {
         assertThat(lines(log, "duration-without-unit"))
                 .hasSize(3)
                 .anyMatch(line -> line.contains("property=mandate.drain-timeout value=30 read-as=PT0.03S"));
+    }
+
+    @Test
+    void anUnresolvedPlaceholderIsLogged(CapturedOutput log) {
+        application
+                .withPropertyValues("mandate.election=${UNSET_NAME}", "mandate.candidate=${UNSET_POD:local}")
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(lines(log, "placeholder-unresolved"))
+                .singleElement()
+                .asString()
+                .contains("property=mandate.election");
     }
 
     static class Imports {

@@ -3,6 +3,7 @@ package io.mandate.spring.boot.autoconfigure;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.spring.boot.MethodProperties;
 import io.mandate.spring.boot.internal.JobSettings;
+import io.mandate.spring.boot.internal.JobSettings.SessionGuarding;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +23,9 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.util.StringUtils;
 
 /**
- * Warns at startup of {@code mandate.*} properties that are ignored or give a duration without a unit, and of misspelt
- * environment variables and system properties. These are not errors, because profiles and hosts share settings, and
- * because earlier releases accept them.
+ * Warns at startup of {@code mandate.*} properties that are ignored, have an unresolved placeholder or give a duration
+ * without a unit, and of misspelt environment variables and system properties. These are not errors, because profiles
+ * and hosts share settings, and because earlier releases accept them.
  */
 final class PropertyWarnings implements BindHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PropertyWarnings.class);
@@ -57,6 +58,11 @@ final class PropertyWarnings implements BindHandler {
         SECTIONS.forEach(
                 (prefix, type) -> Binder.get(context.getEnvironment()).bind(prefix, Bindable.of(type), handler));
         found.warnOfIdleSections(context);
+        context.getBeanProvider(JobSettings.class).ifAvailable(jobs -> {
+            if (jobs.guarded() && !SessionGuarding.of(context.getEnvironment()).guarded()) {
+                warn(List.of(JobSettings.GUARDED), "it is read early, so it must be in the Environment");
+            }
+        });
         MisspeltVariables.log(context.getEnvironment(), found.known);
     }
 
@@ -71,7 +77,13 @@ final class PropertyWarnings implements BindHandler {
         ConfigurationProperty property = context.getConfigurationProperty();
         if (property != null && property.getName().equals(name)) {
             given.put(name.toString(), result);
-            if (result instanceof Duration duration && !duration.isZero()) {
+            if (result instanceof String text && text.contains("${")) {
+                // The value is not logged, because a store's address can have a password.
+                LOG.warn(
+                        "placeholder-unresolved property={} consequence=\"the value is used as written, so this"
+                                + " instance may lead beside the others\"",
+                        LogText.word(name));
+            } else if (result instanceof Duration duration && !duration.isZero()) {
                 warnIfBare(name, CompositeDurations.textOf(name, context), duration);
             }
         }
@@ -124,7 +136,11 @@ final class PropertyWarnings implements BindHandler {
         List<String> ignored =
                 given.keySet().stream().filter(name -> name.startsWith(section)).toList();
         if (!ignored.isEmpty()) {
-            LOG.warn("properties-ignored names={} cause=\"{}\"", LogText.word(ignored), cause);
+            warn(ignored, cause);
         }
+    }
+
+    private static void warn(List<String> ignored, String cause) {
+        LOG.warn("properties-ignored names={} cause=\"{}\"", LogText.word(ignored), cause);
     }
 }

@@ -5,17 +5,20 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.core.env.Environment;
 
 /**
- * All properties {@code mandate.jobs.*}. They are not in {@code JobProperties}, because a new component of that public
- * record would break applications' record patterns.
+ * Declares and checks all properties {@code mandate.jobs.*}. A new one goes here, because a new component of the public
+ * {@code JobProperties} would break applications' record patterns. The first five are read from that bean, which
+ * applications may replace.
  *
  * @param enabled Whether this instance runs jobs.
  * @param spread Whether each job has its own election, so that jobs can run on different instances. Such jobs cannot
- *     share a guarded resource.
+ *     share a guarded resource. It does not apply to '@Scheduled', and an exactly-once job that has run before needs a
+ *     move.
  * @param waitForReady Whether jobs start only when the application is ready, that is, after its runners have returned.
  * @param lateTolerance How long after its due time a run may still start, for jobs that skip missed runs. The
  *     annotation of a job can override it.
@@ -48,10 +51,13 @@ public record JobSettings(
     static final String UNGUARDED_DATA_SOURCES = PREFIX + ".unguarded-data-sources";
 
     /** The two properties that bean post-processors need before any bean of properties exists. */
-    public record SessionGuarding(
-            boolean guarded, @DefaultValue Set<String> unguardedDataSources) {
+    public record SessionGuarding(boolean guarded, Set<String> unguardedDataSources) {
         public static SessionGuarding of(Environment environment) {
-            return Binder.get(environment).bindOrCreate(PREFIX, SessionGuarding.class);
+            Binder early = Binder.get(environment);
+            return new SessionGuarding(
+                    early.bind(GUARDED, Boolean.class).orElse(false),
+                    Set.copyOf(early.bind(UNGUARDED_DATA_SOURCES, Bindable.setOf(String.class))
+                            .orElse(Set.of())));
         }
     }
 

@@ -6,6 +6,7 @@ import io.mandate.spring.boot.JobProperties;
 import io.mandate.spring.boot.LeaderScheduled;
 import io.mandate.spring.boot.internal.JobGuards;
 import io.mandate.spring.boot.internal.JobSettings;
+import io.mandate.spring.boot.internal.JobSettings.SessionGuarding;
 import io.mandate.spring.boot.internal.sessions.Escapes;
 import io.mandate.spring.boot.internal.sessions.GuardReports;
 import io.micrometer.observation.ObservationRegistry;
@@ -57,7 +58,8 @@ public final class JobDefaults implements ApplicationListener<ApplicationReadyEv
 
     /** Returns the session guard, if the job's annotation or the properties ask for it. */
     Optional<SessionGuard> sessionGuard(LeaderScheduled annotation) {
-        if (!annotation.guarded() && !settings.guarded()) {
+        if (!annotation.guarded()
+                && !SessionGuarding.of(context.getEnvironment()).guarded()) {
             return Optional.empty();
         }
         return Optional.of(sessions());
@@ -78,7 +80,7 @@ public final class JobDefaults implements ApplicationListener<ApplicationReadyEv
 
     /** Warns of a method with {@code @LeaderOnly} or {@code @WithLock} if the properties seem to guard it. */
     public void warnIfLeftOut(Method method) {
-        if (settings.guarded()) {
+        if (SessionGuarding.of(context.getEnvironment()).guarded()) {
             Escapes.warnIfScheduled(method);
         }
     }
