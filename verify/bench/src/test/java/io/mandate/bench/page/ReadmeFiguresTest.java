@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -20,12 +19,12 @@ class ReadmeFiguresTest {
                 "Jobs beside db-scheduler and ShedLock", Files.readString(ROOT.resolve("docs/performance.md")));
         List<String> readme = rowsUnder("Beside other libraries", Files.readString(ROOT.resolve("README.md")));
 
-        Map.of(
-                        "idle leader, at the defaults: ms of CPU time a second", "idle leader: ms of CPU time a second",
-                        "idle instances, at the defaults: statements a second", "idle instances: statements a second")
-                .forEach((label, measured) -> assertThat(cells(readme, label).subList(1, 4))
-                        .as(label)
-                        .isEqualTo(cells(page, measured + " | 10 | 3").subList(3, 6)));
+        for (String label : List.of("idle leader: ms of CPU time a second", "idle instances: statements a second")) {
+            List<String> row = cells(readme, label);
+            assertThat(List.of(row.get(1), row.get(2), row.get(5)))
+                    .as(label)
+                    .isEqualTo(cells(page, label + " | 10 | 3").subList(3, 6));
+        }
     }
 
     @Test
@@ -33,10 +32,13 @@ class ReadmeFiguresTest {
         List<String> page = rowsUnder("A kill at the defaults", Files.readString(ROOT.resolve("docs/performance.md")));
         List<String> readme = cells(
                 rowsUnder("Beside other libraries", Files.readString(ROOT.resolve("README.md"))),
-                "seconds from a kill until a commit, at the defaults");
+                "seconds from a kill until a commit");
 
         assertThat(readme.get(1)).isEqualTo(cells(page, "db-scheduler").get(1));
-        assertThat(readme.get(3)).isEqualTo(cells(page, "Mandate").get(1));
+        assertThat(readme.get(5)).isEqualTo(cells(page, "Mandate").get(1));
+        List<String> billing = rowsUnder(
+                "A billing run beside JobRunr and DBOS", Files.readString(ROOT.resolve("docs/performance.md")));
+        assertThat(readme.get(3)).isEqualTo(cells(billing, "JobRunr | kill").get(2));
     }
 
     /** The lines of all tables between this heading and the next one. */
