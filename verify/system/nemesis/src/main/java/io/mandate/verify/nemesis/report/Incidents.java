@@ -27,6 +27,11 @@ final class Incidents {
         boolean isExcusedSimulation() {
             return run.startsWith("simulations/") && verdict.equals("excused");
         }
+
+        /** An earlier release is run only to show that the scenario can fail, so one of its causes is enough. */
+        Row kindOfRow() {
+            return new Row(run, verdict, run.endsWith("released") ? "" : kind(cause));
+        }
     }
 
     private final Map<Row, Set<String>> seeds = new LinkedHashMap<>();
@@ -90,7 +95,7 @@ final class Incidents {
         Map<Row, Set<String>> merged = new LinkedHashMap<>();
         seeds.forEach((row, all) -> {
             if (!row.isExcusedSimulation()) {
-                Row first = firstOfKind.computeIfAbsent(new Row(row.run, row.verdict, kind(row.cause)), kind -> row);
+                Row first = firstOfKind.computeIfAbsent(row.kindOfRow(), kind -> row);
                 merged.computeIfAbsent(first, unused -> new LinkedHashSet<>()).addAll(all);
             }
         });

@@ -113,6 +113,17 @@ class ReportTest {
     }
 
     @Test
+    void anEarlierReleaseHasOneRowForAllItsFailures() throws IOException {
+        scenario("bank/released/seed-2", result -> result.found("LOST_UPDATE: account 1"));
+        scenario("bank/released/seed-5", result -> result.found("SERVER_DETACHED: the primary"));
+
+        assertThat(page())
+                .contains("| bank/released | failed | `LOST_UPDATE: account 1` | 2, 5 |")
+                .doesNotContain("SERVER_DETACHED");
+        assertThat(docs.resolve("verification-seeds.tsv")).content().contains("SERVER_DETACHED");
+    }
+
+    @Test
     void theBankAndSpringCountForTheVerdictButTheBanksControlDoesNot() throws IOException {
         scenario(
                 "bank/present/seed-2",
