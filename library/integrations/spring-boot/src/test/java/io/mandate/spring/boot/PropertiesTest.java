@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -25,6 +26,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
+import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 @Tag("integration")
@@ -182,6 +184,27 @@ class PropertiesTest {
                 .noneMatch(line -> line.contains("secret"))
                 .anyMatch(line -> line.contains("name=MANDATE_TLL nearest=mandate.ttl"))
                 .anyMatch(line -> line.matches(".*MANDATE_JOBS_SPRED.*known=.*mandate.jobs.time-limit.*"));
+    }
+
+    @Test
+    void theSwitchOfTheGuardIsLoggedIfItIsOutsideTheEnvironment(CapturedOutput log) {
+        application
+                .withPropertyValues("mandate.jobs.guarded=true")
+                .run(context -> assertThat(context).hasNotFailed());
+        assertThat(lines(log, "properties-ignored")).isEmpty();
+
+        Properties outside = new Properties();
+        outside.setProperty("mandate.jobs.guarded", "true");
+        PropertySourcesPlaceholderConfigurer configurer = new PropertySourcesPlaceholderConfigurer();
+        configurer.setProperties(outside);
+        application
+                .withBean(PropertySourcesPlaceholderConfigurer.class, () -> configurer)
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(lines(log, "properties-ignored"))
+                .singleElement()
+                .asString()
+                .contains("mandate.jobs.guarded", "must be in the Environment");
     }
 
     @Test
