@@ -356,7 +356,7 @@
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
       </dependency>
-      <!-- Without its client for blocking requests (docs/internals/adapters.md). -->
+      <!-- Without its client for blocking requests (library/stores/README.md). -->
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>dynamodb</artifactId>
@@ -389,7 +389,7 @@
         <artifactId>netty-nio-client</artifactId>
         <version>${aws-sdk.version}</version>
       </dependency>
-      <!-- Without metrics, and native code for a clock and a process id (docs/internals/adapters.md). -->
+      <!-- Without metrics, and native code for a clock and a process id (library/stores/README.md). -->
       <dependency>
         <groupId>org.apache.cassandra</groupId>
         <artifactId>java-driver-core</artifactId>
@@ -409,7 +409,7 @@
           </exclusion>
         </exclusions>
       </dependency>
-      <!-- Without what only its servers need, and native code for five platforms (docs/internals/adapters.md). -->
+      <!-- Without what only its servers need, and native code for five platforms (library/stores/README.md). -->
       <dependency>
         <groupId>org.apache.zookeeper</groupId>
         <artifactId>zookeeper</artifactId>
@@ -598,7 +598,7 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>${compiler.plugin.version}</version>
           <configuration>
-            <!-- For tests, which see all classes (docs/internals/packaging.md). -->
+            <!-- For tests, which see all classes (RELEASING.md). -->
             <useModulePath>false</useModulePath>
             <showWarnings>true</showWarnings>
             <compilerArgs>
@@ -851,7 +851,7 @@
         </pluginManagement>
       </build>
     </profile>
-    <!-- What is published, checked as Maven Central does (docs/internals/packaging.md). -->
+    <!-- What is published, checked as Maven Central does (RELEASING.md). -->
     <profile>
       <id>release</id>
       <build>

@@ -179,7 +179,7 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <!-- Not a module: docs/internals/packaging.md. -->
+              <!-- Not a module: RELEASING.md. -->
               <Automatic-Module-Name>io.mandate.cli</Automatic-Module-Name>
             </manifestEntries>
           </archive>

@@ -1,6 +1,6 @@
 name: Release
 
-# docs/internals/packaging.md has the steps of a release, and the secrets of the environment "release".
+# RELEASING.md has the steps of a release, and the secrets of the environment "release".
 on:
   push:
     tags: ["v[0-9]+.[0-9]+.[0-9]+"]

@@ -14,7 +14,7 @@
   <name>Mandate :: BOM</name>
   <description>The versions of Mandate's artifacts that belong together.</description>
 
-  <!-- Placeholders, which ".ci/release" refuses for an upload (docs/internals/packaging.md). -->
+  <!-- Placeholders, which ".ci/release" refuses for an upload (RELEASING.md). -->
   <url>https://mandate.example</url>
   <licenses>
     <license>

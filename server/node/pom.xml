@@ -183,7 +183,7 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <!-- Not a module: docs/internals/packaging.md. -->
+              <!-- Not a module: RELEASING.md. -->
               <Automatic-Module-Name>io.mandate.server</Automatic-Module-Name>
             </manifestEntries>
           </archive>

@@ -70,7 +70,7 @@ export function overview(project, files) {
     return `<body><p>The types of Mandate, by whom they are for.</p>\n${sections.join('\n')}</body>`
 }
 
-/** On the class path, because some of the jars are no Java modules (docs/internals/packaging.md). */
+/** On the class path, because some of the jars are no Java modules (RELEASING.md). */
 export function buildJavadoc(destination) {
     const api = apiModules(PROJECT)
     const files = api.flatMap((module) => module.files)

@@ -85,7 +85,7 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <!-- Not a module: docs/internals/packaging.md. -->
+              <!-- Not a module: RELEASING.md. -->
               <Automatic-Module-Name>io.mandate.store.cassandra</Automatic-Module-Name>
             </manifestEntries>
           </archive>

@@ -68,10 +68,10 @@ class StoryTest {
     }
 
     @Test
-    void theManualShowsWhatTheExamplePrints() throws Exception {
-        String manual = Files.readString(Path.of("../../docs/library/why-a-leader.md"));
+    void theReadmeShowsWhatTheExamplePrints() throws Exception {
+        String readme = Files.readString(Path.of("README.md"));
 
-        assertThat(withoutSeconds(manual).lines())
+        assertThat(withoutSeconds(readme).lines())
                 .containsSequence(withoutSeconds(output).lines().toList());
     }
 

@@ -27,7 +27,7 @@ final class Project {
 
     /** The pages that describe today's product. The change log and UPGRADING.md also name what is gone. */
     static final List<Page> MANUAL = PAGES.stream()
-            .filter(page -> page.path().equals("README.md") || page.path().startsWith("docs/"))
+            .filter(page -> !Set.of("CHANGELOG.md", "UPGRADING.md").contains(page.path()))
             .toList();
 
     private Project() {}

@@ -17,7 +17,8 @@ class PropertiesPageTest {
     private static final String PAGE = "docs/reference/properties.md";
     private static final String TEMPLATE = "verify/docs/src/test/resources/io/mandate/docs/properties.txt";
     private static final Pattern SECTION = Pattern.compile("(?m)^\\{(.+)}$");
-    private static final Pattern OF_OTHER_STORE = Pattern.compile("mandate\\.move\\.(?:from|to)\\.(.+)");
+    private static final String SOURCE = "mandate.move.from.";
+    private static final String TARGET = "mandate.move.to.";
 
     /** The name of a property that code reads by itself, or that it keeps in a constant for that purpose. */
     private static final Pattern READ_BY_HAND =
@@ -70,18 +71,33 @@ class PropertiesPageTest {
     }
 
     private static String table(String section, List<Property> all) {
+        if (section.equals("stores of a move")) {
+            return storesOfAMove(all);
+        }
         String names = section.equals("mandate") ? "mandate\\.[^.]+" : Pattern.quote(section) + "\\..+";
         return all.stream()
                 .filter(property -> property.name().matches(names))
+                .filter(property ->
+                        !property.name().startsWith(SOURCE) && !property.name().startsWith(TARGET))
                 .sorted(Comparator.comparingInt(property -> property.name().split("\\.", -1).length > 3 ? 1 : 0))
                 .map(PropertiesPageTest::row)
                 .collect(Collectors.joining("\n", "| property | default | meaning |\n|---|---|---|\n", ""));
     }
 
+    private static String storesOfAMove(List<Property> all) {
+        return all.stream()
+                .filter(property -> property.name().startsWith(SOURCE))
+                .map(source -> cell(source.name()) + " `" + source.name().replace(SOURCE, TARGET) + "` |"
+                        + defaultOf(source) + " |")
+                .collect(Collectors.joining("\n", "| former store | future store | default |\n|---|---|---|\n", ""));
+    }
+
     private static String row(Property property) {
-        Matcher other = OF_OTHER_STORE.matcher(property.name());
-        String meaning = other.matches() ? "As 'mandate.store." + other.group(1) + "'." : property.meaning();
-        String byDefault = property.byDefault().isEmpty() ? "" : " `" + property.byDefault() + "`";
-        return cell(property.name()) + byDefault + " | " + meaning.replaceAll("(?<!\\w)'([^' ]+)'", "`$1`") + " |";
+        String meaning = property.meaning().replaceAll("(?<!\\w)'([^' ]+)'", "`$1`");
+        return cell(property.name()) + defaultOf(property) + " | " + meaning + " |";
+    }
+
+    private static String defaultOf(Property property) {
+        return property.byDefault().isEmpty() ? "" : " `" + property.byDefault() + "`";
     }
 }

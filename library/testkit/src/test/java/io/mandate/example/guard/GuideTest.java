@@ -14,7 +14,7 @@ class GuideTest {
     private static final Path EXAMPLE = Path.of("src", "test", "java", "io", "mandate", "example", "guard");
 
     @ParameterizedTest
-    @ValueSource(strings = {"Document", "Documents", "DocumentDraft", "DocumentGuard", "DocumentGuardTest"})
+    @ValueSource(strings = {"Document", "Documents", "DocumentDraft", "DocumentGuard"})
     void theGuideQuotesTheExampleAsItIs(String example) throws IOException {
         String source = Files.readString(EXAMPLE.resolve(example + ".java"));
         String declaration = source.substring(source.indexOf("\n/**") + 1).strip();

@@ -11,9 +11,6 @@ import io.mandate.election.partition.PartitionedWorkload;
 import io.mandate.testkit.ElectionExtension;
 import io.mandate.testkit.MandateStore;
 import io.mandate.testkit.PausableStore;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -39,8 +36,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Every job takes effect once, although members leave and pause. */
 @ExtendWith(ElectionExtension.class)
 class JobQueueTest {
-    private static final Path GUIDE = Path.of("../../docs/library/partitions.md");
-    private static final Path EXAMPLE = Path.of("src", "test", "java", "io", "mandate", "example", "jobs");
     private static final AtomicInteger DATABASES = new AtomicInteger();
     private static final int PARTITIONS = 12;
     private static final int ACCOUNTS = 30;
@@ -207,20 +202,5 @@ class JobQueueTest {
         awaitAllDone();
         assertThat(bookedBy("b")).isEqualTo(1);
         assertThat(bookedBy("a")).isEqualTo(2);
-    }
-
-    @Test
-    void theGuideQuotesTheExampleAsItIs() throws IOException {
-        String source = Files.readString(EXAMPLE.resolve("JobQueue.java"));
-        assertThat(Files.readString(GUIDE))
-                .contains(method(source, "public void run("), method(source, "private void book("));
-    }
-
-    /** Returns the text of the method that begins so, without the indentation of its class. */
-    private static String method(String source, String beginning) {
-        String closingLine = "\n    }";
-        int begin = source.indexOf("    " + beginning);
-        int end = source.indexOf(closingLine, begin) + closingLine.length();
-        return source.substring(begin, end).stripIndent();
     }
 }

@@ -1,7 +1,4 @@
-/**
- * The worked example of docs/library/partitions.md, which quotes it: a queue of jobs, sharded over the members of a
- * workload.
- */
+/** The worked example of docs/library/partitions.md: a queue of jobs, sharded over the members of a workload. */
 @NullMarked
 package io.mandate.example.jobs;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The examples for users of other libraries are quoted as they are compiled, and work. */
+/** The examples for users of other libraries work, and the guide quotes two of them as they are compiled. */
 @ExtendWith(ElectionExtension.class)
 @Timeout(60)
 class ComingFromTest {
@@ -30,8 +30,7 @@ class ComingFromTest {
     private static final Path EXAMPLES = Path.of("src", "test", "java", "io", "mandate", "example", "migration");
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"FromCurator", "FromShedLock", "FromKubernetesClient", "FromSpringIntegration", "FromJetcd"})
+    @ValueSource(strings = {"FromCurator", "FromKubernetesClient"})
     void theGuideQuotesTheExampleAsItIs(String example) throws IOException {
         String source = Files.readString(EXAMPLES.resolve(example + ".java"));
         int begin = source.indexOf("    /** Was:");

@@ -7,8 +7,6 @@ import io.mandate.election.store.StoreException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,15 +28,6 @@ class RecordSqlTest {
         assertThat(Dialect.ORACLE.tableDefinition("mandate"))
                 .isEqualTo("CREATE TABLE mandate (name VARCHAR(32) NOT NULL PRIMARY KEY,"
                         + " version VARCHAR(100) NOT NULL, content BLOB NOT NULL, summary VARCHAR(200))");
-    }
-
-    @Test
-    void theGuideHasEachDefinition() throws IOException {
-        String guide = Files.readString(Path.of("../../../docs/library/stores/jdbc.md"))
-                .replaceAll("\\s+", " ");
-
-        assertThat(Dialect.values())
-                .allSatisfy(dialect -> assertThat(guide).contains(dialect.tableDefinition("mandate") + ";"));
     }
 
     @Test
