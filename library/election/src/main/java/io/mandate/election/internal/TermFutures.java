@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * after a delay.
  *
  * <p>Stages see it only while the holder has not left the term, because they could otherwise run in its next term. A
- * holder that watches the end gets 30 s to leave, because it may look at both futures only after a long step.
+ * holder that has asked for the end gets 30 s to leave, because it may look at both futures only after a long step.
  */
 public final class TermFutures implements SharedFuture.Futility {
     public static final long FAILURE_DELAY_NANOS = 100_000_000;
@@ -32,7 +32,7 @@ public final class TermFutures implements SharedFuture.Futility {
      */
     private static final int LATE_CALLS_MAX = 16;
 
-    /** How many delays make the 30 s of a holder that watches the end. */
+    /** How many delays make the 30 s of a holder that has asked for the end. */
     private static final int WATCHER_DELAYS = 300;
 
     private final TermState term;
@@ -44,6 +44,7 @@ public final class TermFutures implements SharedFuture.Futility {
     private final AtomicBoolean isFailureDue = new AtomicBoolean();
     private final AtomicLong lateCalls = new AtomicLong();
     private final AtomicLong delays = new AtomicLong();
+    private volatile boolean isEndWatched;
     private volatile boolean isLeft;
 
     /**
@@ -84,6 +85,7 @@ public final class TermFutures implements SharedFuture.Futility {
     }
 
     public CompletableFuture<TermEnd> ended() {
+        isEndWatched = true;
         return ended.view();
     }
 
@@ -121,11 +123,11 @@ public final class TermFutures implements SharedFuture.Futility {
 
     private void failLater() {
         if (!requested.isDone() && isFailureDue.compareAndSet(false, true)) {
-            ended.delivered().thenAcceptAsync(this::fail, later);
+            ended.delivered().thenRunAsync(this::fail, later);
         }
     }
 
-    private void fail(boolean isEndWatched) {
+    private void fail() {
         isFailureDue.set(false);
         Optional<Throwable> failure = failure();
         boolean lingers = isLost() && !isLeft;

@@ -30,13 +30,21 @@ class TermFuturesTest {
     }
 
     @Test
-    void aHolderThatOnlyPollsTheEndLearnsOfTheLossByItsStages() {
-        assertThat(futures.ended().isDone()).isFalse();
+    void aHolderThatNeverAsksForTheEndLearnsOfTheLossByItsStages() {
         end.complete(TermEnd.SUPERSEDED);
         pass(1);
 
         assertThat(stage).isCompletedExceptionally();
         assertThat(delayed).isEmpty();
+    }
+
+    @Test
+    void aHolderThatPollsTheEndLeavesBeforeItsStagesFail() {
+        assertThat(futures.ended().isDone()).isFalse();
+        end.complete(TermEnd.SUPERSEDED);
+        pass(299);
+
+        assertThat(stage).isNotDone();
     }
 
     @Test

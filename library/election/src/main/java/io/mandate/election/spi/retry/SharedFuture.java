@@ -35,7 +35,7 @@ public final class SharedFuture<T extends @Nullable Object> {
 
     private final Supplier<CompletableFuture<T>> origin;
     private final Futility futility;
-    private final CompletableFuture<Boolean> delivered = new CompletableFuture<>();
+    private final CompletableFuture<Void> delivered = new CompletableFuture<>();
     private int pinned;
     private volatile @Nullable CompletableFuture<T> source;
 
@@ -72,11 +72,8 @@ public final class SharedFuture<T extends @Nullable Object> {
         }
     }
 
-    /**
-     * Returns a stage that completes when the future has, and the stages of its views have returned. Its value says
-     * whether a caller has done more with a view than to poll it or to wait for it.
-     */
-    public CompletionStage<Boolean> delivered() {
+    /** Returns a stage that completes when the future has, and the stages of its views have returned. */
+    public CompletionStage<Void> delivered() {
         var unused = view().isDone();
         return delivered;
     }
@@ -162,12 +159,11 @@ public final class SharedFuture<T extends @Nullable Object> {
             held = new ArrayList<>();
             batches.clear();
         }
-        boolean isWatched = all.stream().anyMatch(view -> !view.isPolled || view.lastStage != null);
         // Stages come last and the newest first, as on one future, because a stage may block.
         all.stream().filter(view -> view.lastStage == null).forEach(View::catchUp);
         Collections.reverse(all);
         all.forEach(View::catchUp);
-        delivered.complete(isWatched);
+        delivered.complete(null);
     }
 
     private final class View extends CompletableFuture<T> {
