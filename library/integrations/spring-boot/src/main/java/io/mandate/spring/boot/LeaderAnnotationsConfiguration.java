@@ -111,8 +111,8 @@ public class LeaderAnnotationsConfiguration {
     }
 
     @Bean
-    JobDefaults mandateJobDefaults(JobProperties properties, JobSettings settings, ApplicationContext context) {
-        return new JobDefaults(properties, settings, context);
+    JobDefaults mandateJobDefaults(JobProperties properties, ApplicationContext context) {
+        return new JobDefaults(properties, context);
     }
 
     @Bean

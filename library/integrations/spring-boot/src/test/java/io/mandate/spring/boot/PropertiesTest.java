@@ -1,7 +1,9 @@
 package io.mandate.spring.boot;
 
+import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.election.Jobs;
 import io.mandate.spring.boot.autoconfigure.GuardProperties;
 import io.mandate.spring.boot.autoconfigure.MandateProperties;
 import io.mandate.spring.boot.autoconfigure.MoveProperties;
@@ -19,11 +21,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
 import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
@@ -186,25 +191,72 @@ class PropertiesTest {
                 .anyMatch(line -> line.matches(".*MANDATE_JOBS_SPRED.*known=.*mandate.jobs.time-limit.*"));
     }
 
-    @Test
-    void theSwitchOfTheGuardIsLoggedIfItIsOutsideTheEnvironment(CapturedOutput log) {
-        application
-                .withPropertyValues("mandate.jobs.guarded=true")
-                .run(context -> assertThat(context).hasNotFailed());
-        assertThat(lines(log, "properties-ignored")).isEmpty();
-
+    private ApplicationContextRunner withOutsideTheEnvironment(Map<String, String> values) {
         Properties outside = new Properties();
-        outside.setProperty("mandate.jobs.guarded", "true");
+        outside.putAll(values);
         PropertySourcesPlaceholderConfigurer configurer = new PropertySourcesPlaceholderConfigurer();
         configurer.setProperties(outside);
+        return application.withBean(PropertySourcesPlaceholderConfigurer.class, () -> configurer);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "guarded, true",
+        "unguarded-data-sources, audit",
+        "transactions-max, 2",
+        "partitions-at-once, 2",
+        "failure-messages-kept, 0s"
+    })
+    void aSettingOfJobsIsLoggedIfItIsOutsideTheEnvironment(String setting, String value, CapturedOutput log) {
+        String name = "mandate.jobs." + setting;
         application
-                .withBean(PropertySourcesPlaceholderConfigurer.class, () -> configurer)
+                .withPropertyValues(name + "=" + value)
+                .run(context -> assertThat(context).hasNotFailed());
+        assertThat(lines(log, "properties-ignored")).noneMatch(line -> line.contains(name));
+
+        withOutsideTheEnvironment(Map.of(name, value))
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(lines(log, "properties-ignored"))
-                .singleElement()
-                .asString()
-                .contains("mandate.jobs.guarded", "must be in the Environment");
+                .anySatisfy(line -> assertThat(line).contains(name, "must be in the Environment"));
+    }
+
+    @Test
+    void aPlaceholderThatAConfigurerResolvesIsNotLogged(CapturedOutput log) {
+        withOutsideTheEnvironment(Map.of("app.id", "shop"))
+                .withPropertyValues("mandate.election=${app.id}")
+                .run(context -> assertThat(
+                                context.getBean(MandateProperties.class).election())
+                        .isEqualTo("shop"));
+
+        assertThat(lines(log, "placeholder-unresolved")).isEmpty();
+    }
+
+    static class Failing {
+        @LeaderScheduled(name = "charge", fixedRate = "100ms")
+        void charge() {
+            throw new IllegalStateException("card 4111");
+        }
+    }
+
+    @Test
+    void aChildContextHasItsOwnLimitsOfJobs() {
+        ConfigurableApplicationContext parent = instances.start("");
+        Jobs jobs = Jobs.of(instances.store.connect(), "shop");
+
+        Instances.runner()
+                .withParent(parent)
+                .withPropertyValues("mandate.jobs.failure-messages-kept=0")
+                .withUserConfiguration(Failing.class)
+                .run(child -> eventually(
+                        "a failed run",
+                        () -> jobs.history("charge")
+                                .exceptionally(none -> List.of())
+                                .join()
+                                .toString(),
+                        runs -> runs.contains("IllegalStateException")));
+
+        assertThat(jobs.history("charge").join().toString()).doesNotContain("card 4111");
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.mandate.spring.boot.JobProperties;
 import io.mandate.spring.boot.LeaderAnnotationsConfiguration;
 import io.mandate.spring.boot.LeaderScheduled;
 import io.mandate.spring.boot.MandateConfigurationException;
+import io.mandate.spring.boot.internal.CompositeDurations;
 import io.mandate.spring.boot.internal.JobGuards;
 import io.mandate.spring.boot.internal.JobSettings;
 import io.mandate.spring.boot.internal.JobSettings.SessionGuarding;

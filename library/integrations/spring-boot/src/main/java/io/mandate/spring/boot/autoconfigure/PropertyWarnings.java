@@ -2,8 +2,8 @@ package io.mandate.spring.boot.autoconfigure;
 
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.spring.boot.MethodProperties;
+import io.mandate.spring.boot.internal.CompositeDurations;
 import io.mandate.spring.boot.internal.JobSettings;
-import io.mandate.spring.boot.internal.JobSettings.SessionGuarding;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.context.properties.bind.BindContext;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -50,19 +51,25 @@ final class PropertyWarnings implements BindHandler {
     /** The values of the properties that are set. */
     private final Map<String, Object> given = new TreeMap<>();
 
-    private PropertyWarnings() {}
+    private final ConfigurableBeanFactory beans;
+
+    private PropertyWarnings(ConfigurableBeanFactory beans) {
+        this.beans = beans;
+    }
 
     static void log(ApplicationContext context) {
-        PropertyWarnings found = new PropertyWarnings();
+        PropertyWarnings found =
+                new PropertyWarnings((ConfigurableBeanFactory) context.getAutowireCapableBeanFactory());
         BindHandler handler = new CompositeDurations(new IgnoreTopLevelConverterNotFoundBindHandler(found));
         SECTIONS.forEach(
                 (prefix, type) -> Binder.get(context.getEnvironment()).bind(prefix, Bindable.of(type), handler));
         found.warnOfIdleSections(context);
-        context.getBeanProvider(JobSettings.class).ifAvailable(jobs -> {
-            if (jobs.guarded() && !SessionGuarding.of(context.getEnvironment()).guarded()) {
-                warn(List.of(JobSettings.GUARDED), "it is read early, so it must be in the Environment");
-            }
-        });
+        List<String> outside = context.getBeansOfType(JobSettings.class).values().stream()
+                .flatMap(jobs -> jobs.namesOutside(context.getEnvironment()).stream())
+                .toList();
+        if (!outside.isEmpty()) {
+            warn(outside, "they must be in the Environment");
+        }
         MisspeltVariables.log(context.getEnvironment(), found.known);
     }
 
@@ -77,17 +84,27 @@ final class PropertyWarnings implements BindHandler {
         ConfigurationProperty property = context.getConfigurationProperty();
         if (property != null && property.getName().equals(name)) {
             given.put(name.toString(), result);
-            if (result instanceof String text && text.contains("${")) {
+            if (result instanceof String text && isUnresolved(text)) {
                 // The value is not logged, because a store's address can have a password.
                 LOG.warn(
-                        "placeholder-unresolved property={} consequence=\"the value is used as written, so this"
-                                + " instance may lead beside the others\"",
+                        "placeholder-unresolved property={} consequence=\"the value is used as written; if it"
+                                + " names the election or the store, this instance may lead beside the others\"",
                         LogText.word(name));
             } else if (result instanceof Duration duration && !duration.isZero()) {
                 warnIfBare(name, CompositeDurations.textOf(name, context), duration);
             }
         }
         return result;
+    }
+
+    /** A {@code PropertySourcesPlaceholderConfigurer} can resolve what the environment cannot. */
+    private boolean isUnresolved(String text) {
+        try {
+            return text.contains("${")
+                    && String.valueOf(beans.resolveEmbeddedValue(text)).contains("${");
+        } catch (IllegalArgumentException unresolvable) {
+            return true;
+        }
     }
 
     /** Warns if a duration has no unit. Spring Boot reads it as milliseconds, but {@code 30} usually means seconds. */

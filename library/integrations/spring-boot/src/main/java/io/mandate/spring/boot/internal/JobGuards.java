@@ -24,6 +24,7 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -76,7 +77,7 @@ public final class JobGuards {
                         method,
                         manager,
                         createsTables,
-                        beans.getBean(JobSettings.class).transactionsMaxOrZero())));
+                        JobSettings.Limits.of(beans.getBean(Environment.class)).transactionsMaxOrZero())));
         if (jobsRun) {
             runs.obtain();
         }

@@ -23,13 +23,11 @@ import org.springframework.context.ApplicationListener;
  */
 public final class JobDefaults implements ApplicationListener<ApplicationReadyEvent> {
     private final JobProperties properties;
-    private final JobSettings settings;
     private final ApplicationContext context;
     private final CompletableFuture<Boolean> ready = new CompletableFuture<>();
 
-    public JobDefaults(JobProperties properties, JobSettings settings, ApplicationContext context) {
+    public JobDefaults(JobProperties properties, ApplicationContext context) {
         this.properties = properties;
-        this.settings = settings;
         this.context = context;
     }
 
@@ -92,8 +90,9 @@ public final class JobDefaults implements ApplicationListener<ApplicationReadyEv
     public ScheduleBuilder applyTo(ScheduleBuilder job) {
         job.enabled(properties.enabled()).lateTolerance(properties.lateTolerance());
         Optional.ofNullable(properties.timeLimit()).ifPresent(job::timeLimit);
-        job.failureMessagesKept(settings.failureMessagesKept());
-        Optional.ofNullable(settings.partitionsAtOnce()).ifPresent(job::partitionsAtOnce);
+        JobSettings.Limits limits = JobSettings.Limits.of(context.getEnvironment());
+        Optional.ofNullable(limits.failureMessagesKept()).ifPresent(job::failureMessagesKept);
+        Optional.ofNullable(limits.partitionsAtOnce()).ifPresent(job::partitionsAtOnce);
         return properties.waitForReady() ? job.notBefore(ready) : job;
     }
 }

@@ -1,4 +1,4 @@
-package io.mandate.spring.boot.autoconfigure;
+package io.mandate.spring.boot.internal;
 
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -15,10 +15,10 @@ import org.springframework.format.datetime.standard.DurationFormatterUtils;
  * annotations do. It is not a converter, because a converter would also affect the application's own properties. It
  * needs a parser from Spring Boot 3.4; with older versions, the usual binding error is reported.
  */
-final class CompositeDurations extends AbstractBindHandler {
+public final class CompositeDurations extends AbstractBindHandler {
     private static final ConfigurationPropertyName OURS = ConfigurationPropertyName.of("mandate");
 
-    CompositeDurations(BindHandler parent) {
+    public CompositeDurations(BindHandler parent) {
         super(parent);
     }
 
@@ -41,7 +41,7 @@ final class CompositeDurations extends AbstractBindHandler {
     }
 
     /** Returns a property as it was written, with its placeholders resolved. */
-    static String textOf(ConfigurationPropertyName name, BindContext context) {
+    public static String textOf(ConfigurationPropertyName name, BindContext context) {
         return String.valueOf(context.getBinder()
                         .bind(name, Bindable.of(String.class))
                         .orElse(""))
