@@ -24,7 +24,7 @@ class PropertiesPageTest {
     private static final Pattern READ_BY_HAND =
             Pattern.compile("(?:(?:bind|getProperty|getBoolean|getInteger|getLong)\\(\\s*"
                     + "|OnProperty\\(name = |String [A-Z_]+ =\\s*|\\$\\{)"
-                    + "\"?((?:io\\.)?mandate\\.[a-z][\\w.-]+)[\":}]");
+                    + "\"?((?:io\\.|management\\.\\w+\\.)?mandate\\w*\\.[a-z][\\w.-]+)[\":}]");
 
     /** Prefixes, names of classes, and a setting in PostgreSQL. */
     private static final String NO_PROPERTIES = "mandate\\.(store|jobs|client\\.|script_may_not_commit)|.*\\.[A-Z]\\w+";

@@ -35,7 +35,7 @@ final class StarterProperties {
                         JsonParser.parseReader(json).getAsJsonObject().getAsJsonArray("properties")) {
                     String name = text(each, "name");
                     // JobProperties repeats five properties.
-                    if (name.matches("(.*\\.)?mandate\\..*")
+                    if (name.matches("(.*\\.)?mandate(console)?\\..*")
                             && !text(each, "sourceType").equals(JobProperties.class.getName())) {
                         byName.put(name, new Property(name, text(each, "defaultValue"), text(each, "description")));
                     }
@@ -43,6 +43,8 @@ final class StarterProperties {
             }
         }
         byName.remove(OVERRIDES);
+        // The stores of a move have the type of the application's store, but a move refuses to start a node.
+        byName.keySet().removeIf(name -> name.matches("mandate\\.move\\.(from|to)\\.embedded\\..*"));
         // The metadata does not describe the values of a map.
         for (RecordComponent part : MandateProperties.Overrides.class.getRecordComponents()) {
             String dashed = part.getName().replaceAll("(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
