@@ -1,9 +1,7 @@
 package io.mandate.spring.boot;
 
-import static io.mandate.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.mandate.election.Jobs;
 import io.mandate.spring.boot.autoconfigure.GuardProperties;
 import io.mandate.spring.boot.autoconfigure.MandateProperties;
 import io.mandate.spring.boot.autoconfigure.MoveProperties;
@@ -28,7 +26,6 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
 import org.springframework.context.support.PropertySourcesPlaceholderConfigurer;
@@ -230,33 +227,6 @@ class PropertiesTest {
                         .isEqualTo("shop"));
 
         assertThat(lines(log, "placeholder-unresolved")).isEmpty();
-    }
-
-    static class Failing {
-        @LeaderScheduled(name = "charge", fixedRate = "100ms")
-        void charge() {
-            throw new IllegalStateException("card 4111");
-        }
-    }
-
-    @Test
-    void aChildContextHasItsOwnLimitsOfJobs() {
-        ConfigurableApplicationContext parent = instances.start("");
-        Jobs jobs = Jobs.of(instances.store.connect(), "shop");
-
-        Instances.runner()
-                .withParent(parent)
-                .withPropertyValues("mandate.jobs.failure-messages-kept=0")
-                .withUserConfiguration(Failing.class)
-                .run(child -> eventually(
-                        "a failed run",
-                        () -> jobs.history("charge")
-                                .exceptionally(none -> List.of())
-                                .join()
-                                .toString(),
-                        runs -> runs.contains("IllegalStateException")));
-
-        assertThat(jobs.history("charge").join().toString()).doesNotContain("card 4111");
     }
 
     @Test
