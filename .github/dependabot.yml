@@ -11,8 +11,6 @@ updates:
       netty:
         patterns: ["io.netty:*"]
     ignore:
-      # The last one that runs on JDK 17.
-      - dependency-name: com.google.errorprone:error_prone_core
       # The generators, and the runtime of their code, set the minimum for applications. Our own runtime follows
       # protobuf-java-util, which shares its property.
       - dependency-name: com.google.protobuf:protoc

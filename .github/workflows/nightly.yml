@@ -38,9 +38,4 @@ jobs:
           # The released builds are made from the history.
           fetch-depth: 0
       - uses: ./.github/actions/servers
-      - if: matrix.slice == 'jdk25'
-        uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
-      - run: JAVA25_HOME=${JAVA_HOME-} .ci/long ${{ matrix.slice }}
+      - run: .ci/long ${{ matrix.slice }}

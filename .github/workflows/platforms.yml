@@ -28,10 +28,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
+      - uses: ./.github/actions/toolchain
       # In two steps, so that the tests of the node and of the fixtures do not run.
       - run: mvn -B -ntp -Pquick -pl "$MODULES,$JOBS" -am install
       - run: mvn -B -ntp --fail-at-end -pl "$MODULES,$JOBS" verify

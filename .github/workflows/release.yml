@@ -28,10 +28,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
+      - uses: ./.github/actions/toolchain
       - run: gpg --batch --import <<<"$SECRET_KEY"
         env:
           SECRET_KEY: ${{ secrets.RELEASE_SECRET_KEY }}

@@ -37,10 +37,10 @@
     <!-- The version of every module. A release passes its own with -Drevision. -->
     <revision>0.1.0-SNAPSHOT</revision>
 
-    <flatten.plugin.version>1.8.0</flatten.plugin.version>
+    <flatten.plugin.version>1.10.2</flatten.plugin.version>
     <install.plugin.version>3.2.0</install.plugin.version>
     <deploy.plugin.version>3.2.0</deploy.plugin.version>
-    <spotless.plugin.version>3.11.0</spotless.plugin.version>
+    <spotless.plugin.version>3.12.0</spotless.plugin.version>
   </properties>
 
   <dependencyManagement>

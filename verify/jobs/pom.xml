@@ -16,10 +16,10 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <logback.version>${spring-boot-3.logback.version}</logback.version>
-    <agroal.version>2.8</agroal.version>
+    <agroal.version>3.2.1</agroal.version>
     <druid.version>1.2.28</druid.version>
-    <mybatis.version>3.5.19</mybatis.version>
-    <mybatis-spring.version>3.0.5</mybatis-spring.version>
+    <mybatis.version>3.6.0</mybatis.version>
+    <mybatis-spring.version>3.0.6</mybatis-spring.version>
   </properties>
 
   <dependencyManagement>

@@ -4,12 +4,13 @@ runs:
   using: composite
   steps:
     - run: |
-        apt-get -qy install --no-install-recommends bzip2 curl maven openjdk-17-jdk-headless xz-utils
+        apt-get -qy install --no-install-recommends bzip2 curl libatomic1 xz-utils
         git config --global --add safe.directory "$GITHUB_WORKSPACE"
       shell: bash
+    - uses: ./.github/actions/toolchain
     - uses: actions/setup-node@v7
       with:
-        node-version: 22
+        node-version: 26
     - uses: mamba-org/setup-micromamba@v3
       with:
         micromamba-binary-path: /usr/local/bin/micromamba

@@ -141,9 +141,9 @@ class RangeModelTest {
         boolean limitsFirst = range.sortOrder() == SortOrder.NONE && range.minModRevision() == 0;
         Comparator<KeyValue> order = switch (range.sortTarget()) {
             case KEY -> Comparator.comparing(KeyValue::key);
-            case VERSION -> Comparator.comparing(KeyValue::version);
-            case CREATE_REVISION -> Comparator.comparing(KeyValue::createRevision);
-            case MOD_REVISION -> Comparator.comparing(KeyValue::modRevision);
+            case VERSION -> Comparator.comparingLong(KeyValue::version);
+            case CREATE_REVISION -> Comparator.comparingLong(KeyValue::createRevision);
+            case MOD_REVISION -> Comparator.comparingLong(KeyValue::modRevision);
             case VALUE -> Comparator.comparing(KeyValue::value);
         };
         List<KeyValue> sorted = all.stream()

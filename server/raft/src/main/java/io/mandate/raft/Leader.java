@@ -483,7 +483,7 @@ final class Leader implements Role {
     void askSuccessor(List<Long> members) {
         members.stream()
                 .filter(member -> member != self && log.configuration().isVoter(member))
-                .max(Comparator.comparing(this::durableIndex))
+                .max(Comparator.comparingLong(this::durableIndex))
                 .ifPresent(successor -> core.send(new TimeoutNow(self, successor, term)));
     }
 

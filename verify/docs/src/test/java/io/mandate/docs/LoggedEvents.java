@@ -137,26 +137,24 @@ final class LoggedEvents {
 
     /** Goes one step back, to where the beginning of a value comes from. */
     private Stream<Node> origins(Node node) {
-        Tree tree = node.tree();
-        if (tree instanceof BinaryTree concatenation) {
-            return Stream.of(node.child(concatenation.getLeftOperand()));
-        } else if (tree instanceof ConditionalExpressionTree choice) {
-            return Stream.of(choice.getTrueExpression(), choice.getFalseExpression())
-                    .map(node::child);
-        } else if (tree instanceof IdentifierTree name) {
-            return node.declarationsOf(name.getName());
-        } else if (tree instanceof MemberSelectTree constant) {
-            return sources.stream()
-                    .filter(source ->
-                            source.className().equals(constant.getExpression().toString()))
-                    .flatMap(Source::nodes)
-                    .filter(field -> field.declares(constant.getIdentifier()));
-        } else if (tree instanceof VariableTree variable) {
-            return variable.getInitializer() == null
-                    ? argumentsFor(node)
-                    : Stream.of(node.child(variable.getInitializer()));
-        }
-        return Stream.empty();
+        return switch (node.tree()) {
+            case BinaryTree concatenation -> Stream.of(node.child(concatenation.getLeftOperand()));
+            case ConditionalExpressionTree choice ->
+                Stream.of(choice.getTrueExpression(), choice.getFalseExpression())
+                        .map(node::child);
+            case IdentifierTree name -> node.declarationsOf(name.getName());
+            case MemberSelectTree constant ->
+                sources.stream()
+                        .filter(source -> source.className()
+                                .equals(constant.getExpression().toString()))
+                        .flatMap(Source::nodes)
+                        .filter(field -> field.declares(constant.getIdentifier()));
+            case VariableTree variable ->
+                variable.getInitializer() == null
+                        ? argumentsFor(node)
+                        : Stream.of(node.child(variable.getInitializer()));
+            default -> Stream.empty();
+        };
     }
 
     /** Returns what callers pass for a parameter. Only files that name the parameter's class are searched. */

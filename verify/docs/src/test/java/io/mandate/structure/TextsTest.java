@@ -58,7 +58,7 @@ class TextsTest {
                         .forEach(file -> TEXT.matcher(code(file))
                                 .results()
                                 .filter(text -> text.group(1).length() >= TEXT_CHARS_MIN)
-                                .forEach(text -> places.computeIfAbsent(text.group(1), unused -> new TreeSet<>())
+                                .forEach(text -> places.computeIfAbsent(text.group(1), _ -> new TreeSet<>())
                                         .add(ROOT.relativize(file) + " at " + text.start())));
             }
         }

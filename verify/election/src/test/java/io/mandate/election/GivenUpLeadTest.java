@@ -50,7 +50,7 @@ class GivenUpLeadTest {
             }
         },
         TIME_OUT {
-            /** Does what {@code orTimeout} does. */
+            // Does what orTimeout does.
             @Override
             CompletableFuture<?> by(Election election, CompletableFuture<Leadership> lead) {
                 return lead.completeExceptionally(new TimeoutException())

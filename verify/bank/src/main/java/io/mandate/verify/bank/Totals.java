@@ -44,7 +44,7 @@ final class Totals {
     }
 
     private final Map<Setup, Sum> bySetup = new TreeMap<>(
-            Comparator.comparing(Setup::server).thenComparing(Setup::isolation).thenComparing(Setup.ALL::indexOf));
+            Comparator.comparing(Setup::server).thenComparing(Setup::isolation).thenComparingInt(Setup.ALL::indexOf));
     private final Sum all = new Sum();
 
     void add(Round round) {

@@ -34,7 +34,7 @@ enum JobLibrary {
               priority smallint, PRIMARY KEY (task_name, task_instance));
             CREATE INDEX ON scheduled_tasks (execution_time);
             CREATE INDEX ON scheduled_tasks (last_heartbeat)""") {
-        /** The fewest that db-scheduler allows. */
+        // The fewest that db-scheduler allows.
         private static final int MISSED_HEARTBEATS = 4;
 
         @Override

@@ -87,7 +87,7 @@ public final class HandOverMeasurement implements Measurement {
     private void campaign(Election candidate) {
         CompletableFuture<Leadership> campaign = candidate.lead();
         campaigns.put(candidate, campaign);
-        var unused = campaign.thenAccept(leads -> terms.add(new Term(candidate, leads, System.nanoTime())));
+        var _ = campaign.thenAccept(leads -> terms.add(new Term(candidate, leads, System.nanoTime())));
     }
 
     /** Returns the next term. */

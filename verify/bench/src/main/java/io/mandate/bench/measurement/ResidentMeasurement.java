@@ -48,7 +48,7 @@ public enum ResidentMeasurement implements Measurement {
                 Preparation.inAll(LoopMeasurement.casClients(connections, OUTSTANDING), writes);
                 add(target, Metrics.RSS_WRITTEN);
                 long compacted = revision(kv);
-                var unused = kv.withDeadlineAfter(1, TimeUnit.MINUTES)
+                var _ = kv.withDeadlineAfter(1, TimeUnit.MINUTES)
                         .compact(CompactionRequest.newBuilder()
                                 .setRevision(compacted)
                                 .setPhysical(true)

@@ -97,7 +97,6 @@ public final class Results {
     }
 
     private static <T> List<T> series(Map<Product, Map<Metric, List<T>>> all, Product product, Metric metric) {
-        return all.computeIfAbsent(product, unused -> new LinkedHashMap<>())
-                .computeIfAbsent(metric, unused -> new ArrayList<>());
+        return all.computeIfAbsent(product, _ -> new LinkedHashMap<>()).computeIfAbsent(metric, _ -> new ArrayList<>());
     }
 }

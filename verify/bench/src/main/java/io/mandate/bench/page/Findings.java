@@ -37,7 +37,7 @@ public final class Findings {
 
     /** Adds to a series of one sample. */
     public synchronized void count(String subject, String quantity, int more) {
-        samples.merge(subject + ": " + quantity, List.of((double) more), (old, unused) -> List.of(old.get(0) + more));
+        samples.merge(subject + ": " + quantity, List.of((double) more), (old, _) -> List.of(old.get(0) + more));
     }
 
     public synchronized void fact(String name, String value) {

@@ -371,7 +371,6 @@ class WrittenTodayTest {
                 .flatMap(key -> Stream.concat(Stream.of(key.key()), key.value().lines())));
     }
 
-    /** The second release reads only the lease at the start of a candidate's key, and the priority at its end. */
     /**
      * Fills in the time at which a planned attempt lapses. That field is optional in every release. Their fixtures have
      * it, but today a job that catches up makes its last attempt however late.
@@ -383,6 +382,7 @@ class WrittenTodayTest {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
+    /** The second release reads only the lease at the start of a candidate's key, and the priority at its end. */
     private static Set<String> withoutMarks(Set<String> shapes) {
         return shapes.stream().map(shape -> shape.replace(MARK, "")).collect(Collectors.toCollection(TreeSet::new));
     }

@@ -398,7 +398,7 @@ class LoanTest {
                 }
             }
 
-            /** Until the work's thread waits for this one. */
+            // Until the work's thread waits for this one.
             private void awaitWaiting() {
                 long deadline = System.nanoTime() + 30_000_000_000L;
                 while (workThread.getState() != Thread.State.WAITING && System.nanoTime() < deadline) {

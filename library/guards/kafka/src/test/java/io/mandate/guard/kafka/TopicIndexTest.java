@@ -66,7 +66,7 @@ class TopicIndexTest {
         Random random = new Random(seed);
         int[] kept = {1 + random.nextInt(5), 100};
         for (int step = 0; step < 400; step++) {
-            String resource = "resource-" + Math.min(random.nextInt(4), random.nextInt(4));
+            String resource = "resource-" + random.ints(2, 0, 4).min().orElseThrow();
             Reading reading = read(resource, latestIndex(), 1 + random.nextInt(3));
             ResourceState state = reading.state();
             ResourceState whole = read(resource, new TopicIndex(ID), 1000).state();

@@ -57,10 +57,8 @@ interface Connections extends AutoCloseable {
                 connection.close();
             }
 
-            /**
-             * Aborts the connection, which is JDBC's only way to make a pool drop it. It then runs a statement that
-             * must fail, because HikariCP would otherwise lend the connection out once more.
-             */
+            // Aborts the connection, which is JDBC's only way to make a pool drop it. It then runs a statement that
+            // must fail, because HikariCP would otherwise lend the connection out once more.
             @Override
             public void discard(Connection connection) throws SQLException {
                 try (connection) {

@@ -1,7 +1,8 @@
 package io.mandate.store.kubernetes;
 
 import java.net.http.HttpClient;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Connections implements AutoCloseable {
     private final Function<Access, HttpClient> open;
-    private final Set<CompletableFuture<?>> streams = new HashSet<>();
+    private final Set<CompletableFuture<?>> streams = Collections.newSetFromMap(new IdentityHashMap<>());
     private @Nullable HttpClient present;
     private @Nullable Access opened;
     private boolean hasAnswered;

@@ -256,7 +256,7 @@ public final class GroupCore {
         return candidates.stream()
                 .filter(this::keepsUp)
                 .findFirst()
-                .or(() -> candidates.stream().max(Comparator.comparing(member -> matchIndex(status, member))))
+                .or(() -> candidates.stream().max(Comparator.comparingLong(member -> matchIndex(status, member))))
                 .map(OptionalLong::of)
                 .orElse(OptionalLong.empty());
     }

@@ -78,7 +78,7 @@ final class HighWaterMarks {
                 }
             }
 
-            /** Updates both numbers. This is also called when the revision was raised, which may change the lead. */
+            // Updates both numbers. This is also called when the revision was raised, which may change the lead.
             @Override
             public void restored() {
                 raise(LEAD, leadOf(replica.keyspace()), background);

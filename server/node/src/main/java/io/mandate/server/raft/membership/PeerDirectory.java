@@ -167,7 +167,7 @@ public final class PeerDirectory {
         // log has a later one, the node answers every node that connects to it.
         groups.stream()
                 .map(group -> Members.of(group.core().configuration()))
-                .max(Comparator.comparing(Members::version))
+                .max(Comparator.comparingLong(Members::version))
                 .filter(latest -> latest.contains(self) || latest.removed().contains(self))
                 .ifPresent(this::know);
         Map<Long, String> urls = new HashMap<>(connectable);

@@ -263,7 +263,7 @@ final class JavaApi {
         Stream<ClassNode> above = supertypes(type).stream()
                 .flatMap(name -> build.find(name).stream())
                 .sorted(Comparator.<ClassNode, Boolean>comparing(any -> has(any.access, ACC_INTERFACE))
-                        .thenComparing(any -> -supertypes(any).size()));
+                        .thenComparingInt(any -> -supertypes(any).size()));
         return Stream.concat(Stream.of(type), above).toList();
     }
 

@@ -190,7 +190,7 @@ public final class TriggerSimulation {
     private void pause() {
         if (!isPausing) {
             isPausing = true;
-            var unused = operator.election.jobs().pause(Kind.CRON.name()).whenComplete((paused, failure) -> {
+            var _ = operator.election.jobs().pause(Kind.CRON.name()).whenComplete((paused, failure) -> {
                 Instant from = now();
                 time.after(random.nextLong(40 * SECOND), () -> {
                     if (failure == null) {
@@ -204,7 +204,7 @@ public final class TriggerSimulation {
     }
 
     private void resume() {
-        var unused = operator.election.jobs().resume(Kind.CRON.name()).whenComplete((resumed, failure) -> {
+        var _ = operator.election.jobs().resume(Kind.CRON.name()).whenComplete((resumed, failure) -> {
             isPausing = failure != null;
             if (isPausing) {
                 time.after(SECOND, this::resume);

@@ -191,7 +191,7 @@ final class Environment {
                 .map(Machine::process)
                 .filter(Objects::nonNull)
                 .map(process -> process.driver().members().members())
-                .max(Comparator.comparing(Members::version));
+                .max(Comparator.comparingLong(Members::version));
     }
 
     /** The machines of the {@link #latestMembers}. */

@@ -41,7 +41,7 @@ public enum PlantedStoreMistake {
     TRANSFERS_THAT_CANCEL_EACH_OTHER(
             18, "server.raft.snapshot.GroupSnapshots", "isUnderWay", AlwaysFalse.class, "Progress"),
     REPAIR_WITHIN_ONE_ELECTION_TIMEOUT(643, "raft.Leader", "canEndRecoveries", AlwaysFalse.class, "Progress") {
-        /** A snapshot that has outlasted its term is installed too. */
+        // A snapshot that has outlasted its term is installed too.
         @Override
         List<Mutation> mutations() {
             return List.of(mutation(), new Mutation("io.mandate.raft.Receiver", "receiveLate", NoSnapshot.class));
@@ -49,7 +49,7 @@ public enum PlantedStoreMistake {
     },
     RECOVERING_MEMBER_NEVER_STANDS(303, "raft.RaftCore", "mayCampaign", NotInARecovery.class, "Progress"),
     ELECTION_THAT_IGNORES_SLOW_DISKS(10, "raft.RaftCore", "waitsForDisk", AlwaysFalse.class, "Progress") {
-        /** Late votes count too, and the timeout is extended afterwards. */
+        // Late votes count too, and the timeout is extended afterwards.
         @Override
         List<Mutation> mutations() {
             return List.of(
@@ -67,7 +67,7 @@ public enum PlantedStoreMistake {
             "requireChecksum",
             Nothing.class,
             "State Machine Safety|Leader Completeness|No Failure|S1") {
-        /** The log is a second record of a snapshot's index and term. */
+        // The log is a second record of a snapshot's index and term.
         @Override
         List<Mutation> mutations() {
             return List.of(
@@ -78,7 +78,7 @@ public enum PlantedStoreMistake {
     },
     DAMAGED_SNAPSHOT_PASSED_ON(
             55, "server.raft.snapshot.SnapshotReceiver", "requireWhole", Nothing.class, "No Failure|Recovery") {
-        /** The sender checks a snapshot too. */
+        // The sender checks a snapshot too.
         @Override
         List<Mutation> mutations() {
             return List.of(mutation(), SNAPSHOT_HEADER_NOT_CHECKED.mutation());
