@@ -159,6 +159,9 @@ abstract class ServerContract extends SessionGuardContract {
         int terms = Integer.getInteger("terms", 25);
         DataSource pool = rig.pool(settings -> {
             settings.setMaximumPoolSize(12);
+            // Without idle connections to keep, HikariCP does not replace a discarded one for a thread that already
+            // waits. The writers would then starve if refused threads fill the pool, as they do while the log blocks.
+            settings.setMinimumIdle(3);
             settings.setTransactionIsolation("TRANSACTION_" + isolation);
         });
         AtomicLong ids = new AtomicLong();
