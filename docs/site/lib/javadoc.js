@@ -87,14 +87,4 @@ export function buildJavadoc(destination) {
     write(file, options.map((option) => JSON.stringify(option)).join('\n'))
     const javadoc = process.env.JAVA_HOME ? join(process.env.JAVA_HOME, 'bin/javadoc') : 'javadoc'
     run(javadoc, '-J-XX:TieredStopAtLevel=1', '-J-Duser.language=en', `@${file}`)
-    repair(destination)
-}
-
-/** JDK 17 imports fonts that it does not bring, and links to an anchor of the constants that it does not write. */
-function repair(javadoc) {
-    if (existsSync(join(javadoc, 'stylesheet.css'))) write(join(javadoc, 'resources/fonts/dejavu.css'), '')
-    const constants = join(javadoc, 'constant-values.html')
-    if (!read(constants).includes('id="io.mandate"')) {
-        write(constants, read(constants).replace('<section class="constants-summary"', '<a id="io.mandate"></a>$&'))
-    }
 }

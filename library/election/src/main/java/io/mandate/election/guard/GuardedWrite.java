@@ -19,6 +19,7 @@ public sealed interface GuardedWrite<V> {
      * The outcome of a write that took effect.
      *
      * @param present the version that was written
+     * @param <V> the type of the resource's versions
      */
     record Written<V>(V present) implements GuardedWrite<V> {}
 
@@ -26,6 +27,7 @@ public sealed interface GuardedWrite<V> {
      * The outcome of a write that found another version than the expected one. Nothing was written.
      *
      * @param present the version that the resource has instead; null if the resource does not exist
+     * @param <V> the type of the resource's versions
      */
     record Conflict<V>(@Nullable V present) implements GuardedWrite<V> {}
 }

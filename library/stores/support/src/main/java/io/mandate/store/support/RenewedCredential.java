@@ -61,6 +61,7 @@ public final class RenewedCredential<T> {
      *
      * @param end when the credential expires, or {@link Instant#MAX} if that is unknown
      * @param keptMax the time after which the source is asked again, however distant the expiry is
+     * @param <T> the type of the credential
      */
     public record Issued<T>(T value, Instant end, Duration keptMax) {
         /** Returns a credential with an unknown expiry, for which the source is asked again every minute. */
