@@ -110,9 +110,10 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <aws-sdk.version>2.61.10</aws-sdk.version>
+    <!-- It must bring the same Netty as Cassandra's driver and ZooKeeper, or a pair of adapters mixes versions. -->
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <!-- The one that this SDK brings. -->
-    <aws-sdk.netty.version>4.1.142.Final</aws-sdk.netty.version>
+    <aws-sdk.netty.version>4.1.138.Final</aws-sdk.netty.version>
     <cassandra-driver.version>4.19.4</cassandra-driver.version>
     <!-- The one that this driver brings. -->
     <cassandra-driver.netty.version>4.1.138.Final</cassandra-driver.netty.version>
