@@ -37,13 +37,15 @@
     </dependency>
     <!--
       The client needs Netty's classes for epoll, but not the native library. By way of this POM they are far enough
-      away to yield to the newer Netty of the adapter for etcd.
+      away to yield to the newer Netty of the adapter for etcd. In the scope compile, a POM would fail the Javadoc of
+      each Java module that depends on it.
     -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-native-epoll</artifactId>
       <version>${netty.version}</version>
       <type>pom</type>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.mandate</groupId>
