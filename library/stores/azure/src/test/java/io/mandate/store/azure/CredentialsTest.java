@@ -55,8 +55,13 @@ class CredentialsTest {
                         200,
                         "{\"expires_in\":86400,\"access_token\":\"for-"
                                 + request.body().replaceFirst(".*client_assertion=(\\w+).*", "$1") + "\"}"));
-                LeaseStore store = azure.connect(AzureCredential.managedIdentity(
-                        Map.of("AZURE_AUTHORITY_HOST", entra.url(), "AZURE_FEDERATED_TOKEN_FILE", file.toString())))) {
+                LeaseStore store = azure.connect(AzureCredential.managedIdentity(Map.of(
+                        "AZURE_AUTHORITY_HOST",
+                        entra.url(),
+                        "AZURE_TENANT_ID",
+                        "tenant",
+                        "AZURE_FEDERATED_TOKEN_FILE",
+                        file.toString())))) {
             long lease = soon(store.grant(TTL_MILLIS)).leaseId();
 
             Files.writeString(file, "second");
