@@ -320,14 +320,17 @@ class LauncherTest {
                 .containsExactly("<-XX:SharedArchiveFile", "<-XX:AOTCache");
     }
 
-    /** With the real JVM, and the distribution that the build has prepared. */
+    /** With the real JVM, and a copy of the distribution, which the build has prepared only for its own JVM. */
     @Test
     @EnabledOnJre(JRE.JAVA_17)
     void theArchiveOfCommandsHasTheOldClassesOfPicocli() throws Exception {
-        environment = Map.of("JAVA_HOME", System.getProperty("java.home"), "MANDATE_JAVA_OPTS", "-verbose:class");
-        ShellScript.Outcome outcome = run(
-                "\"$1\"/mandate-*/mandate-*/mandate get --help",
-                Path.of("target").toAbsolutePath().toString());
+        environment = Map.of("JAVA_HOME", System.getProperty("java.home"));
+        ShellScript.Outcome outcome =
+                run("""
+                cp -R "$1"/mandate-*/mandate-*/ real
+                real/mandate prepare
+                MANDATE_JAVA_OPTS=-verbose:class real/mandate get --help
+                """, Path.of("target").toAbsolutePath().toString());
         assertThat(outcome.lines())
                 .filteredOn(line -> line.contains(" picocli.CommandLine$Model$CommandSpec source:"))
                 .singleElement()
