@@ -4,7 +4,7 @@ runs:
   using: composite
   steps:
     - run: |
-        apt-get -qy install --no-install-recommends bzip2 curl libatomic1 xz-utils
+        apt-get -qy install --no-install-recommends bzip2 curl libatomic1 maven xz-utils
         git config --global --add safe.directory "$GITHUB_WORKSPACE"
       shell: bash
     - uses: ./.github/actions/toolchain

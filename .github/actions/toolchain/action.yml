@@ -1,5 +1,5 @@
 name: JDK and Maven
-description: Installs the JDK and the Maven that the build requires.
+description: Installs the JDK and the Maven that the build requires. Any older Maven must be there to fetch it.
 runs:
   using: composite
   steps:
@@ -10,7 +10,8 @@ runs:
     - run: |
         cd "$RUNNER_TEMP"
         archive=apache-maven-$VERSION-bin.tar.gz
-        curl -fsSLO "https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/$VERSION/$archive"
+        mvn -B -q org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy -DoutputDirectory=. \
+          "-Dartifact=org.apache.maven:apache-maven:$VERSION:tar.gz:bin"
         [ "$(openssl dgst -sha256 -r "$archive" | cut -d ' ' -f 1)" = "$SHA256" ]
         tar -xzf "$archive"
         echo "$RUNNER_TEMP/apache-maven-$VERSION/bin" >>"$GITHUB_PATH"
