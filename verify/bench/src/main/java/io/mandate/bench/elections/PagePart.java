@@ -112,7 +112,7 @@ final class PagePart {
             case "first-write" -> FirstGuardedWrite.measure(findings, smoke ? 1 : 10, ShedLockWriter.class, directory);
             case "short-ttl" -> ShortTtlCost.measure(findings, Duration.ofSeconds(smoke ? 4 : 60), directory);
             case "write-cost" -> WriteCost.measure(findings, smoke ? 2 : 24, directory);
-            case "enforcement" -> EnforcementCost.measure(findings, smoke ? 10 : 500, directory);
+            case "enforcement" -> EnforcementCost.measure(findings, smoke ? 10 : 500);
             case "session-guard" -> SessionGuardCost.measure(findings, smoke ? 10 : 1_000, directory);
             case "footprint" -> Footprint.measure(findings, Duration.ofSeconds(smoke ? 6 : 60), directory);
             case "job-partitions" -> PartitionScaling.measure(findings, smoke, directory);

@@ -9,9 +9,7 @@ import io.mandate.election.guard.jdbc.Enforcement;
 import io.mandate.election.guard.jdbc.JdbcGuard;
 import io.mandate.election.store.LeaseStore;
 import io.mandate.election.store.Stores;
-import io.mandate.fixtures.DurablePostgres;
 import io.mandate.fixtures.ServedStore;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -23,7 +21,8 @@ import javax.sql.DataSource;
 
 /**
  * The time of a guarded write with and without {@link Enforcement}. Both sides have the same JVM and session, and a
- * schema of their own. They take turns after every write, in the order A B B A, so that both meet the same noise.
+ * schema of their own. They take turns after every write, in the order A B B A, so that both meet the same noise. The
+ * server has no fsync, which would hide the cost of the triggers.
  */
 public final class EnforcementCost {
     private static final String TABLES = """
@@ -52,22 +51,19 @@ public final class EnforcementCost {
     private EnforcementCost() {}
 
     /** Each round gives one sample of each kind of write on each side, after half as many rounds of warm-up. */
-    public static void measure(Findings findings, int rounds, Path directory) throws Exception {
-        try (DurablePostgres durable = new DurablePostgres(directory);
-                ServedStore fast = ServedStore.postgres();
-                LeaseStore store = Stores.open(fast.address());
+    public static void measure(Findings findings, int rounds) throws Exception {
+        try (ServedStore server = ServedStore.postgres();
+                LeaseStore store = Stores.open(server.address());
                 Election election = Election.on(store)
                         .name("bench")
                         .ttl(Duration.ofMinutes(1))
                         .join();
                 Leadership leadership = election.lead().get()) {
-            measure(findings, rounds, leadership.term(), "PostgreSQL", durable.address());
-            measure(findings, rounds, leadership.term(), "PostgreSQL without fsync", fast.address());
+            measure(findings, rounds, leadership.term(), server.address());
         }
     }
 
-    private static void measure(Findings findings, int rounds, Term term, String server, String url)
-            throws SQLException {
+    private static void measure(Findings findings, int rounds, Term term, String url) throws SQLException {
         try (HikariDataSource pool = new HikariDataSource()) {
             pool.setJdbcUrl(url);
             pool.setMaximumPoolSize(1);
@@ -83,7 +79,7 @@ public final class EnforcementCost {
                     for (Side side : sides) {
                         double millis = millisOfOne(side, kind, term, round);
                         if (round >= 0) {
-                            findings.add(server + ", " + kind.name, side.schema, millis);
+                            findings.add(kind.name, side.schema, millis);
                         }
                     }
                     Collections.reverse(sides);

@@ -82,6 +82,17 @@ final class Deployment implements AutoCloseable {
                 process.await(before, line -> line.startsWith("answer ")).substring("answer ".length()));
     }
 
+    /** Stops the jobs, in the leader last, and leaves nothing that would burden the next ones. */
+    void stopJobs() throws InterruptedException, SQLException {
+        for (int jvm = jvms.size() - 1; jvm >= 0; jvm--) {
+            tell(jvm, Command.STOP);
+        }
+        Optional<String> removal = library.removalOfJobs();
+        if (removal.isPresent()) {
+            execute(source, removal.get());
+        }
+    }
+
     long runs() throws InterruptedException {
         long runs = 0;
         for (int jvm = 0; jvm < jvms.size(); jvm++) {

@@ -105,7 +105,7 @@ public final class JobCost {
             while (from < all.size()) {
                 int to = from + (all.get(from).jobs * instances > SIDE_BY_SIDE_MAX ? 1 : JobLibrary.COMPARED.size());
                 try {
-                    measureRuns(all.subList(from, to), idle.subList(from, to));
+                    measureRuns(all.subList(from, to), idle.subList(from, to), extent.busy);
                 } catch (IllegalStateException unanswered) {
                     findings.note("Some runs were not measured, because a JVM has not answered.");
                 }
@@ -127,21 +127,16 @@ public final class JobCost {
                 start(List.of(deployment), Command.WARM);
                 Thread.sleep(extent.idle.multipliedBy(2).toMillis());
                 findings.add(deployment.subject(), "runs of warm-up", (double) deployment.runs());
-                stop(deployment);
+                deployment.stopJobs();
             }
             start(all, Command.IDLE);
             Thread.sleep(SETTLING.toMillis());
             List<Use> idle = observe(all, extent.idle);
             IntStream.range(0, all.size()).forEach(index -> noteIdle(all.get(index), idle.get(index)));
-            measureRuns(all, idle);
+            // A warm run costs so little that one late compilation would dominate a short observation.
+            measureRuns(all, idle, extent.idle);
         } finally {
             all.forEach(Deployment::close);
-        }
-    }
-
-    private static void stop(Deployment deployment) throws InterruptedException {
-        for (int jvm = deployment.jvms.size() - 1; jvm >= 0; jvm--) {
-            deployment.tell(jvm, Command.STOP);
         }
     }
 
@@ -161,16 +156,16 @@ public final class JobCost {
         findings.add(deployment.subject(), "idle statements", idle.statements / idle.seconds);
     }
 
-    private void measureRuns(List<Deployment> all, List<Use> idle) throws Exception {
+    private void measureRuns(List<Deployment> all, List<Use> idle, Duration time) throws Exception {
         for (Deployment deployment : all) {
-            stop(deployment);
+            deployment.stopJobs();
         }
         start(all, Command.BUSY);
         // The observation begins and ends shortly before a slot, when the runs of the one before are over.
         long periodMillis = Instances.periodOf(all.get(0).jobs).toMillis();
         Thread.sleep(WARM_UP.toMillis());
         Thread.sleep(periodMillis - (System.currentTimeMillis() + periodMillis / 5) % periodMillis);
-        List<Use> busy = observe(all, extent.busy);
+        List<Use> busy = observe(all, time);
         for (int i = 0; i < all.size(); i++) {
             Use use = busy.get(i);
             Use anyway = idle.get(i);

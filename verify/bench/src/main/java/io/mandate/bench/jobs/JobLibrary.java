@@ -15,6 +15,7 @@ import io.mandate.store.jdbc.JdbcStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -55,6 +56,12 @@ enum JobLibrary {
             Scheduler scheduler = builder.build();
             scheduler.start();
             return scheduler::stop;
+        }
+
+        /** Each poll would otherwise fetch the due tasks that no instance has, and log them. */
+        @Override
+        Optional<String> removalOfJobs() {
+            return Optional.of("TRUNCATE scheduled_tasks");
         }
     },
 
@@ -134,6 +141,11 @@ enum JobLibrary {
 
     /** Returns what stops the jobs. */
     abstract AutoCloseable start(DataSource pool, Plan plan);
+
+    /** The statement that removes stopped jobs, if the library would go on working for them. */
+    Optional<String> removalOfJobs() {
+        return Optional.empty();
+    }
 
     private record Slots(Plan.Job job) implements com.github.kagkarlsson.scheduler.task.schedule.Schedule {
         @Override

@@ -54,17 +54,14 @@ final class GuardSections {
 
     /** Shows only differences, because the time of a write without enforcement is in {@link #writeCost}. */
     static Section enforcement(Findings found) {
-        Table table = new Table("database", "write", "added time", "ratio");
-        for (String server : List.of("PostgreSQL", "PostgreSQL without fsync")) {
-            for (String kind : List.of("update", "once", "100 rows", "1 row, partitioned", "100 rows, partitioned")) {
-                List<Double> plain = mediansOfBlocks(found.inOrder(server + ", " + kind, "plain"));
-                List<Double> enforced = mediansOfBlocks(found.inOrder(server + ", " + kind, "enforced"));
-                table.row(
-                        server,
-                        kind,
-                        paired(plain, enforced, (without, with) -> with - without, "ms"),
-                        paired(plain, enforced, (without, with) -> with / without, ""));
-            }
+        Table table = new Table("write", "added time", "ratio");
+        for (String kind : List.of("update", "once", "100 rows", "1 row, partitioned", "100 rows, partitioned")) {
+            List<Double> plain = mediansOfBlocks(found.inOrder(kind, "plain"));
+            List<Double> enforced = mediansOfBlocks(found.inOrder(kind, "enforced"));
+            table.row(
+                    kind,
+                    paired(plain, enforced, (without, with) -> with - without, "ms"),
+                    paired(plain, enforced, (without, with) -> with / without, ""));
         }
         return new Section(table);
     }
