@@ -85,7 +85,7 @@
     <module>examples</module>
   </modules>
 
-  <!-- Versions stand here, or in common/bom/pom.xml if the BOM needs them. Reasons: docs/internals/dependencies.md. -->
+  <!-- Versions stand here, or in common/bom/pom.xml if the BOM needs them. Reasons: CONTRIBUTING.md. -->
   <properties>
     <!-- What is published has class files of Java 17: Spring Boot 3.0 reads no newer ones, and the command shares its
       JAVA_HOME with the programs that it runs. The examples and the tools that test nothing on Java 17 name 25. -->

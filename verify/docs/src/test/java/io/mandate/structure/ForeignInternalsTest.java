@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Keeps the manual's table of other libraries' internals complete. It reads sources, so it goes by names. */
+/** Keeps the contributors' table of other libraries' internals complete. It reads sources, so it goes by names. */
 class ForeignInternalsTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Pattern SOURCE = Pattern.compile(".*/src/main/.*\\.(java|kt)");
@@ -39,7 +39,7 @@ class ForeignInternalsTest {
 
     @Test
     void theTableNamesExactlyTheClassesThatUseThem() throws IOException {
-        String page = Files.readString(ROOT.resolve("docs/internals/dependencies.md"));
+        String page = Files.readString(ROOT.resolve("CONTRIBUTING.md"));
         List<String> listed = page.substring(page.indexOf("## Internals of other libraries"))
                 .lines()
                 .dropWhile(line -> !line.startsWith("|"))

@@ -8,7 +8,7 @@ final class StructurePage {
             # Structure
 
             `./dev structure` draws this page from the compiled classes, and a test compares the two.
-            [ARCHITECTURE.md](../../ARCHITECTURE.md) says what each part is for.
+            [ARCHITECTURE.md](../../ARCHITECTURE.md) says what each part is for. Small modules have no diagram.
 
             An arrow points from a part to one that it uses. Where a longer way leads to the same part, the direct arrow
             is left out. A dotted arrow runs back: it closes a cycle. `types` are those classes of `io.mandate.election`
@@ -16,13 +16,16 @@ final class StructurePage {
 
             """;
 
+    /** A module with fewer packages is understood without a diagram. */
+    private static final int PACKAGES_MIN = 5;
+
     private StructurePage() {}
 
     static String of(Structure structure) {
         StringBuilder page = new StringBuilder(HEAD).append("## Modules\n\n");
         draw(page, structure.modules(), "");
         structure.packagesByModule().forEach((module, packages) -> {
-            if (packages.parts().size() > 1) {
+            if (packages.parts().size() >= PACKAGES_MIN) {
                 page.append("\n## Packages of `").append(module).append("`\n\n");
                 draw(page, packages, commonPrefix(packages.parts()));
             }

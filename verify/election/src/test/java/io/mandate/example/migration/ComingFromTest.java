@@ -19,20 +19,17 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** The examples for users of other libraries work, and the guide quotes two of them as they are compiled. */
+/** The examples for users of other libraries work, and the guide quotes one of them as it is compiled. */
 @ExtendWith(ElectionExtension.class)
 @Timeout(60)
 class ComingFromTest {
     private static final Path GUIDE = Path.of("../../docs/library/migration.md");
     private static final Path EXAMPLES = Path.of("src", "test", "java", "io", "mandate", "example", "migration");
 
-    @ParameterizedTest
-    @ValueSource(strings = {"FromCurator", "FromKubernetesClient"})
-    void theGuideQuotesTheExampleAsItIs(String example) throws IOException {
-        String source = Files.readString(EXAMPLES.resolve(example + ".java"));
+    @Test
+    void theGuideQuotesTheExampleAsItIs() throws IOException {
+        String source = Files.readString(EXAMPLES.resolve("FromKubernetesClient.java"));
         int begin = source.indexOf("    /** Was:");
         String method = source.substring(begin, source.lastIndexOf("\n}\n"))
                 .stripIndent()

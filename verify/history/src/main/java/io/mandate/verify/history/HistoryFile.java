@@ -15,7 +15,32 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/** A {@link History} as text. {@code docs/internals/histories.md} describes the format. */
+/**
+ * A {@link History} as text.
+ *
+ * <pre>
+ * mandate-history 1
+ * first REVISION
+ * put CALL RETURN KEY VALUE applied REVISION
+ * put CALL RETURN KEY VALUE unknown
+ * cas CALL RETURN KEY VALUE EXPECTED applied REVISION
+ * cas CALL RETURN KEY VALUE EXPECTED refused REVISION STATE
+ * cas CALL RETURN KEY VALUE EXPECTED unknown
+ * read CALL RETURN KEY REVISION STATE
+ * event KEY STATE
+ * end
+ * </pre>
+ *
+ * <ul>
+ *   <li>{@code first} names the revision of the first write. Operations follow in any order, and events in the order of
+ *       the watch.
+ *   <li>CALL and RETURN are nanoseconds on one monotonic clock. Keys and values are numbers, and no value is written
+ *       twice.
+ *   <li>REVISION is the revision in the answer's header. An {@code unknown} write may take effect at any later time.
+ *   <li>EXPECTED is a modification revision. STATE is the value, the modification revision, the create revision and the
+ *       version. All are 0 for an absent key.
+ * </ul>
+ */
 public final class HistoryFile {
     private static final String FORMAT = "mandate-history 1";
     private static final long FILE_BYTES_MAX = 1L << 30;

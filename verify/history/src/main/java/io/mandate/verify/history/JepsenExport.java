@@ -14,7 +14,18 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Writes a history as Jepsen records one, in the forms that Knossos, Porcupine and Elle read. */
+/**
+ * Writes a history as Jepsen records one, in the forms that three checkers read:
+ *
+ * <ul>
+ *   <li>Knossos reads {@code key-N.edn}, with the model {@code cas-register}.
+ *   <li>Porcupine reads {@code key-N.log}, with {@code parseJepsenLog} and {@code etcdModel} of its tests.
+ *   <li>Elle reads {@code transactions.edn}, as {@code rw-register}.
+ * </ul>
+ *
+ * <p>Like Lincheck, they get no unanswered write that nobody saw. For Knossos and Elle a refused compare-and-swap is a
+ * read, so they do not notice one that should have succeeded.
+ */
 final class JepsenExport {
     /** Knossos accepts any read of nil, and Porcupine cannot compare with it. So there an absent key is 0. */
     private static final RegisterOperation FIRST_WRITE =

@@ -11,7 +11,7 @@ public record PeerVersions(int lowest, int highest) {
     /** The first released version. */
     public static final int V2 = 2;
 
-    /** What this version adds is listed in docs/reference/formats.md. */
+    /** What this version adds is listed in UPGRADING.md. */
     public static final int V3 = 3;
 
     /** The versions of this release. */

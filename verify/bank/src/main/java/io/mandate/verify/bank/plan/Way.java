@@ -8,9 +8,20 @@ public enum Way {
     MIXED,
     JAVA,
     SQL,
-    /** Plain JDBC under a {@code SessionGuard}. It mixes with no other way, because its fences are not theirs. */
+    /**
+     * Plain JDBC under a {@code SessionGuard} for each lock, committed by the driver or by SQL. It mixes with no other
+     * way, because its fences are not theirs, and it does not run on the jars of 0.0.4.
+     *
+     * <p>The bystander shares the watched pool, and takes every second turn under a session guard for its own lock.
+     * Every second paused holder keeps its own term, which knows that it has ended. Balances are read from the primary,
+     * because Pgpool-II would ask the standby.
+     */
     SESSION,
-    /** As {@link #SESSION}, on a URL whose driver reconnects, and with work that goes on after a failed statement. */
+    /**
+     * As {@link #SESSION}, on a URL whose driver reconnects. A transfer reads its balances once, and tries its writes
+     * three times on the same connection, which the pool leaves open after its link has failed. So a paused holder
+     * whose session was ended loses an update, unless the guard stops it in the session that the driver opens next.
+     */
     FAILOVER;
 
     public boolean hasSessionGuard() {
