@@ -1,8 +1,9 @@
 package io.mandate.docs;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
-import io.mandate.spring.boot.JobProperties;
 import io.mandate.spring.boot.autoconfigure.MandateProperties;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -34,10 +35,10 @@ final class StarterProperties {
                 for (JsonElement each :
                         JsonParser.parseReader(json).getAsJsonObject().getAsJsonArray("properties")) {
                     String name = text(each, "name");
-                    // JobProperties repeats five properties.
-                    if (name.matches("(.*\\.)?mandate(console)?\\..*")
-                            && !text(each, "sourceType").equals(JobProperties.class.getName())) {
-                        byName.put(name, new Property(name, text(each, "defaultValue"), text(each, "description")));
+                    if (name.matches("(.*\\.)?mandate(console)?\\..*")) {
+                        Property property = new Property(name, text(each, "defaultValue"), text(each, "description"));
+                        // JobProperties repeats five properties, and an IDE may show either description.
+                        assertThat(byName.put(name, property)).isIn(null, property);
                     }
                 }
             }

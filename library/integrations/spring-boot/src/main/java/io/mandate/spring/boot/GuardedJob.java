@@ -10,9 +10,11 @@ import java.lang.annotation.Target;
 import org.springframework.core.annotation.AliasFor;
 
 /**
- * Acts like {@code @Transactional} around a scheduled method, and repeats the method until its writes have committed
- * once for the slot. The transaction and the repetition can both change what existing code does; to guard a job as it
- * is, use {@link LeaderScheduled#guarded}.
+ * Makes a method an <em>exactly-once</em> job, whose writes commit at most once for each slot. It acts like
+ * {@code @Transactional} around a scheduled method. By default, a run that a crash has cut off is repeated, and a run
+ * that throws is retried for up to one period, after which its slot is given up. The transaction and the repetition can
+ * both change what existing code does; to keep a job's own transactions, make it session-guarded with
+ * {@link LeaderOnly#guarded}.
  *
  * <p>The method is a {@code void} method of a singleton bean, and has exactly one of {@link #cron}, {@link #fixedRate}
  * and {@link #fixedDelay}. It runs in one transaction, which any exception rolls back. If it has a parameter of type

@@ -11,7 +11,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param enabled Whether this instance runs jobs.
  * @param spread Whether each job has its own election, so that jobs can run on different instances. Such jobs cannot
- *     share a guarded resource.
+ *     share a guarded resource. It does not apply to '@Scheduled', and an exactly-once job that has run before needs a
+ *     move.
  * @param waitForReady Whether jobs start only when the application is ready, that is, after its runners have returned.
  * @param lateTolerance How long after its due time a run may still start, for jobs that skip missed runs. The
  *     annotation of a job can override it.

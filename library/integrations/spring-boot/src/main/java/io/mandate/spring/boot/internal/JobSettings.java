@@ -28,7 +28,8 @@ import org.springframework.core.env.Environment;
  *     annotation of a job can override it.
  * @param timeLimit Maximum duration of a run, after which the run is interrupted and counts as failed. By default there
  *     is no limit. The annotation of a job can override it.
- * @param guarded Whether all methods with '@LeaderScheduled' or '@SchedulerLock' are session-guarded.
+ * @param guarded Whether all methods with '@LeaderScheduled', or with '@SchedulerLock' on Mandate's provider, are
+ *     session-guarded.
  * @param unguardedDataSources Names of the DataSource beans that the session guard leaves out, so that a replaced
  *     leader can commit through them.
  * @param transactionsMax How many runs of exactly-once jobs may have connections of one pool at once. By default this

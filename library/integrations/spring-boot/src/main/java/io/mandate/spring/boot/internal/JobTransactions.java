@@ -126,8 +126,9 @@ record JobTransactions(
             return definition;
         }
         if (List.of(method.getParameterTypes()).contains(Pieces.class)) {
-            throw new IllegalArgumentException(
-                    "each piece has a transaction of its own: remove @Transactional from the method and its class");
+            throw new IllegalArgumentException("a method with Pieces has no transaction around it: remove"
+                    + " @Transactional from the method and its class, and put its writes and its events for"
+                    + " transactional listeners in pieces.once");
         }
         if (!JOINING.contains(declared.getPropagationBehavior())) {
             throw new IllegalArgumentException(
