@@ -3,7 +3,9 @@ package io.mandate.election;
 import static io.mandate.election.VirtualCandidates.DRAIN_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.mandate.election.job.GuardedRuns;
 import io.mandate.election.job.SessionGuard;
+import io.mandate.election.job.Unguarded;
 import io.mandate.election.spi.ElectionShutdown;
 import io.mandate.election.spi.jdbc.TaskSubmission;
 import io.mandate.testkit.internal.StoppedTerm;
@@ -139,6 +141,24 @@ class TasksAtHandOverTest {
         executorsStopped.complete(true);
         assertThat(leadsAfter(MOMENT)).isFalse();
         assertThat(shutdown.closed()).isCompleted();
+    }
+
+    @Test
+    void aTaskThatIsWrappedOnAnotherThreadIsReportedOnce() {
+        try (LoggedLines logged = LoggedLines.of(SessionGuard.class)) {
+            Callable<String> task = () -> "shipped";
+            runJob(false, () -> {
+                SessionGuard.handOver(task);
+                Unguarded.run(() -> SessionGuard.handOver(task));
+                return task;
+            });
+            GuardedRuns.handOver(task);
+            assertThat(logged.all()).isEmpty();
+
+            assertThat(SessionGuard.handOver(task)).isSameAs(task);
+            SessionGuard.handOver(task);
+            assertThat(logged.of("task-not-guarded")).singleElement().asString().contains("TasksAtHandOverTest");
+        }
     }
 
     @Test

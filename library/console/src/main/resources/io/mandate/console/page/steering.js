@@ -19,6 +19,8 @@ let latest = new Map();
 let isInFlight = false;
 
 export const idOf = ({ election, name = '' }) => JSON.stringify([election, name]);
+const REPEATS = 'An exactly-once job skips what the slot has committed. Any other job does that work again.';
+
 const titleOf = ({ election, name }) => visible(name || election);
 const slotOf = ({ election, name = '' }, slot) => ({ election, name: `${name}/${slot}` });
 const when = (slot) => time(Date.parse(slot)).textContent;
@@ -72,8 +74,7 @@ async function continueRequest(job) {
   const text = `The slot of ${when(open)} is continued, and no slot is added.`;
   if (!unfinished.some(({ slot }) => slot === open)) {
     await ask(title, '', text, 'It runs already, or is about to begin.');
-  } else if (await ask(title, 'Continue the slot', text,
-    'It is retried now. An exactly-once job skips committed work.')) {
+  } else if (await ask(title, 'Continue the slot', text, 'It is retried now.', REPEATS)) {
     await send(slotOf(job, open), 'RETRY', 'Retry');
   }
 }
@@ -94,6 +95,11 @@ async function catchUp(job) {
     'The slots of the pause become due, as far as they come after the last slot that has begun.',
     'They count as missed slots, so all of them run only if the job catches up on missed slots.');
   return agrees && send(job, 'RESUME_AND_CATCH_UP', 'Catch up');
+}
+
+async function retry(job, slot) {
+  const agrees = await ask(`Retry the slot of ${when(slot)}?`, 'Retry the slot', REPEATS);
+  return agrees && send(slotOf(job, slot), 'RETRY', 'Retry');
 }
 
 async function dismiss(job, slot) {
@@ -120,6 +126,6 @@ export function jobButtons(job) {
 }
 
 export function slotButtons(job, slot, mayRetry) {
-  return buttons(job, mayRetry && direct(slotOf(job, slot), 'RETRY', 'Retry'),
+  return buttons(job, mayRetry && button(slotOf(job, slot), 'Retry', () => retry(job, slot)),
     button(slotOf(job, slot), 'Dismiss', asking(job, (present) => dismiss(present, slot))));
 }

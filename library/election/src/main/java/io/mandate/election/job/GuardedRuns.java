@@ -159,7 +159,7 @@ public final class GuardedRuns {
      * run or {@link SessionGuard}. A framework should run the returned task in place of the given one.
      */
     public static <T> Callable<T> handOver(Callable<T> task) {
-        return JobRunner.handOver(SessionGuard.handOver(task));
+        return handOver(task, TaskSubmission.undelayed(Duration.ZERO));
     }
 
     /**

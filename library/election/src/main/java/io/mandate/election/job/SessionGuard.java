@@ -11,6 +11,7 @@ import io.mandate.election.internal.jdbc.sessions.GuardScope;
 import io.mandate.election.internal.jdbc.sessions.Logins;
 import io.mandate.election.internal.jdbc.sessions.SessionOptions;
 import io.mandate.election.internal.jdbc.sql.SqlName;
+import io.mandate.election.spi.jdbc.CallerWarning;
 import io.mandate.election.spi.jdbc.SessionUse;
 import io.mandate.election.spi.jdbc.TaskSubmission;
 import io.mandate.election.spi.jdbc.WatchedDataSource;
@@ -45,6 +46,13 @@ import org.jspecify.annotations.Nullable;
  * @since 0.0.6
  */
 public final class SessionGuard {
+    private static final CallerWarning NO_GUARD = new CallerWarning(
+            SessionGuard.class,
+            "task-not-guarded",
+            "handOver was called on a thread without a session guard, so a job's write in this task can be doubled",
+            "call it on the session-guarded job's own thread, before the stream or callback; in an exactly-once job,"
+                    + " write on the job's thread");
+
     private final Settings settings;
 
     private final Logins logins;
@@ -193,18 +201,25 @@ public final class SessionGuard {
     }
 
     /**
-     * Returns a task that runs on any thread under the guards of this thread. Call it where a job gives a task to an
-     * executor. Without a guard, or within {@link Unguarded#run}, it returns the task itself.
+     * Returns a task that runs on any thread under the guards of this thread. Call it on the job's own thread, and not
+     * within a parallel stream or a future's callback, whose threads have no guard.
+     *
+     * <p>Within {@link Unguarded#run}, it returns the task itself. So it does on a thread without a session guard, also
+     * in an exactly-once job, and then it logs {@code task-not-guarded} once for each class of tasks.
      *
      * <p>A leader that hands over or leaves keeps its election until the task has returned, for at most the drain
      * timeout. A task that takes longer stays guarded, so it is refused once a successor has used the database.
      */
     public static <T extends @Nullable Object> Callable<T> handOver(Callable<T> task) {
+        if (!GuardScope.current().isActive() && !Unguarded.isDeclared()) {
+            NO_GUARD.log("task=" + task.getClass().getName());
+        }
         return handOver(task, TaskSubmission.undelayed(Duration.ZERO));
     }
 
     /**
-     * As {@link #handOver(Callable)}, for an integration that knows more of the task and its executor.
+     * As {@link #handOver(Callable)}, for an integration that knows more of the task and its executor. An integration
+     * wraps the tasks of all threads, so a thread without a guard causes no warning.
      *
      * @since 0.1.0
      */

@@ -31,7 +31,8 @@ record MissedSlots(CheckedJob job, Duration period, Consumer<@Nullable Instance>
         }
         if (job.missedRuns != MissedRuns.CATCH_UP) {
             throw new IllegalArgumentException("job '" + job.name + "' has missedRuns = " + job.missedRuns
-                    + ", so it does not run each missed slot: set missedRuns to CATCH_UP, or leave out this check");
+                    + ", so it does not run each missed slot: set missedRuns to CATCH_UP, which a job that keeps"
+                    + " @Scheduled does not have, or leave out this check");
         }
     }
 

@@ -204,7 +204,8 @@ public final class JobReports implements JobLog {
                 fields,
                 slot.slot(),
                 slot.attempts(),
-                "to run it again, choose Retry in the console, or use mandate jobs --retry");
+                "to run it again, choose Retry in the console, or use mandate jobs --retry; only an exactly-once job"
+                        + " then skips what has committed");
         monitors.accept(monitor -> monitor.slotGivenUp(job, slot.slot()));
     }
 

@@ -82,7 +82,8 @@ public final class AsyncCalls {
             Optional.ofNullable(new DirectFieldAccessor(executor).getPropertyValue("adaptedExecutor"))
                     .ifPresent(AsyncCalls::decorateIfKnown);
         } else if (executor instanceof TaskExecutorAdapter) {
-            addDecorator(executor, (given, task) -> inQueue(task, SessionGuard::handOver));
+            TaskSubmission submission = TaskSubmission.undelayed(Duration.ZERO);
+            addDecorator(executor, (given, task) -> inQueue(task, work -> SessionGuard.handOver(work, submission)));
         } else if (isFollowedScheduler(executor.getClass())) {
             Duration awaitedFor = awaitedFor(executor);
             addDecorator(executor, (given, task) -> inScheduler(given, task, awaitedFor));

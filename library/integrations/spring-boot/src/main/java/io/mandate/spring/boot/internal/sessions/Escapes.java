@@ -64,7 +64,8 @@ public final class Escapes {
             Escapes.class,
             "job-may-use-own-threads",
             "the session guard does not follow a task to this executor, so a replaced leader could commit there",
-            "if the job writes through it, submit SessionGuard.handOver(task), or use a ThreadPoolTaskExecutor bean");
+            "if a session-guarded job writes through it, submit SessionGuard.handOver(task) on the job's thread, or use"
+                    + " a ThreadPoolTaskExecutor bean; an exactly-once job must write on its own thread");
     private static final CallerWarning REACTIVE = new CallerWarning(
             Escapes.class,
             "r2dbc-not-guarded",
