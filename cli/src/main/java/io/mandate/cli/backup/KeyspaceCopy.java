@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
  * the watch has passed the revision of the last page. In each round, the copy reads the source's current revision, and
  * counts as in sync when the watch has reached it.
  *
- * <p>The copy pins no revision, so a compaction of the source cannot stop it.
+ * <p>The copy pins no revision, so a compaction of the source cannot stop it. If a store is rolled back or somebody
+ * else changes the copied keys, the copy ends instead of repairing the destination, which may have the only intact
+ * data.
  */
 final class KeyspaceCopy {
     private static final long ROUND_MILLIS = 500;

@@ -11,6 +11,9 @@ import java.util.function.LongUnaryOperator;
  * a second restore yields the same ids. Their low 24 bits are therefore a fixed pattern, which tells every node that
  * equal ids do not prove the same cluster. An ordinary id that has the pattern by chance only causes needless checks.
  *
+ * <p>A member that is left over from an earlier restore cannot make a majority with new members. But if a majority of
+ * that restore still runs, it accepts an initial member that it has never met, as if that member had started late.
+ *
  * <p>If there is only one member, its ids also depend on the time, and lack the pattern. With several, the cluster id
  * that clients see also depends on when the restore finished. The ids of leases and of added members are random, so no
  * restore repeats them.
