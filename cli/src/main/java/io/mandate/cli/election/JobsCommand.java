@@ -92,7 +92,7 @@ public final class JobsCommand implements Callable<Integer> {
             names = "--retry",
             paramLabel = "JOB",
             description = "Run the job's latest unfinished slot again now. An exactly-once job "
-                    + "skips what has committed.")
+                    + "skips its committed run or pieces.")
     private @Nullable String retry;
 
     @Option(

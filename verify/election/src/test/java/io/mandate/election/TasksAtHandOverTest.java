@@ -155,9 +155,10 @@ class TasksAtHandOverTest {
             GuardedRuns.handOver(task);
             assertThat(logged.all()).isEmpty();
 
-            assertThat(SessionGuard.handOver(task)).isSameAs(task);
-            SessionGuard.handOver(task);
-            assertThat(logged.of("task-not-guarded")).singleElement().asString().contains("TasksAtHandOverTest");
+            for (int call = 0; call < 2; call++) {
+                assertThat(SessionGuard.handOver(task)).isSameAs(task);
+            }
+            assertThat(logged.of("task-not-guarded")).hasSize(1);
         }
     }
 

@@ -19,7 +19,7 @@ let latest = new Map();
 let isInFlight = false;
 
 export const idOf = ({ election, name = '' }) => JSON.stringify([election, name]);
-const REPEATS = 'An exactly-once job skips what the slot has committed. Any other job does that work again.';
+const REPEATS = 'All work is done again, except the committed run or pieces of an exactly-once job.';
 
 const titleOf = ({ election, name }) => visible(name || election);
 const slotOf = ({ election, name = '' }, slot) => ({ election, name: `${name}/${slot}` });
@@ -86,7 +86,7 @@ async function runNow(job) {
   const agrees = await ask(`Start an extra slot of ${titleOf(job)}?`, 'Start an extra slot',
     'All work is done again for the new slot, including what earlier slots have done.',
     left && `The slot of ${when(left)} ${givenUp ? 'was given up' : 'is unfinished'}. To finish it, click the job's`
-      + ' name and then Retry: an exactly-once job does not repeat what has committed.');
+      + ' name and then Retry: an exactly-once job skips its committed run or pieces.');
   return agrees && send(job, 'RUN', 'Run now');
 }
 

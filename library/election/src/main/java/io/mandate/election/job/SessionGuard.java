@@ -50,8 +50,8 @@ public final class SessionGuard {
             SessionGuard.class,
             "task-not-guarded",
             "handOver was called on a thread without a session guard, so a job's write in this task can be doubled",
-            "call it on the session-guarded job's own thread, before the stream or callback; in an exactly-once job,"
-                    + " write on the job's thread");
+            "wrap each single task on the session-guarded job's own thread, and use an executor in place of a parallel"
+                    + " stream; in an exactly-once job, write on the job's thread");
 
     private final Settings settings;
 
@@ -202,17 +202,18 @@ public final class SessionGuard {
 
     /**
      * Returns a task that runs on any thread under the guards of this thread. Call it on the job's own thread, and not
-     * within a parallel stream or a future's callback, whose threads have no guard.
+     * within a parallel stream or a future's callback, whose threads have no guard. Only the thread that runs the task
+     * is guarded, so a parallel stream within the task is not.
      *
-     * <p>Within {@link Unguarded#run}, it returns the task itself. So it does on a thread without a session guard, also
-     * in an exactly-once job, and then it logs {@code task-not-guarded} once for each class of tasks.
+     * <p>Within {@link Unguarded#run}, this method returns the task itself. It also does so on a thread without a
+     * session guard, as in an exactly-once job, and then logs {@code task-not-guarded} once for each calling place.
      *
      * <p>A leader that hands over or leaves keeps its election until the task has returned, for at most the drain
      * timeout. A task that takes longer stays guarded, so it is refused once a successor has used the database.
      */
     public static <T extends @Nullable Object> Callable<T> handOver(Callable<T> task) {
         if (!GuardScope.current().isActive() && !Unguarded.isDeclared()) {
-            NO_GUARD.log("task=" + task.getClass().getName());
+            NO_GUARD.log();
         }
         return handOver(task, TaskSubmission.undelayed(Duration.ZERO));
     }

@@ -58,7 +58,7 @@ enum JobLibrary {
             return scheduler::stop;
         }
 
-        /** Each poll would otherwise fetch the due tasks that no instance has, and log them. */
+        // Each poll would otherwise fetch the due tasks that no instance has, and log them.
         @Override
         Optional<String> removalOfJobs() {
             return Optional.of("TRUNCATE scheduled_tasks");

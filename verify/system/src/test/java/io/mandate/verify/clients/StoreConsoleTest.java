@@ -220,7 +220,7 @@ class StoreConsoleTest {
         Instant slot = shop.jobs().unfinished("export").join().slots().get(0).slot();
         browser.follow("export");
         browser.await("#unfinished-rows", "requested 1 given up Retry");
-        agreeTo("Retry export/" + slot, "Any other job does that work again");
+        agreeTo("Retry export/" + slot, "All work is done again");
         browser.await("#unfinished-rows", "requested 2 given up Retry");
     }
 

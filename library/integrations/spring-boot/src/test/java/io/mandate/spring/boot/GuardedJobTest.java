@@ -207,7 +207,8 @@ class GuardedJobTest {
     }
 
     @Test
-    void aSchedulerLockSurroundsTheTransactionAndLosesNoSlotOfTheJobsOwn() throws Exception {
+    @ExtendWith(OutputCaptureExtension.class)
+    void aSchedulerLockSurroundsTheTransactionAndSkipsNoSlotInSilence(CapturedOutput output) throws Exception {
         ApplicationContext instance = instances.start(
                 "mandate.jobs.enabled=false", CapturedJobs.class, Database.class, ShedLock.class, Locked.class);
         CapturedJobs jobs = instance.getBean(CapturedJobs.class);
@@ -219,6 +220,7 @@ class GuardedJobTest {
         jobs.run("bill", Integer.MAX_VALUE, 1);
 
         awaitInvoices(instance, "slot 1", "slot 2");
+        assertThat(output.getAll()).containsOnlyOnce("scheduler-lock-skips-slot job=bill slot=2038-01-19T03:14:07Z");
     }
 
     /** Each run has a thread of its own, and so another pool, as after a refresh. */

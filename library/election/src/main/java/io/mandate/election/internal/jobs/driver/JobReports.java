@@ -205,7 +205,7 @@ public final class JobReports implements JobLog {
                 slot.slot(),
                 slot.attempts(),
                 "to run it again, choose Retry in the console, or use mandate jobs --retry; only an exactly-once job"
-                        + " then skips what has committed");
+                        + " then skips its committed run or pieces");
         monitors.accept(monitor -> monitor.slotGivenUp(job, slot.slot()));
     }
 

@@ -26,7 +26,8 @@ import org.springframework.aop.support.AopUtils;
  * <p>If the lock is already held, an instance with an older version of the application is normally running the slot, so
  * the run is skipped. But the job itself may still hold the lock, after a crash or because of {@code lockAtLeastFor}.
  * So a repeated attempt waits for the lock instead, and so does a slot that was already due when this instance last
- * took the lock.
+ * took the lock. ShedLock does not tell who holds a lock, so a skipped slot may still be one that nobody has run, and
+ * each is logged as a warning.
  */
 final class SchedulerLockFirst {
     private static final Logger LOG = LoggerFactory.getLogger(SchedulerLockFirst.class);
@@ -71,9 +72,16 @@ final class SchedulerLockFirst {
                 Thread.sleep(POLL_MILLIS);
             }
             AsyncCalls.proceed(new ReflectiveMethodInvocation(bean, bean, method, arguments, type, chain) {});
-            if (isFirst && !hasRun.get()) {
-                LOG.info("scheduler-lock-held job={} slot={} waits={}", LogText.word(run.job()), run.slot(), waits);
+            if (isFirst && waits && !hasRun.get()) {
+                LOG.info("scheduler-lock-held job={} slot={}", LogText.word(run.job()), run.slot());
             }
+        }
+        if (!hasRun.get()) {
+            LOG.warn(
+                    "scheduler-lock-skips-slot job={} slot={} remedy=\"{}\"",
+                    LogText.word(run.job()),
+                    run.slot(),
+                    "unless an older instance has run this slot, make up for it; then remove @SchedulerLock");
         }
     }
 }
