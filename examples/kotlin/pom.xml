@@ -43,6 +43,8 @@
           <useDaemon>false</useDaemon>
           <args>
             <arg>-Werror</arg>
+            <!-- The fast one calls sun.misc.Unsafe, of which the JDK warns. -->
+            <arg>-Xuse-fast-jar-file-system=false</arg>
           </args>
         </configuration>
         <executions>
