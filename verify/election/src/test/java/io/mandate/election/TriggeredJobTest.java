@@ -6,6 +6,7 @@ import io.mandate.election.spi.FrameworkJobs;
 import io.mandate.election.spi.trigger.JobTrigger;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
@@ -39,7 +40,8 @@ class TriggeredJobTest {
 
         @Override
         public String description() {
-            return isDescribed ? seconds + " s" : "unknown";
+            // As Spring's cron has, fixed times have the text of the schedule with the same slots.
+            return !isDescribed ? "unknown" : isCron ? "every " + Duration.ofSeconds(seconds) : seconds + " s";
         }
 
         @Override
@@ -91,6 +93,16 @@ class TriggeredJobTest {
             wasInterrupted |= Thread.interrupted();
         });
         return election;
+    }
+
+    /** Replaces the only instance by one whose job has a schedule, and makes up for missed slots. */
+    private void changeForm(Election former, long seconds) {
+        fleet.soon(former.closeAsync());
+        fleet.join("scheduled")
+                .schedule(Schedule.fixedRate(Duration.ofSeconds(seconds)))
+                .name("job")
+                .missedRuns(MissedRuns.CATCH_UP)
+                .start(fleet.slowWork("job", Duration.ZERO));
     }
 
     private void freezeAt(long second, String instance, long seconds) {
@@ -263,6 +275,53 @@ class TriggeredJobTest {
 
         assertThat(fleet.slotsOf("job")).containsExactly(10L, 33L, 50L);
         assertThat(status().skips()).isEqualTo(3);
+    }
+
+    @Test
+    void aScheduleDoesNotRunWhatItsFormerTriggerHasSkippedAsMissed() {
+        Election first = cron("first", 10);
+        fleet.runUntil(15);
+        fleet.soon(first.closeAsync());
+        fleet.runUntil(42);
+        Election second = cron("second", 10);
+        fleet.runUntil(47);
+        changeForm(second, 10);
+        fleet.runUntil(55);
+
+        assertThat(fleet.slotsOf("job")).containsExactly(10L, 50L);
+        assertThat(status().skips()).isEqualTo(3);
+    }
+
+    @Test
+    void aScheduleCatchesUpOnItsOwnPauseAndNotOnAnEarlierOne() {
+        Election first = cron("first", 10);
+        fleet.runUntil(15);
+        fleet.soon(jobs.pause("job"));
+        fleet.runUntil(32);
+        fleet.soon(jobs.resume("job"));
+        fleet.runUntil(37);
+        fleet.soon(jobs.pause("job"));
+        changeForm(first, 10);
+        fleet.runUntil(55);
+        fleet.soon(jobs.resumeAndCatchUp("job"));
+        fleet.runUntil(65);
+
+        assertThat(fleet.slotsOf("job")).containsExactly(10L, 40L, 50L, 60L);
+    }
+
+    @Test
+    void aScheduleDoesNotRunTheSlotsOfALeaderThatLackedTheJob() {
+        Election old = fleet.join("old");
+        old.runInEveryTerm(
+                term -> fleet.process("old").stallHere(Duration.ofSeconds(32).toNanos()));
+        List<Election> triggered = new ArrayList<>();
+        fleet.at(1, () -> triggered.add(cron("new", 10)));
+        fleet.runUntil(37);
+        fleet.soon(old.closeAsync());
+        changeForm(triggered.get(0), 10);
+        fleet.runUntil(45);
+
+        assertThat(fleet.slotsOf("job")).containsExactly(40L);
     }
 
     @Test

@@ -27,9 +27,10 @@ final class SimulatedTrigger implements JobTrigger {
         this.clock = clock;
     }
 
+    /** Fixed times have the text of the schedule with the same slots, as Spring's cron has. */
     @Override
     public String description() {
-        return kind.name();
+        return kind == Kind.CRON ? "every " + PERIOD : kind.name();
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.mandate.verify.simulation.schedule;
 
 import io.mandate.election.Election;
 import io.mandate.election.JobStatus;
+import io.mandate.election.MissedRuns;
+import io.mandate.election.Schedule;
 import io.mandate.election.spi.FrameworkJobs;
 import io.mandate.testkit.SimulatedStore;
 import io.mandate.testkit.time.VirtualExecutor;
@@ -33,7 +35,7 @@ import java.util.stream.Stream;
  * <ul>
  *   <li><b>Twice</b>: no slot begins twice, and a one-time task runs at most once in a process.
  *   <li><b>Overlap</b>: an instance has one run of a job at a time.
- *   <li><b>Paused</b>: no slot within an operator's pause runs.
+ *   <li><b>Paused</b>: no slot within an operator's pause runs, even if the job later gets a schedule that catches up.
  *   <li><b>Progress</b>: when all is calm, each periodic job runs.
  *   <li><b>J10</b>: the only instance is never interrupted, and each of its runs is recorded as a success.
  *   <li><b>Rhythm</b>: deployments lose no cron slot, and change no distance between runs.
@@ -84,6 +86,8 @@ public final class TriggerSimulation {
             time.after(5 * SECOND, this::disturb);
             time.runUntil((TROUBLE_SECONDS + CALM_SECONDS) * SECOND);
             Stream.of(Kind.CRON, Kind.RATE, Kind.DELAY).forEach(this::judge);
+            changeForm();
+            judgePauses();
         });
         Thread.interrupted(); // by a successor, while a run took its time
         return new Outcome(violations.all(), 0, 0, 0, counts);
@@ -212,14 +216,37 @@ public final class TriggerSimulation {
         });
     }
 
+    /** Soon after a pause, replaces all instances by one whose cron job has a schedule instead of a trigger. */
+    private void changeForm() {
+        pause();
+        time.runUntil(() -> !isPausing, Duration.ofMinutes(1));
+        time.runUntil(time.nanos() + random.nextLong(5 * SECOND));
+        instances.forEach(each -> each.process.kill());
+        Instance next = join();
+        trace.event(next.process, "starts with a schedule");
+        next.election
+                .schedule(Schedule.fixedRate(SimulatedTrigger.PERIOD))
+                .name(Kind.CRON.name())
+                .missedRuns(MissedRuns.CATCH_UP)
+                .startRuns(run -> {
+                    if (run.attempt() == 1) {
+                        work(next, Kind.CRON, run.slot());
+                    }
+                });
+        time.runUntil(time.nanos() + 30 * SECOND);
+    }
+
+    private void judgePauses() {
+        pauses.forEach((from, until) -> slots.getOrDefault(Kind.CRON, List.of()).stream()
+                .filter(slot -> slot.isAfter(from) && slot.isBefore(until))
+                .forEach(slot -> violations.add("Paused: " + slot + " has run")));
+    }
+
     private void judge(Kind kind) {
         List<Instant> begun = slots.getOrDefault(kind, List.of());
         if (begun.stream().noneMatch(now().minus(SimulatedTrigger.PERIOD.multipliedBy(2))::isBefore)) {
             violations.add("Progress: " + kind + " has stopped");
         }
-        pauses.forEach((from, until) -> begun.stream()
-                .filter(slot -> kind == Kind.CRON && slot.isAfter(from) && slot.isBefore(until))
-                .forEach(slot -> violations.add("Paused: " + slot + " has run")));
         for (int i = 1; trouble == Trouble.DEPLOYMENTS && i < begun.size(); i++) {
             Duration late = Duration.between(begun.get(i - 1), begun.get(i)).minus(SimulatedTrigger.PERIOD);
             if (late.isNegative() || late.toMillis() > (kind == Kind.DELAY ? 2_000 : 0)) {

@@ -72,6 +72,11 @@ record NextSlot(
             next = after(from, from, from);
         }
         SkippedSlots.Reason reason = resumed.isPresent() ? SkippedSlots.Reason.PAUSED : SkippedSlots.Reason.MISSED;
+        if (passed > 0) {
+            progress = settled(progress, last);
+        } else if (next.isAfter(taken)) {
+            progress = settled(progress, taken);
+        }
         JobRecord planned = job.with(job.control().withPauses(List.of()))
                 .with(progress.withRepeat(Optional.empty()).withNext(Optional.of(next)))
                 .with(job.totals().plusSkips(passed));
@@ -80,6 +85,16 @@ record NextSlot(
                 Optional.empty(),
                 passed == 0 ? Optional.empty() : Optional.of(new SkippedSlots(first, last, passed, reason)),
                 Optional.empty());
+    }
+
+    /**
+     * Records that no fixed time up to {@code through} is owed. A later version of the job may have a schedule with the
+     * same times, which counts from there and not from the stored next slot.
+     */
+    private Progress settled(Progress progress, Instant through) {
+        return trigger.hasFixedTimes()
+                ? progress.from(Times.later(progress.through(), through), progress.idleSince())
+                : progress;
     }
 
     private boolean hasRunInTerm(JobRecord job) {
