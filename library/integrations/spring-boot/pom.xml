@@ -284,6 +284,10 @@
           <jvmTarget>${maven.compiler.release}</jvmTarget>
           <!-- It would outlive the build. Within Maven, the compiler needs idea.config.path of .mvn/jvm.config. -->
           <useDaemon>false</useDaemon>
+          <args>
+            <!-- The fast one calls sun.misc.Unsafe, of which the JDK warns. -->
+            <arg>-Xuse-fast-jar-file-system=false</arg>
+          </args>
           <sourceDirs>
             <sourceDir>src/test/kotlin</sourceDir>
           </sourceDirs>
