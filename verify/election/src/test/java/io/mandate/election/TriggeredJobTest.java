@@ -277,19 +277,30 @@ class TriggeredJobTest {
         assertThat(status().skips()).isEqualTo(3);
     }
 
-    @Test
-    void aScheduleDoesNotRunWhatItsFormerTriggerHasSkippedAsMissed() {
+    @ParameterizedTest
+    @ValueSource(longs = {40, 150_000})
+    void aScheduleDoesNotRunWhatItsFormerTriggerHasSkippedAsMissed(long lastMissed) {
         Election first = cron("first", 10);
         fleet.runUntil(15);
         fleet.soon(first.closeAsync());
-        fleet.runUntil(42);
+        fleet.runUntil(lastMissed + 2);
         Election second = cron("second", 10);
-        fleet.runUntil(47);
+        fleet.runUntil(lastMissed + 7);
         changeForm(second, 10);
-        fleet.runUntil(55);
+        fleet.runUntil(lastMissed + 15);
 
-        assertThat(fleet.slotsOf("job")).containsExactly(10L, 50L);
-        assertThat(status().skips()).isEqualTo(3);
+        assertThat(fleet.slotsOf("job")).containsExactly(10L, lastMissed + 10);
+    }
+
+    @Test
+    void aScheduleDoesNotRunTheSlotsThatALongRunOfItsFormerTriggerHasCovered() {
+        runsTake = Duration.ofSeconds(23);
+        Election first = cron("first", 10);
+        fleet.runUntil(37);
+        changeForm(first, 10);
+        fleet.runUntil(45);
+
+        assertThat(fleet.slotsOf("job")).containsExactly(10L, 40L);
     }
 
     @Test

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Decides with a job's trigger which slot comes next. While one leader has the job, that is the trigger's answer for
@@ -72,13 +73,10 @@ record NextSlot(
             next = after(from, from, from);
         }
         SkippedSlots.Reason reason = resumed.isPresent() ? SkippedSlots.Reason.PAUSED : SkippedSlots.Reason.MISSED;
-        if (passed > 0) {
-            progress = settled(progress, last);
-        } else if (next.isAfter(taken)) {
-            progress = settled(progress, taken);
-        }
         JobRecord planned = job.with(job.control().withPauses(List.of()))
-                .with(progress.withRepeat(Optional.empty()).withNext(Optional.of(next)))
+                .with(settled(progress, floor, next)
+                        .withRepeat(Optional.empty())
+                        .withNext(Optional.of(next)))
                 .with(job.totals().plusSkips(passed));
         return new JobStep.Note(
                 planned,
@@ -88,13 +86,14 @@ record NextSlot(
     }
 
     /**
-     * Records that no fixed time up to {@code through} is owed. A later version of the job may have a schedule with the
-     * same times, which counts from there and not from the stored next slot.
+     * Moves the progress over the past fixed times before the next slot, none of which is owed. A later version of the
+     * job may have a schedule with the same times, which counts from there and not from the stored next slot.
      */
-    private Progress settled(Progress progress, Instant through) {
-        return trigger.hasFixedTimes()
-                ? progress.from(Times.later(progress.through(), through), progress.idleSince())
-                : progress;
+    private Progress settled(Progress progress, Instant floor, Instant next) {
+        Instant through = Stream.of(floor, taken, progress.idleSince())
+                .filter(next::isAfter)
+                .reduce(progress.through(), Times::later);
+        return trigger.hasFixedTimes() ? progress.from(through, progress.idleSince()) : progress;
     }
 
     private boolean hasRunInTerm(JobRecord job) {
