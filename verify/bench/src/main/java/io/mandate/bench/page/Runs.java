@@ -58,11 +58,17 @@ final class Runs {
         Optional.ofNullable(earlier.get(part)).ifPresent(rows::add);
     }
 
-    /** One sentence for each pair of commit and machine. All but the largest group of parts are listed by name. */
+    /**
+     * One sentence for each pair of commit and machine. All but the largest group of parts are listed by name. If all
+     * ran on one machine, it is named once.
+     */
     String summary() {
+        List<String> machines =
+                rows.stream().map(row -> cell(row, "machine")).distinct().toList();
         Map<String, List<String>> partsByOrigin = new LinkedHashMap<>();
         for (List<String> row : rows) {
-            String origin = "at commit " + cell(row, "commit") + " on this machine: " + cell(row, "machine");
+            String origin = "at commit " + cell(row, "commit")
+                    + (machines.size() == 1 ? "" : " on this machine: " + cell(row, "machine"));
             partsByOrigin.computeIfAbsent(origin, first -> new ArrayList<>()).add("`" + cell(row, "part") + "`");
         }
         List<Map.Entry<String, List<String>>> groups = new ArrayList<>(partsByOrigin.entrySet());
@@ -75,6 +81,9 @@ final class Runs {
                 subject = (groups.size() == 1 ? "All " : parts.size() + " of the ") + rows.size() + " parts";
             }
             sentences.add(subject + " ran " + group.getKey() + ".");
+        }
+        if (machines.size() == 1) {
+            sentences.add("The machine: " + machines.getFirst() + ".");
         }
         return String.join(" ", sentences);
     }

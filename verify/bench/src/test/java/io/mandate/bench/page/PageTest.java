@@ -64,6 +64,21 @@ class PageTest {
     }
 
     @Test
+    void theOnlyMachineIsNamedOnce(@TempDir Path directory) throws IOException {
+        Findings etcd = measured("aaaaaaaa", "small");
+        etcd.add("jetcd on etcd", Ending.KILL.title, 400);
+        etcd.write(directory.resolve("etcd.json"));
+        Findings cost = measured("bbbbbbbb", "small");
+        cost.add("MariaDB, once", "young", 1.0);
+        cost.write(directory.resolve("write-cost.json"));
+
+        Page.main(directory.toString(), directory.toString());
+
+        assertThat(Files.readString(directory.resolve("performance.md")))
+                .contains("`etcd` ran at commit aaaaaaaa. `write-cost` ran at commit bbbbbbbb. The machine: small.");
+    }
+
+    @Test
     void groupsAreComparedWithinEachRound(@TempDir Path directory) throws IOException {
         Findings groups = measured("aaaaaaaa", "small");
         String one = requireNonNull(Metrics.GROUPS.get(1)).throughput().id();
