@@ -14,7 +14,13 @@ import java.util.stream.Collectors;
 /** Counts the rounds and the events of each setup. */
 final class Totals {
     private static final List<Kind> COLUMNS = List.of(
-            Kind.COMMITTED, Kind.CONFLICT, Kind.STALE_REFUSED, Kind.STALE_ENDED, Kind.LATE_KILL, Kind.BYSTANDER_WROTE);
+            Kind.COMMITTED,
+            Kind.CONFLICT,
+            Kind.STALE_REFUSED,
+            Kind.STALE_ENDED,
+            Kind.LATE_KILL,
+            Kind.NEW_FENCE_WAITED,
+            Kind.BYSTANDER_WROTE);
 
     private static final class Sum {
         private final Map<Kind, Integer> events = new EnumMap<>(Kind.class);

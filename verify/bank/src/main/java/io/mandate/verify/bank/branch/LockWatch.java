@@ -46,10 +46,23 @@ final class LockWatch {
                     // Only if the session was the bystander's before and after the look.
                     if (wait.isPresent()
                             && watched.equals(current.getAndUpdate(now -> watched.equals(now) ? null : now))) {
-                        office.report(Kind.BYSTANDER_BLOCKED, wait.get());
+                        office.report(kindOf(wait.get()), wait.get());
                     }
                 }
             }
         }
+    }
+
+    /**
+     * Excuses only an insert into the table of fences, which the bystander makes in one turn. When a teller's first
+     * write of an account rolls back, InnoDB turns the locks on the removed rows into gap locks, and no guard can
+     * prevent that. GuardNeighboursTest shows that a first write which stays open locks no gap.
+     *
+     * @param wait as {@link Sessions#lockWait} describes it
+     */
+    static Kind kindOf(String wait) {
+        return wait.contains("`mandate_fence`") && wait.contains("insert intention waiting")
+                ? Kind.NEW_FENCE_WAITED
+                : Kind.BYSTANDER_BLOCKED;
     }
 }

@@ -17,6 +17,8 @@ public record Event(Kind kind, String detail) {
         STALE_ENDED(false),
         /** On MySQL or MariaDB, the KILL for a stalled holder has hit the next transaction of its session. */
         LATE_KILL(false),
+        /** On MySQL or MariaDB, the bystander has waited for a gap lock while it created its fence. */
+        NEW_FENCE_WAITED(false),
         BYSTANDER_WROTE(false),
 
         /** A balance is not what the journal says. */
