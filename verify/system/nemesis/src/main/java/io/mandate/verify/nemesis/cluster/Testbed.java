@@ -41,12 +41,13 @@ final class Testbed implements AutoCloseable {
         if (scenario.groups() > 1) {
             flags.addAll(List.of("--groups", Integer.toString(scenario.groups())));
         }
-        if (!scenario.upgrades()) {
-            // The oldest release has no such address.
+        Subject subject = scenario.upgrades() ? Subject.RELEASED : workshop.subject();
+        // The oldest release has no monitoring address.
+        this.isMonitored = subject != Subject.RELEASED;
+        if (isMonitored) {
             flags.addAll(List.of("--listen-metrics-urls", ProcessFaults.monitoringUrl("0.0.0.0")));
         }
-        this.isMonitored = !scenario.upgrades();
-        ServerBinary first = (scenario.upgrades() ? Subject.RELEASED : workshop.subject()).binary(scenario.size());
+        ServerBinary first = subject.binary(scenario.size());
         this.cluster =
                 ProcessCluster.at(first, Network.hosts(scenario.nodes()), directory, flags.toArray(String[]::new));
         for (int index = 0; index < scenario.nodes(); index++) {
