@@ -263,9 +263,15 @@ public final class HeldTerm implements TermState {
     }
 
     private boolean endOnce(TermEnd why) {
+        if (end.get() != null) {
+            return false;
+        }
+        // Read the clocks before claiming the end. After the claim no other thread tells the work, so a delay of this
+        // thread would delay the work's notice too.
+        Moment now = clocks.now();
         boolean first = end.compareAndSet(null, why);
         if (first) {
-            endedAt = clocks.now();
+            endedAt = now;
             signal(ended, () -> ended.complete(why));
         }
         return first;
