@@ -134,6 +134,29 @@ class TermsOfOneLeaseTest {
         assertThat(validTerms()).hasSize(ELECTIONS);
     }
 
+    @ParameterizedTest
+    @MethodSource("readings")
+    void workThatFindsItsTermOverIsToldSoWhileTheLoopStallsAtAnyReading(int reading) {
+        leadAll();
+        time.runFor(Duration.ofSeconds(1));
+        List<Term> before = validTerms();
+        List<Boolean> told = new ArrayList<>();
+        readingsUntilEvent = reading;
+        event = () -> {
+            process.deliver(
+                    () -> before.forEach(term -> assertThat(term.remaining()).isZero()));
+            process.deliver(
+                    TTL.toNanos() / 2,
+                    () -> before.forEach(term -> told.add(term.ended().isDone())));
+            process.stallHere(TTL.toNanos());
+        };
+
+        process.setWallForward(TTL.toNanos());
+        time.runFor(Duration.ofSeconds(10));
+
+        assertThat(told).hasSize(ELECTIONS).containsOnly(true);
+    }
+
     @Test
     void aDefectOnTheLoopEndsAllItsTermsAndTheCandidatesLeadAgain() {
         leadAll();
