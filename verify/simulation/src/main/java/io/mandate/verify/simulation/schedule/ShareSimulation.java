@@ -312,6 +312,9 @@ public final class ShareSimulation {
 
         private void replaceNext() {
             if (instances.stream().allMatch(each -> each.count == deployed)) {
+                if (deployed != former && !isMeddledWith && random.nextInt(6) == 0) {
+                    crashAndRollBack();
+                }
                 resume();
                 return;
             }
@@ -325,6 +328,16 @@ public final class ShareSimulation {
                     time.after(2 * SECOND, this::replaceNext);
                 }
             }));
+        }
+
+        /** The new release crashes everywhere. Until the former one starts, the store has only the dead ones' keys. */
+        private void crashAndRollBack() {
+            trace.event("all", "FAULT: the new release ends");
+            count("releases that crashed");
+            instances.forEach(each -> each.process.kill());
+            instances.clear();
+            deployed = former;
+            time.after(random.nextLong(15 * SECOND), () -> instances.add(start(deployed)));
         }
 
         private void stopOne() {
