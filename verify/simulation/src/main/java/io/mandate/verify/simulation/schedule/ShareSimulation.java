@@ -336,8 +336,24 @@ public final class ShareSimulation {
             count("releases that crashed");
             instances.forEach(each -> each.process.kill());
             instances.clear();
+            int crashed = deployed;
             deployed = former;
-            time.after(random.nextLong(15 * SECOND), () -> instances.add(start(deployed)));
+            time.after(random.nextLong(15 * SECOND), () -> restart(crashed));
+        }
+
+        /**
+         * If the crashed release has left a slot unfinished, only a release with its count is admitted. The operator
+         * does not try that count after a resume, which would hide a resume that has chosen the dead instances' count.
+         */
+        private void restart(int crashed) {
+            check().whenComplete((admitted, failure) -> time.after(0, () -> {
+                if (failure == null || !isDeploying) {
+                    instances.add(start(deployed));
+                } else {
+                    deployed = deployed == former ? crashed : former;
+                    time.after(2 * SECOND, () -> restart(crashed));
+                }
+            }));
         }
 
         private void stopOne() {
