@@ -135,6 +135,39 @@ class GuardNeighboursTest {
     }
 
     @Test
+    void theFirstWriteOfAResourceAndOfASuccessorBlockNoNewFence() throws SQLException {
+        assumeFalse(database.isPostgres);
+        Connection neighbour = impatient();
+        for (int token = 1; token <= 2; token++) {
+            Connection open = database.begin(TRANSACTION_REPEATABLE_READ);
+            database.fence(open, "m", token);
+
+            // The rows of holders and of hand-overs are ordered by hashes, so it takes several to try each gap.
+            for (int id = 0; id < 8; id++) {
+                assertNeighboursWrite(neighbour, token + "-" + id);
+            }
+            open.commit();
+        }
+
+        assertThat(Queries.text(neighbour, "SELECT token FROM mandate_fence WHERE resource = 'm'"))
+                .isEqualTo("2");
+    }
+
+    @Test
+    void aFirstWriteInTheGuardsOwnTransactionBlocksNoNewFence() throws SQLException {
+        assumeFalse(database.isPostgres || database.usesFunctions);
+        Connection neighbour = impatient();
+
+        database.guard("m").build().update(database.term(1), connection -> {
+            assertNeighboursWrite(neighbour, "1");
+            return "";
+        });
+
+        assertThat(Queries.text(neighbour, "SELECT COUNT(*) FROM mandate_operation"))
+                .isEqualTo("8");
+    }
+
+    @Test
     void oldKeyedLocksThatCreateFencesDoNotWaitForEachOther() throws SQLException {
         assumeTrue(database.usesFunctions);
         List<Connection> open = List.of(database.begin(), database.begin());

@@ -4,6 +4,8 @@ import io.mandate.verify.bank.plan.Event.Kind;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -18,6 +20,7 @@ final class LockWatch {
 
     private final Office office;
     private final AtomicReference<@Nullable Watched> current = new AtomicReference<>();
+    private final Map<Kind, Watched> lastReported = new EnumMap<>(Kind.class);
     private long transactions;
 
     LockWatch(Office office) {
@@ -44,12 +47,19 @@ final class LockWatch {
                 if (watched != null && watched.equals(current.get())) {
                     Optional<String> wait = sessions.lockWait(direct, watched.session());
                     // Only if the session was the bystander's before and after the look.
-                    if (wait.isPresent()
-                            && watched.equals(current.getAndUpdate(now -> watched.equals(now) ? null : now))) {
-                        office.report(kindOf(wait.get()), wait.get());
+                    if (wait.isPresent() && watched.equals(current.get())) {
+                        report(watched, wait.get());
                     }
                 }
             }
+        }
+    }
+
+    /** Reports each kind of wait once for a transaction. */
+    private void report(Watched watched, String wait) {
+        Kind kind = kindOf(wait);
+        if (!watched.equals(lastReported.put(kind, watched))) {
+            office.report(kind, wait);
         }
     }
 

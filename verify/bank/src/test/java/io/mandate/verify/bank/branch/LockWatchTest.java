@@ -7,28 +7,33 @@ import io.mandate.fixtures.MySqlProcess;
 import io.mandate.verify.bank.plan.Event.Kind;
 import io.mandate.verify.bank.plan.Server;
 import io.mandate.verify.bank.plan.Sql;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@ParameterizedClass
+@EnumSource(names = {"MYSQL", "MARIADB"})
 @Tag("servers")
 class LockWatchTest {
     private record Waiting(Kind kind, Future<?> statement) {}
 
-    private String url;
-    private Sessions sessions;
+    private final String url;
+    private final Sessions sessions;
 
-    @ParameterizedTest
-    @EnumSource(names = {"MYSQL", "MARIADB"})
-    void onlyANewFenceMayWaitForTheGapThatARollbackLeaves(Server server) throws Exception {
+    LockWatchTest(Server server) throws IOException, InterruptedException {
         url = server == Server.MYSQL ? MySqlProcess.startMySql() : MySqlProcess.startMariaDb();
         sessions = new Sessions(server);
+    }
 
+    @Test
+    void onlyANewFenceMayWaitForTheGapThatARollbackLeaves() throws Exception {
         assertThat(waitAfterARollbackIn("mandate_fence")).isEqualTo(Kind.NEW_FENCE_WAITED);
         assertThat(waitAfterARollbackIn("mandate_operation")).isEqualTo(Kind.BYSTANDER_BLOCKED);
     }
