@@ -4,6 +4,7 @@ import static java.sql.Connection.TRANSACTION_READ_COMMITTED;
 import static java.sql.Connection.TRANSACTION_REPEATABLE_READ;
 import static java.sql.Connection.TRANSACTION_SERIALIZABLE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -159,7 +160,8 @@ class GuardNeighboursTest {
         Connection neighbour = impatient();
 
         database.guard("m").build().update(database.term(1), connection -> {
-            assertNeighboursWrite(neighbour, "1");
+            // MySQL's driver reports a lock timeout as a conflict, for which the guard would run this work again.
+            assertThatNoException().isThrownBy(() -> assertNeighboursWrite(neighbour, "1"));
             return "";
         });
 
