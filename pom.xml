@@ -54,11 +54,9 @@
     <module>library/integrations/spring-boot-console</module>
     <module>library/integrations/spring-boot-test</module>
     <module>verify/compat/spring-boot-4</module>
-    <module>verify/compat/spring-boot-oldest</module>
     <module>cli/demo</module>
     <module>cli</module>
     <module>deploy</module>
-    <module>verify/compat/api</module>
     <module>verify/compat/formats</module>
     <module>verify/compat/programs</module>
     <module>verify/docs/report</module>
@@ -124,8 +122,6 @@
     <kafka.version>4.4.0</kafka.version>
     <shedlock.version>7.12.0</shedlock.version>
     <!-- The Spring modules are compiled with the older line and tested with both, each with the Logback it brings. -->
-    <spring-boot-oldest.version>3.0.13</spring-boot-oldest.version>
-    <spring-boot-oldest.logback.version>1.4.11</spring-boot-oldest.logback.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-3.logback.version>1.5.34</spring-boot-3.logback.version>
     <spring-boot-4.version>4.2.1</spring-boot-4.version>

@@ -24,7 +24,7 @@ class LinksTest {
 
     /** These make up pages, to test what happens to them, or name the pages of an earlier release. */
     private static final List<String> OTHER_PATHS =
-            List.of("docs/site/test/site.test.js", "verify/docs/", "verify/compat/api/examples/");
+            List.of("docs/site/test/site.test.js", "verify/docs/");
 
     @Test
     void everyLinkAndAnchorLeadsSomewhere() {

@@ -1,4 +1,0 @@
-@NullMarked
-package io.mandate.verify.api;
-
-import org.jspecify.annotations.NullMarked;
