@@ -5,7 +5,6 @@ package io.mandate.election;
  * for it. Closing the store of the candidate or lock has the same effect.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class CandidateClosedException extends ElectionException {
     private static final long serialVersionUID = 1L;

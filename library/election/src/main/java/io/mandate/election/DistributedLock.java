@@ -46,7 +46,6 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class DistributedLock implements AutoCloseable {
     /** The longest timeout that {@link Duration#toNanos} accepts. A longer timeout means waiting for ever. */

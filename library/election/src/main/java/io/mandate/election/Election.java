@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * that renews it. They are otherwise independent. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class Election extends ElectionForwards implements AutoCloseable {
     static {
@@ -109,8 +108,6 @@ public final class Election extends ElectionForwards implements AutoCloseable {
     /**
      * Waits until this candidate leads, runs work that has no result, and releases the election. The work is repeated,
      * and exceptions are thrown, as in {@link #whileLeading}.
-     *
-     * @since 0.0.2
      */
     @Override
     public void runWhileLeading(TermAction work) throws InterruptedException {
@@ -134,8 +131,6 @@ public final class Election extends ElectionForwards implements AutoCloseable {
     /**
      * Starts to campaign without blocking, and runs work that has no result when this candidate leads. The returned
      * future behaves like the future of {@link #whileLeadingAsync}.
-     *
-     * @since 0.0.2
      */
     @Override
     public CompletableFuture<@Nullable Void> runWhileLeadingAsync(TermAction work) {
@@ -184,8 +179,6 @@ public final class Election extends ElectionForwards implements AutoCloseable {
      * <p>The candidate campaigns until the schedule is closed; {@link #resign} only moves it to the end of the queue.
      * If a job is due that the leader does not have, a candidate that has the job requests a hand-over, and the leader
      * hands over when none of its runs is in progress.
-     *
-     * @since 0.0.2
      */
     public ScheduleBuilder schedule(Schedule schedule) {
         return new ScheduleBuilder(schedules, schedule);
@@ -194,8 +187,6 @@ public final class Election extends ElectionForwards implements AutoCloseable {
     /**
      * Returns an object that reads and controls the jobs of this election, on whichever candidate they run. The object
      * also works after {@link #close}.
-     *
-     * @since 0.0.3
      */
     public Jobs jobs() {
         return new Jobs(schedules.admin());
@@ -212,7 +203,6 @@ public final class Election extends ElectionForwards implements AutoCloseable {
      *
      * @throws IllegalStateException if this candidate is closed, already has work for every term, or campaigns for work
      *     other than schedules
-     * @since 0.0.2
      */
     public void runInEveryTerm(TermAction work) {
         schedules.runInEveryTerm(Objects.requireNonNull(work, "work"));

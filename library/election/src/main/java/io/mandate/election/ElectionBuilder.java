@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * it has built. This class is not thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class ElectionBuilder extends ElectionBuilderForwards {
     private static final TermListener NO_LISTENER = new TermListener() {};
@@ -87,7 +86,6 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
      *
      * @param grace the time that a living leader needs to reconnect, such as 150 ms within a data centre; at least 50
      *     ms, and less than the TTL. Zero, the default, turns early take-over off
-     * @since 0.0.3
      */
     public ElectionBuilder earlyTakeOver(Duration grace) {
         this.grace = Objects.requireNonNull(grace, "grace");
@@ -131,8 +129,6 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
      * <p>The weight applies only among candidates with {@linkplain Election#schedule schedules} or with
      * {@linkplain Election#runInEveryTerm work for every term}, where it takes precedence over the priority. A leader
      * hands over to a candidate with a larger weight as soon as none of the leader's runs is in progress.
-     *
-     * @since 0.0.3
      */
     public ElectionBuilder weight(int weight) {
         this.weight = weight;
@@ -149,7 +145,6 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
      * @param weight the whole weight, from 0 to {@value CandidacyOptions#WEIGHT_MAX}
      * @param essential the part of the weight, from 0 to {@code weight}, for work that runs nowhere unless this
      *     candidate leads. A job is not essential, because its candidate requests a hand-over when the job is due
-     * @since 0.0.4
      */
     public ElectionBuilder weight(int weight, int essential) {
         this.weight = weight;
@@ -161,8 +156,6 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
      * Sets how long a {@link #lock} may be held, from 1 ms to ten years; by default there is no limit. When the limit
      * is reached, the term ends as {@link TermEnd#OVERDUE} and the lock is released. The holder is not interrupted, so
      * its writes need a guard. {@link #join} ignores this setting.
-     *
-     * @since 0.0.3
      */
     public ElectionBuilder holdLimit(Duration limit) {
         this.holdLimit = Optional.of(Objects.requireNonNull(limit, "holdLimit"));
@@ -183,8 +176,6 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
      * Makes the candidate end its term when the drain timeout has passed, even if the work has not returned, so that
      * the next candidate can lead. The work may still be running then, so its writes need a guard. By default the
      * election is released only after the work has returned, even if the work ignores the interruption.
-     *
-     * @since 0.0.2
      */
     @Override
     public ElectionBuilder releaseWhenDrainTimesOut() {
@@ -195,8 +186,6 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
     /**
      * Sets whether the candidate leaves the election automatically when the JVM shuts down; the default is true. With
      * false, the caller must close the candidate, and its schedules do not keep the JVM alive.
-     *
-     * @since 0.0.2
      */
     @Override
     public ElectionBuilder shutdownHook(boolean enabled) {
@@ -238,8 +227,6 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
     /**
      * Sets the runtime that owns the threads and the lease, and that closes the candidate when the runtime is closed.
      * The default is {@link ElectionRuntime#ofProcess()}.
-     *
-     * @since 0.0.2
      */
     @Override
     public ElectionBuilder runtime(ElectionRuntime runtime) {
@@ -271,8 +258,6 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
     /**
      * Builds a lock as {@link #lock} does, but one that the holding thread can acquire again. {@link DistributedLock}
      * describes the rules.
-     *
-     * @since 0.0.2
      */
     public DistributedLock reentrantLock() {
         return new DistributedLock(settings().ofLock(), holdLimit, true);
@@ -285,7 +270,6 @@ public final class ElectionBuilder extends ElectionBuilderForwards {
      * @param name the name that distinguishes this move from other moves of the election, such as
      *     {@code 2026-12-to-etcd}; 1 to 128 bytes of UTF-8
      * @throws IllegalArgumentException if a setting of this builder is out of its bounds
-     * @since 0.0.4
      */
     public ElectionMove move(String name) {
         return new ElectionMove(name, settings());

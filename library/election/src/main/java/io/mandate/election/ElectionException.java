@@ -4,7 +4,6 @@ package io.mandate.election;
  * The base class of the exceptions of elections, locks and their work. The message says what failed and what to do.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public abstract class ElectionException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -9,23 +9,14 @@ package io.mandate.election;
  *     {@linkplain ElectionMove moved} away. The text is empty otherwise, and becomes empty ten minutes after the last
  *     refusal by a guard
  * @apiNote For applications.
- * @since 0.0.1
  */
 public record ElectionHealth(State state, String storeFailure, String refusal) {
-    /**
-     * Creates the health of a candidate that has no refusal.
-     *
-     * @since 0.0.2
-     */
+    /** Creates the health of a candidate that has no refusal. */
     public ElectionHealth(State state, String storeFailure) {
         this(state, storeFailure, "");
     }
 
-    /**
-     * The states of a candidate.
-     *
-     * @since 0.0.2
-     */
+    /** The states of a candidate. */
     public enum State {
         /** The candidate does not campaign. */
         NOT_CAMPAIGNING,
@@ -47,7 +38,6 @@ public record ElectionHealth(State state, String storeFailure, String refusal) {
     }
 
     /**
-     * @since 0.0.3
      * @deprecated use the constructor with a {@link State}
      */
     @Deprecated
@@ -56,7 +46,6 @@ public record ElectionHealth(State state, String storeFailure, String refusal) {
     }
 
     /**
-     * @since 0.0.3
      * @deprecated use {@link #state}
      */
     @Deprecated

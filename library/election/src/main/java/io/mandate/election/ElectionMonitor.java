@@ -11,7 +11,6 @@ import java.time.Instant;
  * for a monitor, further calls are dropped, and the loss is logged.
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public interface ElectionMonitor {
     /** The kind of object that a term belongs to. */
@@ -40,7 +39,6 @@ public interface ElectionMonitor {
      *     of its own
      * @param name the name of the job's schedule, or {@linkplain io.mandate.election.job.JobPartition#named of one of
      *     its partitions}
-     * @since 0.0.3
      */
     record Job(String election, String name) {}
 
@@ -72,74 +70,42 @@ public interface ElectionMonitor {
     /**
      * Called when the status of a job has changed in the store. A candidate that does not lead sees a change within a
      * minute.
-     *
-     * @since 0.0.3
      */
     default void jobChanged(Job job, JobStatus status) {}
 
-    /**
-     * Called as {@link #jobChanged} is, when the progress of a job or partition has changed.
-     *
-     * @since 0.1.0
-     */
+    /** Called as {@link #jobChanged} is, when the progress of a job or partition has changed. */
     default void jobProgressed(Job job, JobProgress progress) {}
 
-    /**
-     * Called when a run on a candidate of this runtime finds that a piece is {@linkplain JobProgress#lost lost}.
-     *
-     * @since 0.1.0
-     */
+    /** Called when a run on a candidate of this runtime finds that a piece is {@linkplain JobProgress#lost lost}. */
     default void pieceLost(Job job) {}
 
-    /**
-     * Called when a run has begun on a candidate of this runtime.
-     *
-     * @since 0.0.3
-     */
+    /** Called when a run has begun on a candidate of this runtime. */
     default void runBegan(Job job, JobRun run) {}
 
     /**
      * Called when a run has ended on a candidate of this runtime, and when a leader of this runtime finds that a run of
      * an earlier term was cut off.
-     *
-     * @since 0.0.3
      */
     default void runEnded(Job job, JobRun run) {}
 
     /**
      * Called when a leader of this runtime finds slots that will not run. In rare cases, the next leader reports the
      * same slots again.
-     *
-     * @since 0.0.3
      */
     default void slotsSkipped(Job job, SkippedSlots slots) {}
 
     /**
      * Called when a leader of this runtime gives up a slot that has begun and not succeeded. In rare cases, the next
      * leader reports the same slot again.
-     *
-     * @since 0.0.6
      */
     default void slotGivenUp(Job job, Instant slot) {}
 
-    /**
-     * Called when a run begins to wait, because other exactly-once jobs have their share of the connection pool.
-     *
-     * @since 0.0.6
-     */
+    /** Called when a run begins to wait, because other exactly-once jobs have their share of the connection pool. */
     default void runWaits(Job job) {}
 
-    /**
-     * Called when the wait of {@link #runWaits} has ended.
-     *
-     * @since 0.0.6
-     */
+    /** Called when the wait of {@link #runWaits} has ended. */
     default void runWaited(Job job, Duration took) {}
 
-    /**
-     * Called when the schedule of a job has been closed on a candidate of this runtime.
-     *
-     * @since 0.0.3
-     */
+    /** Called when the schedule of a job has been closed on a candidate of this runtime. */
     default void jobClosed(Job job) {}
 }

@@ -44,7 +44,6 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.4
  */
 public final class ElectionMove {
     private static final Duration TIMEOUT_DEFAULT = Duration.ofMinutes(5);
@@ -85,8 +84,6 @@ public final class ElectionMove {
     /**
      * Adds elections, locks or workloads that move together with the builder's name, and keep their names. No name
      * moves until all are ready to move.
-     *
-     * @since 0.0.5
      */
     public ElectionMove also(String... names) {
         furtherNames.addAll(List.of(names));
@@ -180,7 +177,6 @@ public final class ElectionMove {
      * does not block. Call it before the process acquires its first lock.
      *
      * @throws IllegalArgumentException if no other store was given to {@link #from}, or a setting is out of its bounds
-     * @since 0.0.5
      */
     public MoveFollower follow() {
         return new MoveFollower(FollowerDriver.start(settings()));

@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
  * take-over. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class ElectionRuntime implements AutoCloseable {
     static {

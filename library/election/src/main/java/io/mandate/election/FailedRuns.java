@@ -5,7 +5,6 @@ package io.mandate.election;
  * schedule.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.2
  */
 public enum FailedRuns {
     /** Does not retry the failed run: the schedule continues with the next slot. This is the default. */

@@ -20,7 +20,6 @@ import java.util.Optional;
  * @param openRequest the requested slot that runs or waits, if there is one
  * @param pausedPartitions how many partitions are paused; 1 for a paused job without partitions
  * @apiNote For applications with jobs.
- * @since 0.1.0
  */
 public record JobProgress(
         List<Running> runs,

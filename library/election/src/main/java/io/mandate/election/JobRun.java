@@ -19,7 +19,6 @@ import java.util.Optional;
  *     for a time}, the beginning of its message; empty if the work threw nothing. For a successful run, it says how
  *     many pieces the slot has {@linkplain JobProgress#lost lost}, if any
  * @apiNote For applications with jobs.
- * @since 0.0.3
  */
 public record JobRun(
         Instant slot,

@@ -25,7 +25,6 @@ import java.util.Optional;
  * @param failures the number of ended runs that did not succeed
  * @param skips the number of slots that were {@linkplain SkippedSlots skipped}
  * @apiNote For applications with jobs.
- * @since 0.0.3
  */
 public record JobStatus(
         String name,

@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
  * a thread of the store, so dependent stages must not block. This class is thread-safe.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.3
  */
 public final class Jobs {
     private final WholeJobs admin;
@@ -53,11 +52,7 @@ public final class Jobs {
         return admin.list().thenApply(jobs -> List.copyOf(jobs.keySet()));
     }
 
-    /**
-     * Reads the jobs as {@link #list} does, each with its {@link #partitions}.
-     *
-     * @since 0.0.6
-     */
+    /** Reads the jobs as {@link #list} does, each with its {@link #partitions}. */
     public CompletableFuture<Map<JobStatus, List<JobStatus>>> listWithPartitions() {
         return admin.list();
     }
@@ -76,7 +71,6 @@ public final class Jobs {
      * partitions.
      *
      * @throws IllegalArgumentException if no schedule can have this name
-     * @since 0.0.6
      */
     public CompletableFuture<List<JobStatus>> partitions(String job) {
         return admin.partitions(job);
@@ -88,7 +82,6 @@ public final class Jobs {
      * @return a future that fails with an {@link IllegalStateException} if the job runs with another count, or has not
      *     finished its slots with another count. The message names the steps
      * @throws IllegalArgumentException if no schedule can have this name or this count
-     * @since 0.0.6
      */
     public CompletableFuture<Void> checkPartitions(String job, int count) {
         return admin.checkPartitions(job, count);
@@ -104,7 +97,6 @@ public final class Jobs {
      * the job.
      *
      * @throws IllegalArgumentException if no schedule can have this name
-     * @since 0.0.5
      */
     public CompletableFuture<List<NumberedRun>> history(String job) {
         return admin.history(job);
@@ -134,7 +126,6 @@ public final class Jobs {
      * Reads the slots of a job that wait for a further attempt or were given up.
      *
      * @throws IllegalArgumentException if no schedule can have this name
-     * @since 0.0.6
      */
     public CompletableFuture<UnfinishedSlots> unfinished(String job) {
         return admin.unfinished(job);
@@ -147,7 +138,6 @@ public final class Jobs {
      *
      * @return a future that completes when the store has recorded the request. It fails with a
      *     {@link NoSuchElementException} if the job has no such unfinished slot
-     * @since 0.0.6
      */
     public CompletableFuture<JobStatus> retry(String job, Instant slot) {
         return admin.retry(job, slot);
@@ -157,7 +147,6 @@ public final class Jobs {
      * Reads how far the job's runs have got, and what the job has left undone.
      *
      * @throws IllegalArgumentException if no schedule can have this name
-     * @since 0.1.0
      */
     public CompletableFuture<JobProgress> progress(String job) {
         return admin.progress(job);
@@ -170,7 +159,6 @@ public final class Jobs {
      *
      * @return a future that fails with a {@link NoSuchElementException} if the job has no such slot, and with a
      *     {@link RefusedRequestException} while the slot runs
-     * @since 0.1.0
      */
     public CompletableFuture<JobStatus> dismiss(String job, Instant slot) {
         return admin.dismiss(job, slot);
@@ -184,7 +172,6 @@ public final class Jobs {
      *
      * @return a future that fails with a {@link RefusedRequestException} unless the job is paused, and while an
      *     instance runs it
-     * @since 0.1.0
      */
     public CompletableFuture<JobStatus> dismissAll(String job) {
         return admin.dismissAll(job);
@@ -215,17 +202,12 @@ public final class Jobs {
      *
      * @return a future that fails with a {@link RefusedRequestException} if the job is not paused, or if its last slot
      *     is none of the present schedule
-     * @since 0.1.0
      */
     public CompletableFuture<JobStatus> resumeAndCatchUp(String job) {
         return admin.resumeAndCatchUp(job);
     }
 
-    /**
-     * Returns the slots that {@link #dismiss} accepts, which are those that are unfinished or have lost pieces.
-     *
-     * @since 0.1.0
-     */
+    /** Returns the slots that {@link #dismiss} accepts, which are those that are unfinished or have lost pieces. */
     public CompletableFuture<List<Instant>> undoneSlots(String job) {
         return admin.undoneSlots(job);
     }

@@ -7,6 +7,5 @@ package io.mandate.election;
  * @param candidate the name of the leading candidate
  * @param token the fencing token of the leader's term
  * @apiNote For applications.
- * @since 0.0.1
  */
 public record Leader(String candidate, long token) {}

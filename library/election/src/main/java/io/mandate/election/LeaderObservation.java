@@ -6,7 +6,6 @@ import io.mandate.election.internal.elections.candidate.Observer;
  * The registration of an observer by {@link Election#observe}. Close it to stop the calls. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 @SuppressWarnings("deprecation") // It has a deprecated supertype for earlier programs.
 public final class LeaderObservation implements Observation {

@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
  * hook}. A schedule needs no thread of its own between runs. This class is thread-safe.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.2
  */
 public final class LeaderSchedule implements AutoCloseable {
     private final StartedSchedule schedule;

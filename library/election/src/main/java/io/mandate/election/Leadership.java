@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
  * that case too, because the candidate cannot campaign again before. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class Leadership implements AutoCloseable {
     private final Holding holding;
@@ -39,7 +38,6 @@ public final class Leadership implements AutoCloseable {
      * first reason.
      *
      * @param why the reason, for example {@link TermEnd#STORE_UNREACHABLE} if a renewal was overdue
-     * @since 0.0.2
      */
     public CompletableFuture<Void> release(TermEnd why) {
         return holding.release(why);

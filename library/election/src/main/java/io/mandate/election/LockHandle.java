@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
  * in that case too. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class LockHandle implements AutoCloseable {
     private final Holding holding;

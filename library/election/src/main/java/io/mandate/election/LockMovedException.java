@@ -12,7 +12,6 @@ import java.util.concurrent.CancellationException;
  * forms.
  *
  * @apiNote For applications.
- * @since 0.0.5
  */
 public final class LockMovedException extends CancellationException {
     private static final long serialVersionUID = 1L;

@@ -7,7 +7,6 @@ import io.mandate.election.internal.jobs.rules.Slots;
  * returned. Every slot that does not run is logged and counted.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.2
  */
 public enum MissedRuns {
     /**
@@ -25,8 +24,6 @@ public enum MissedRuns {
     /**
      * Runs only the latest missed slot, however late it is, and skips the earlier slots. A run that was cut off is
      * repeated, unless a later slot is due.
-     *
-     * @since 0.0.3
      */
     LATEST
 }

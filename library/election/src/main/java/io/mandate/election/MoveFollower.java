@@ -22,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
  * thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.5
  */
 public final class MoveFollower implements AutoCloseable {
     private final FollowerDriver driver;

@@ -7,6 +7,5 @@ package io.mandate.election;
  *     that the history has not kept
  * @param run a run that has ended
  * @apiNote For applications with jobs.
- * @since 0.0.5
  */
 public record NumberedRun(long number, JobRun run) {}

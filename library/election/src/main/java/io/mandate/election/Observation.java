@@ -2,7 +2,6 @@ package io.mandate.election;
 
 /**
  * @apiNote Kept for compatibility.
- * @since 0.0.1
  * @deprecated use {@link LeaderObservation}
  */
 @Deprecated

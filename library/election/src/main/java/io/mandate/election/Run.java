@@ -11,7 +11,6 @@ import java.time.Instant;
  * @param attempt the number of the attempt, which is 1 for the first run of a slot
  * @param requested whether {@link Jobs#runNow} caused the run
  * @apiNote For applications with jobs.
- * @since 0.0.4
  */
 public record Run(Term term, String job, Instant slot, int attempt, boolean requested) {
     /**

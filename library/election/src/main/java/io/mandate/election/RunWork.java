@@ -4,7 +4,6 @@ package io.mandate.election;
  * Work that runs by a schedule on the leader, and gets a description of each run.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.4
  */
 @FunctionalInterface
 public interface RunWork {

@@ -4,7 +4,6 @@ package io.mandate.election;
  * A process in virtual time, as the deprecated methods {@code scheduler} of the builders take it.
  *
  * @apiNote Kept for compatibility.
- * @since 0.0.3
  * @deprecated use the methods {@code election} and {@code workload} of the test kit's {@code VirtualScheduler}
  */
 @Deprecated

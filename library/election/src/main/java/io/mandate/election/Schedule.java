@@ -9,7 +9,6 @@ import java.time.ZoneId;
  * The times at which a job is due, which are called its slots. Schedules are immutable.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.2
  */
 public sealed interface Schedule permits Schedule.FixedRate, Schedule.FixedDelay, ComputedSchedule {
     /** The shortest period or delay: 100 ms. The bound exists because each run costs four writes to the store. */

@@ -21,7 +21,6 @@ import java.util.concurrent.CompletionStage;
  * bounds and the remedy. This class is not thread-safe.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.2
  */
 public final class ScheduleBuilder {
     static {
@@ -103,8 +102,6 @@ public final class ScheduleBuilder {
     /**
      * Sets how late a slot may still begin under {@link MissedRuns#SKIP}, from 100 ms to one day. The default is one
      * minute, which covers a hand-over or a failover. All missed slots within the tolerance run, one after the other.
-     *
-     * @since 0.0.3
      */
     public ScheduleBuilder lateTolerance(Duration tolerance) {
         this.lateTolerance = Objects.requireNonNull(tolerance, "lateTolerance");
@@ -115,8 +112,6 @@ public final class ScheduleBuilder {
      * Sets how long one run may take before its thread is interrupted, from 1 ms to ten years; by default there is no
      * limit. If the interruption ends the work, the run counts as failed. If the work continues and returns normally,
      * the run has succeeded. In both cases the term continues, and the next run waits until the work has returned.
-     *
-     * @since 0.0.3
      */
     public ScheduleBuilder timeLimit(Duration limit) {
         this.timeLimit = Optional.of(Objects.requireNonNull(limit, "timeLimit"));
@@ -128,8 +123,6 @@ public final class ScheduleBuilder {
      * must be at least 1; by default only the policies limit it. It bounds the retries of {@link FailedRuns#RETRY}, and
      * also the repetitions of a run that was cut off. A run that stops between two
      * {@linkplain io.mandate.election.job.Pieces pieces} for a hand-over does not count, so its work is called again.
-     *
-     * @since 0.0.3
      */
     public ScheduleBuilder attemptsMax(int attempts) {
         this.attemptsMax = attempts;
@@ -140,8 +133,6 @@ public final class ScheduleBuilder {
      * Sets how long the job's history keeps the first line of an exception's message, from zero to ten years; the
      * default is 7 days. Afterwards the history has only the exception's class. Choose zero if messages can contain
      * personal data. The log has the whole exception in any case.
-     *
-     * @since 0.0.6
      */
     public ScheduleBuilder failureMessagesKept(Duration time) {
         this.messagesKept = Objects.requireNonNull(time, "failureMessagesKept");
@@ -153,8 +144,6 @@ public final class ScheduleBuilder {
      * not wait. The delay counts from the start of the schedule, or from the completion of {@link #notBefore}. Other
      * candidates run the job meanwhile. If a job with a fixed delay has never run, its first run is due when the
      * initial delay ends.
-     *
-     * @since 0.0.3
      */
     public ScheduleBuilder initialDelay(Duration delay) {
         this.initialDelay = Optional.of(Objects.requireNonNull(delay, "initialDelay"));
@@ -164,8 +153,6 @@ public final class ScheduleBuilder {
     /**
      * Sets a stage that must complete before this candidate campaigns for the job, for example a stage that completes
      * when the application is ready. If the stage fails, the failure is logged, and the schedule is closed.
-     *
-     * @since 0.0.3
      */
     public ScheduleBuilder notBefore(CompletionStage<?> ready) {
         this.ready = Objects.requireNonNull(ready, "ready");
@@ -179,8 +166,6 @@ public final class ScheduleBuilder {
      *
      * <p>A spread job needs a {@link #name}. Its terms belong to its own election, so it cannot share a guarded
      * resource with other jobs.
-     *
-     * @since 0.0.3
      */
     public ScheduleBuilder spread(boolean spread) {
         this.spread = spread;
@@ -196,8 +181,6 @@ public final class ScheduleBuilder {
      *
      * <p>To change the count, {@linkplain Jobs#pause pause} the job between two slots, deploy, and resume it. Until
      * then, a candidate with another count runs nothing; {@link Jobs#checkPartitions} tells so before the start.
-     *
-     * @since 0.0.6
      */
     public ScheduleBuilder partitions(int count) {
         this.partitions = count;
@@ -208,8 +191,6 @@ public final class ScheduleBuilder {
      * Sets the most runs of this job's {@linkplain #partitions partitions} that work at once on one candidate, at least
      * 1. By default there is no limit. Further runs wait in order, which counts towards no time limit, and a partition
      * that waits for a retry takes no place. Runs that wait for other partitions of the job must not have a limit.
-     *
-     * @since 0.1.0
      */
     public ScheduleBuilder partitionsAtOnce(int runs) {
         this.partitionsAtOnce = runs;
@@ -219,8 +200,6 @@ public final class ScheduleBuilder {
     /**
      * Sets whether the job is enabled on this candidate; the default is true. A disabled schedule starts but never runs
      * its work, which is useful in local development and in tests.
-     *
-     * @since 0.0.3
      */
     public ScheduleBuilder enabled(boolean enabled) {
         this.enabled = enabled;
@@ -244,8 +223,6 @@ public final class ScheduleBuilder {
     /**
      * Starts the job as {@link #start} does, with work that receives a {@link Run}. Use this method for work that
      * writes through a guard, because the {@link Run} has both the term and an operation id.
-     *
-     * @since 0.0.4
      */
     public LeaderSchedule startRuns(RunWork work) {
         Objects.requireNonNull(work, "work");

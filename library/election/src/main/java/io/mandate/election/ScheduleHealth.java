@@ -13,7 +13,6 @@ import java.util.Optional;
  * @param runFailure a description of the failure of the last run; empty if that run succeeded, or if this candidate has
  *     not run the job yet
  * @apiNote For applications with jobs.
- * @since 0.0.2
  */
 public record ScheduleHealth(
         State state, String waitsFor, Optional<Instant> slot, String storeFailure, String runFailure) {

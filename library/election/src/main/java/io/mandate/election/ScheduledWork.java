@@ -6,7 +6,6 @@ import java.time.Instant;
  * Work that runs by a schedule on the leader.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.2
  */
 @FunctionalInterface
 public interface ScheduledWork {

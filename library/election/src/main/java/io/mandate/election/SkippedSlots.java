@@ -11,7 +11,6 @@ import java.time.Instant;
  *     slots
  * @param reason why the slots do not run
  * @apiNote For applications with jobs.
- * @since 0.0.3
  */
 public record SkippedSlots(Instant first, Instant last, long count, Reason reason) {
     /** The reason why slots do not run. */

@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
  * <p>Only the library creates terms; tests get terms from the test kit. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class Term {
     static {

@@ -4,7 +4,6 @@ package io.mandate.election;
  * Work that runs while a candidate leads, and has no result. The rules of {@link TermWork} apply.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 @FunctionalInterface
 public interface TermAction {

@@ -4,7 +4,6 @@ package io.mandate.election;
  * The reason why a term ended.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public enum TermEnd {
     /** The holder's work returned and the election was released. */

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * Thrown if a term has ended, or will end before the next step of the work could finish. The work must stop.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class TermEndedException extends ElectionException {
     private static final long serialVersionUID = 1L;
@@ -29,8 +28,6 @@ public final class TermEndedException extends ElectionException {
      * Ends the term as {@link TermEnd#SUPERSEDED}, unless the term has already ended, and returns an exception for the
      * caller to throw. This method is for a guard that finds the term to be over without seeing a larger token. A guard
      * that has seen a larger token uses {@code StaleTokenException.of}.
-     *
-     * @since 0.0.3
      */
     public static TermEndedException superseded(Term term, String message) {
         TermAccess.superseded(term);

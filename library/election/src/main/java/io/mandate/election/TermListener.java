@@ -10,7 +10,6 @@ import java.time.Duration;
  * arrives, so call {@link Term#requireValid} before you act as the leader.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public interface TermListener {
     /** Called when a term has begun. */

@@ -14,6 +14,5 @@ import java.util.Optional;
  *     next term; empty while the term lasts, and also if its end could not be recorded
  * @param why the reason why the term ended; empty whenever {@code to} is empty
  * @apiNote For applications.
- * @since 0.0.2
  */
 public record TermRecord(long token, String candidate, Instant from, Optional<Instant> to, Optional<TermEnd> why) {}

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the result
  * @apiNote For applications.
- * @since 0.0.1
  */
 @FunctionalInterface
 public interface TermWork<T extends @Nullable Object> {

@@ -12,7 +12,6 @@ import java.util.Optional;
  * @param waitsForConnection whether the run in progress waits, because other exactly-once jobs have their share of the
  *     pool, or because other partitions have {@linkplain ScheduleBuilder#partitionsAtOnce all places}
  * @apiNote For applications with jobs.
- * @since 0.0.6
  */
 public record UnfinishedSlots(List<Slot> slots, long givenUp, boolean waitsForConnection) {
     /**

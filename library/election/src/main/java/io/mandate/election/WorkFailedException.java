@@ -5,7 +5,6 @@ package io.mandate.election;
  * released.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class WorkFailedException extends ElectionException {
     private static final long serialVersionUID = 1L;

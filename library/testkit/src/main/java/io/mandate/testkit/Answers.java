@@ -12,7 +12,6 @@ import java.util.function.Supplier;
  * Retries requests to a store whose servers a test kills and restarts.
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public final class Answers {
     private Answers() {}

@@ -37,7 +37,6 @@ import org.junit.jupiter.api.Timeout;
  * {@code test/}, and leaves them behind, because records cannot be deleted.
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 @Timeout(180)
 public abstract class CasStoreConformance implements ConformanceSuite {
@@ -79,8 +78,6 @@ public abstract class CasStoreConformance implements ConformanceSuite {
     /**
      * Opens a connection like {@link #connect(InetSocketAddress)}, with the given request timeout. Unless you override
      * this method, the test of silently dropped connections is skipped.
-     *
-     * @since 0.0.3
      */
     protected CasStore connect(InetSocketAddress address, Duration timeout) throws Exception {
         return Assumptions.abort("override connect(InetSocketAddress, Duration) to test silent connections");
@@ -94,8 +91,6 @@ public abstract class CasStoreConformance implements ConformanceSuite {
     /**
      * Returns whether {@link CasStore#existing} must succeed; false by default. That method is optional, and the
      * account of a test may lack the permission to list. Whenever it succeeds, the suite checks its result.
-     *
-     * @since 0.0.6
      */
     protected boolean mustListExisting() {
         return false;

@@ -31,7 +31,6 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * }</pre>
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class ElectionExtension implements ParameterResolver {
     private static final ExtensionContext.Namespace NAMESPACE =

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.Timeout;
  * Markdown table row with the median and the worst time from the kill to the elections' next leaders.
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public abstract class ElectionFailoverConformance extends FailoverConformance {
     private static final String ROUNDS = "failover.rounds";
@@ -77,20 +76,12 @@ public abstract class ElectionFailoverConformance extends FailoverConformance {
         failOverUnderElections(Integer.getInteger(ROUNDS, rounds()));
     }
 
-    /**
-     * Returns the number of rounds in the long test if the system property is not set; 3 by default.
-     *
-     * @since 0.0.3
-     */
+    /** Returns the number of rounds in the long test if the system property is not set; 3 by default. */
     protected int rounds() {
         return ROUNDS_DEFAULT;
     }
 
-    /**
-     * Runs the given number of rounds of the long test. Call this method from a shorter test of your own.
-     *
-     * @since 0.0.3
-     */
+    /** Runs the given number of rounds of the long test. Call this method from a shorter test of your own. */
     protected final void failOverUnderElections(int rounds) throws Exception {
         String prefix =
                 "failover/" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + "/";

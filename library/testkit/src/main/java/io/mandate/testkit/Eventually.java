@@ -17,7 +17,6 @@ import java.util.function.Predicate;
  * }</pre>
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class Eventually {
     /** The default timeout, 60 s. */
@@ -79,7 +78,6 @@ public final class Eventually {
      *
      * @return whether the condition held in time
      * @throws IllegalStateException if the thread is interrupted
-     * @since 0.0.4
      */
     public static boolean holdsWithin(Duration limit, BooleanSupplier condition) {
         long startNanos = System.nanoTime();

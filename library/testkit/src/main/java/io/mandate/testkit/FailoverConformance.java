@@ -38,7 +38,6 @@ import org.junit.jupiter.api.Timeout;
  * order the terms.
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 @Timeout(600)
 public abstract class FailoverConformance implements ConformanceSuite {

@@ -18,7 +18,6 @@ import java.util.concurrent.CompletionStage;
  * <p>This class is as thread-safe as the store that it wraps.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public class ForwardingStore implements LeaseStore {
     /** The store to which requests are forwarded. */

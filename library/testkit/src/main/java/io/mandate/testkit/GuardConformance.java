@@ -63,7 +63,6 @@ import org.junit.jupiter.api.function.Executable;
  *
  * @param <R> the type of the object that guarded work receives
  * @apiNote For integrations.
- * @since 0.0.2
  */
 @Timeout(60)
 public abstract class GuardConformance<R> {
@@ -107,8 +106,6 @@ public abstract class GuardConformance<R> {
      * Makes a request to the resource fail, and catches the error. The suite calls this method within guarded work.
      * Choose the most harmful error, such as an error that aborts the transaction. Unless you override this method, its
      * test is skipped.
-     *
-     * @since 0.0.3
      */
     protected void provokeCaughtError(R resource) throws Exception {
         Assumptions.abort("override provokeCaughtError, unless the work sends no requests to the resource");
@@ -117,8 +114,6 @@ public abstract class GuardConformance<R> {
     /**
      * Opens a guard like {@link #open} whose first write takes effect but loses its connection before the response
      * arrives. Unless you override this method, its test is skipped.
-     *
-     * @since 0.0.3
      */
     protected Guard<R> openLosingAnAnswer() throws Exception {
         return Assumptions.abort("override openLosingAnAnswer, unless no answer of the resource can be lost");
@@ -131,7 +126,6 @@ public abstract class GuardConformance<R> {
      *
      * @return a function that reads everything except the entries, without the guard, as a value that implements
      *     {@code equals}
-     * @since 0.0.4
      */
     protected Callable<?> createAsOthers() throws Exception {
         return Assumptions.abort("override createAsOthers, unless the resource has nothing but its entries");
@@ -140,8 +134,6 @@ public abstract class GuardConformance<R> {
     /**
      * Returns whether a reader that is unaware of the guard would now find something that looks like data, such as an
      * empty file or document. Unless you override this method, its test is skipped.
-     *
-     * @since 0.0.4
      */
     protected boolean readersFindData() throws Exception {
         return Assumptions.abort("override readersFindData, unless a fence can only be kept in the data itself");
@@ -150,8 +142,6 @@ public abstract class GuardConformance<R> {
     /**
      * Returns whether the guard stores {@link Fence#writer}; true by default. If it does not, terms with the same token
      * from two different stores can both write, and the tests of that guarantee are skipped.
-     *
-     * @since 0.0.4
      */
     protected boolean keepsWriter() {
         return true;
@@ -160,8 +150,6 @@ public abstract class GuardConformance<R> {
     /**
      * Returns whether the guard accepts an election after a move, as {@link Fence#admit} does; true by default. If it
      * does not, the tests of moves are skipped.
-     *
-     * @since 0.0.4
      */
     protected boolean followsMoves() {
         return true;
@@ -170,8 +158,6 @@ public abstract class GuardConformance<R> {
     /**
      * Returns whether a successor can write while its predecessor is paused inside guarded work; true by default. If it
      * cannot, a paused leader blocks all writes, and the tests of that guarantee are skipped.
-     *
-     * @since 0.0.4
      */
     protected boolean overtakesFrozenWriter() {
         return true;

@@ -26,7 +26,6 @@ import java.util.stream.Collectors;
  * }</pre>
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public class InMemoryCasStore implements CasStore {
     private static final CasGuarantees GUARANTEES =

@@ -27,7 +27,6 @@ import java.util.function.Supplier;
  * anew, however. To test how guards refuse another store, create both stores before you use either.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class InMemoryStore extends PlantingForwards implements LeaseStore {
     /** The limit of open watches for each connection. A test that needs more has forgotten to close them. */
@@ -56,11 +55,7 @@ public final class InMemoryStore extends PlantingForwards implements LeaseStore 
         return new InMemoryStore(keyspace, false);
     }
 
-    /**
-     * Makes the store violate its contract in the given way, to verify that a test detects the fault.
-     *
-     * @since 0.0.2
-     */
+    /** Makes the store violate its contract in the given way, to verify that a test detects the fault. */
     @Override
     public void plant(PlantedStoreFault fault) {
         keyspace.plant(fault);

@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public final class LossyProxy implements AutoCloseable {
     private static final int BUFFER_BYTES = 65_536;
@@ -39,11 +38,7 @@ public final class LossyProxy implements AutoCloseable {
     /** The fixed seed that decides which responses are lost, so that a failed test can be repeated. */
     private static final long SEED = 0;
 
-    /**
-     * One end of a proxied connection.
-     *
-     * @since 0.0.4
-     */
+    /** One end of a proxied connection. */
     public enum Side {
         /** The end at the client. */
         CLIENT,
@@ -81,8 +76,6 @@ public final class LossyProxy implements AutoCloseable {
     /**
      * Starts a proxy to a port of the loopback interface. The proxy injects no faults until you call one of its
      * methods.
-     *
-     * @since 0.0.4
      */
     public static LossyProxy to(int serverPort) throws IOException {
         return new LossyProxy(new InetSocketAddress(InetAddress.getLoopbackAddress(), serverPort), 0);
@@ -93,11 +86,7 @@ public final class LossyProxy implements AutoCloseable {
         return new InetSocketAddress(port.getInetAddress(), port.getLocalPort());
     }
 
-    /**
-     * Returns the port of {@link #address}.
-     *
-     * @since 0.0.4
-     */
+    /** Returns the port of {@link #address}. */
     public int port() {
         return port.getLocalPort();
     }
@@ -105,8 +94,6 @@ public final class LossyProxy implements AutoCloseable {
     /**
      * Makes the proxy act as an HTTP proxy for new connections. Each {@code CONNECT} request gets a tunnel to the
      * proxy's server, whichever host the request names.
-     *
-     * @since 0.0.4
      */
     public void grantTunnels() {
         tunnels = true;
@@ -116,26 +103,17 @@ public final class LossyProxy implements AutoCloseable {
      * Forwards the next request that matches a predicate, and closes its connection when the server responds.
      *
      * @param request tests each chunk of data that is read from a client, decoded as ISO 8859-1
-     * @since 0.0.4
      */
     public void loseAnswerTo(Predicate<String> request) {
         requestToLeaveUnanswered.set(request);
     }
 
-    /**
-     * Returns whether the proxy has closed a connection instead of forwarding a response.
-     *
-     * @since 0.0.4
-     */
+    /** Returns whether the proxy has closed a connection instead of forwarding a response. */
     public boolean hasLostAnAnswer() {
         return lostAnAnswer;
     }
 
-    /**
-     * Returns whether any connection is open on at least one side.
-     *
-     * @since 0.0.4
-     */
+    /** Returns whether any connection is open on at least one side. */
     public boolean hasConnections() {
         return !open.isEmpty();
     }
@@ -143,18 +121,12 @@ public final class LossyProxy implements AutoCloseable {
     /**
      * Silently drops all further traffic on the open connections, as a firewall does after it has forgotten them.
      * Neither side sees the other side close. New connections work normally.
-     *
-     * @since 0.0.3
      */
     public void silenceConnections() {
         open.forEach(link -> link.silent = true);
     }
 
-    /**
-     * Closes all open connections on both sides. New connections work normally.
-     *
-     * @since 0.0.3
-     */
+    /** Closes all open connections on both sides. New connections work normally. */
     public void breakConnections() {
         for (Link link : List.copyOf(open)) {
             open.remove(link);
@@ -165,18 +137,12 @@ public final class LossyProxy implements AutoCloseable {
     /**
      * Sends a TCP reset to the given sides of each open connection. The other side stays open until
      * {@link #finishResets} is called, and whatever it sends is lost. New connections work normally.
-     *
-     * @since 0.0.4
      */
     public void resetConnections(Side... sides) {
         List.copyOf(open).forEach(link -> link.reset(sides));
     }
 
-    /**
-     * Resets both sides of the connections that were reset or silenced, and returns whether there were any.
-     *
-     * @since 0.0.4
-     */
+    /** Resets both sides of the connections that were reset or silenced, and returns whether there were any. */
     public boolean finishResets() {
         List<Link> silent = open.stream().filter(link -> link.silent).toList();
         for (Link link : silent) {
@@ -189,8 +155,6 @@ public final class LossyProxy implements AutoCloseable {
     /**
      * Simulates a network partition by holding back all data, new connections and closes until {@link #heal} is called.
      * Everything is then delivered, as TCP would deliver it, so an old request can arrive late.
-     *
-     * @since 0.0.4
      */
     public synchronized void partition() {
         if (healed.isDone()) {
@@ -199,11 +163,7 @@ public final class LossyProxy implements AutoCloseable {
         }
     }
 
-    /**
-     * Ends a {@link #partition}, and returns whether the partition held anything back.
-     *
-     * @since 0.0.4
-     */
+    /** Ends a {@link #partition}, and returns whether the partition held anything back. */
     public synchronized boolean heal() {
         healed.complete(true);
         return heldBack;

@@ -9,7 +9,6 @@ import java.util.List;
  * connection, which the test can pause. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class MandateStore implements AutoCloseable {
     /** The limit of connections in one test. */

@@ -23,7 +23,6 @@ import java.util.function.Supplier;
  * stops work that does not check its term. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class PausableStore implements LeaseStore {
     /** The limit of requests, answers and notifications that wait for the end of a pause. */

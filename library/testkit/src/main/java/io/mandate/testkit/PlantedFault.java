@@ -2,7 +2,6 @@ package io.mandate.testkit;
 
 /**
  * @apiNote Kept for compatibility.
- * @since 0.0.1
  * @deprecated use {@link PlantedStoreFault}, which has the same constants
  */
 @Deprecated

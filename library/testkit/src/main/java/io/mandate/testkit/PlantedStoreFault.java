@@ -5,7 +5,6 @@ package io.mandate.testkit;
  * suite detects it.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public enum PlantedStoreFault {
     /**

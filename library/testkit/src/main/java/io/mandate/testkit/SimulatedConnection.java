@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * to the store's {@link StoreFaults}. Use it only on the thread that runs the simulation.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class SimulatedConnection implements LeaseStore {
     /** The maximum number of requests in flight. A client that exceeds it is probably in an endless loop. */

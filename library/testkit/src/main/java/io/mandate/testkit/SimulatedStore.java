@@ -34,7 +34,6 @@ import java.util.random.RandomGenerator;
  * <p>Use this class only on the thread that runs the simulation.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class SimulatedStore extends PlantingForwards {
     static final StoreGuarantees GUARANTEES =
@@ -77,11 +76,7 @@ public final class SimulatedStore extends PlantingForwards {
         return faults;
     }
 
-    /**
-     * Makes the store violate its contract in the given way, to verify that a test detects the fault.
-     *
-     * @since 0.0.2
-     */
+    /** Makes the store violate its contract in the given way, to verify that a test detects the fault. */
     @Override
     public void plant(PlantedStoreFault fault) {
         keyspace.plant(fault);

@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Timeout;
  * {@link io.mandate.election.store.StoreGuarantees#ttlMillisMin}, and at least half a second.
  *
  * @apiNote For integrations.
- * @since 0.0.1
  */
 @Timeout(180)
 public abstract class StoreConformance extends JobConformance implements ConformanceSuite {

@@ -12,7 +12,6 @@ package io.mandate.testkit;
  * @param timeoutNanos the clients' request timeout. Half of the lost requests fail sooner, with a broken connection
  * @param expiryNanosMax the maximum time by which a lease outlives its TTL
  * @apiNote For applications.
- * @since 0.0.1
  */
 public record StoreFaults(
         Latency latency, Loss loss, Lateness lateness, double watchCallsLost, long timeoutNanos, long expiryNanosMax) {

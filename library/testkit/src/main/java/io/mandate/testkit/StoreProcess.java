@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public final class StoreProcess implements AutoCloseable {
     private static final int FREEZE_POLLS_MAX = 500;
@@ -67,7 +66,6 @@ public final class StoreProcess implements AutoCloseable {
      * none of this server's files.
      *
      * @param log the file to which standard output and standard error are appended
-     * @since 0.0.4
      */
     public static StoreProcess start(ProcessBuilder builder, Path log) throws IOException {
         return new StoreProcess(builder, log, null);
@@ -86,11 +84,7 @@ public final class StoreProcess implements AutoCloseable {
         return log;
     }
 
-    /**
-     * Returns what the server has printed so far, as UTF-8.
-     *
-     * @since 0.0.4
-     */
+    /** Returns what the server has printed so far, as UTF-8. */
     public String output() {
         try {
             return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
@@ -99,11 +93,7 @@ public final class StoreProcess implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns the current process, for example to read its id or exit code. A restart replaces the process.
-     *
-     * @since 0.0.4
-     */
+    /** Returns the current process, for example to read its id or exit code. A restart replaces the process. */
     public Process process() {
         return process;
     }
@@ -114,7 +104,6 @@ public final class StoreProcess implements AutoCloseable {
      * @param what a description of the condition, for the failure message
      * @throws IllegalStateException if the server exits first; the message contains the server's output
      * @throws AssertionError if the condition does not hold within {@code limit}, or throws a checked exception
-     * @since 0.0.4
      */
     public void await(String what, Duration limit, Callable<Boolean> condition) {
         Eventually.eventually(what, limit, () -> !isAlive() || condition.call(), done -> done);

@@ -6,7 +6,6 @@ import java.time.Duration;
  * The policy by which the Raft leader automatically compacts the history of revisions.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public sealed interface AutoCompaction {
     /** The policy that never compacts automatically, which is the default. */

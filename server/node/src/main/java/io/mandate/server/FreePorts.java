@@ -22,7 +22,6 @@ import java.util.concurrent.ThreadLocalRandom;
  * exits, and returns the other ports in turn.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class FreePorts {
     /**

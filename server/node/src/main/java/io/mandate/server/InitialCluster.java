@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * @param peerUrls the peer URLs of all members, by member name
  * @param token the cluster token, which distinguishes clusters that use the same addresses
  * @apiNote For applications.
- * @since 0.0.2
  */
 public record InitialCluster(String name, Map<String, URI> peerUrls, String token) {
 
@@ -57,8 +56,6 @@ public record InitialCluster(String name, Map<String, URI> peerUrls, String toke
     /**
      * Returns the cluster token with which the named member initialized a data directory, or empty if that member did
      * not initialize the directory.
-     *
-     * @since 0.0.3
      */
     public static Optional<String> storedToken(Path dataDirectory, String name) {
         return RaftHost.ownerOf(dataDirectory)
@@ -68,8 +65,6 @@ public record InitialCluster(String name, Map<String, URI> peerUrls, String toke
 
     /**
      * Returns whether any member has initialized a data directory, by starting in it or by restoring a backup into it.
-     *
-     * @since 0.0.4
      */
     public static boolean hasBegunIn(Path dataDirectory) {
         return RaftHost.hasData(dataDirectory);

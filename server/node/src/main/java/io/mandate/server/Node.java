@@ -60,7 +60,6 @@ import org.slf4j.LoggerFactory;
  * {@link #close} when you are done. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -352,8 +351,6 @@ public final class Node implements AutoCloseable {
     /**
      * Returns a future that completes with the reason if the node is removed from the cluster. The caller must then
      * close the node.
-     *
-     * @since 0.0.2
      */
     public CompletableFuture<String> removal() {
         return removalShown.view();

@@ -46,7 +46,6 @@ import org.jspecify.annotations.Nullable;
  * @param api the limits of the etcd API
  * @param autoCompaction the policy for compacting history
  * @apiNote For applications.
- * @since 0.0.1
  */
 public record NodeOptions(
         String name,
@@ -79,7 +78,6 @@ public record NodeOptions(
      * Creates the options. Prefer {@link #builder}, which supplies defaults.
      *
      * @throws IllegalArgumentException if an option is invalid, or contradicts another option
-     * @since 0.0.5
      */
     public NodeOptions {
         corsOrigins = Set.copyOf(corsOrigins);
@@ -121,11 +119,7 @@ public record NodeOptions(
         }
     }
 
-    /**
-     * Creates options with the JSON gateway.
-     *
-     * @since 0.0.4
-     */
+    /** Creates options with the JSON gateway. */
     public NodeOptions(
             String name,
             Path dataDirectory,
@@ -175,11 +169,7 @@ public record NodeOptions(
                 true);
     }
 
-    /**
-     * Creates options without given-up members and without extensive metrics.
-     *
-     * @since 0.0.3
-     */
+    /** Creates options without given-up members and without extensive metrics. */
     public NodeOptions(
             String name,
             Path dataDirectory,
@@ -229,8 +219,6 @@ public record NodeOptions(
     /**
      * Creates options without given-up members, metrics URLs and extensive metrics, with which a majority starts a new
      * cluster without waiting for the other members.
-     *
-     * @since 0.0.2
      */
     public NodeOptions(
             String name,
@@ -303,7 +291,6 @@ public record NodeOptions(
      * directory, but it more likely comes from an unset variable.
      *
      * @throws IllegalArgumentException if the path is empty or blank
-     * @since 0.0.2
      */
     public static void requireDirectory(Path dataDirectory) {
         if (dataDirectory.toString().isBlank()) {
@@ -388,11 +375,7 @@ public record NodeOptions(
             return this;
         }
 
-        /**
-         * Sets additional URLs that serve only {@code /metrics} and the health checks. By default there are none.
-         *
-         * @since 0.0.3
-         */
+        /** Sets additional URLs that serve only {@code /metrics} and the health checks. By default there are none. */
         public Builder listenMetricsUrls(List<URI> listenMetricsUrls) {
             this.listenMetricsUrls = listenMetricsUrls;
             return this;
@@ -418,8 +401,6 @@ public record NodeOptions(
         /**
          * Sets how long a new cluster waits for all its initial members before a majority starts without the others,
          * from zero to 365 days. The default is zero.
-         *
-         * @since 0.0.3
          */
         public Builder initialClusterWait(Duration initialClusterWait) {
             this.initialClusterWait = initialClusterWait;
@@ -447,29 +428,19 @@ public record NodeOptions(
         /**
          * Sets the number of Raft groups, their timing and the request size limit. The default is
          * {@link RaftSettings#DEFAULT}.
-         *
-         * @since 0.0.2
          */
         public Builder raft(RaftSettings raft) {
             this.raft = raft;
             return this;
         }
 
-        /**
-         * Sets the space quota and the transaction size limit. The default is {@link EtcdApiOptions#DEFAULT}.
-         *
-         * @since 0.0.2
-         */
+        /** Sets the space quota and the transaction size limit. The default is {@link EtcdApiOptions#DEFAULT}. */
         public Builder api(EtcdApiOptions api) {
             this.api = api;
             return this;
         }
 
-        /**
-         * Sets the limits for watches. The default is {@link WatchLimits#DEFAULT}.
-         *
-         * @since 0.0.2
-         */
+        /** Sets the limits for watches. The default is {@link WatchLimits#DEFAULT}. */
         public Builder watches(WatchLimits watches) {
             this.watches = watches;
             return this;
@@ -487,8 +458,6 @@ public record NodeOptions(
         /**
          * Sets the TLS settings for clients, which are required if and only if a listen client URL uses TLS. The
          * default is null, for no TLS.
-         *
-         * @since 0.0.2
          */
         public Builder clientTls(@Nullable TlsOptions clientTls) {
             this.clientTls = clientTls;
@@ -498,8 +467,6 @@ public record NodeOptions(
         /**
          * Sets the TLS settings between members, which are required if and only if the peer URLs use https. Settings
          * with a certificate must also name the trusted CAs. The default is null, for no TLS.
-         *
-         * @since 0.0.2
          */
         public Builder peerTls(@Nullable TlsOptions peerTls) {
             this.peerTls = peerTls;
@@ -508,49 +475,31 @@ public record NodeOptions(
 
         /**
          * Sets the options for auth tokens, passwords and the audit log. The default is {@link AuthOptions#DEFAULT}.
-         *
-         * @since 0.0.2
          */
         public Builder auth(AuthOptions auth) {
             this.auth = auth;
             return this;
         }
 
-        /**
-         * Sets whether the metrics include the durations of calls. The default is false.
-         *
-         * @since 0.0.4
-         */
+        /** Sets whether the metrics include the durations of calls. The default is false. */
         public Builder extensiveMetrics(boolean extensiveMetrics) {
             this.extensiveMetrics = extensiveMetrics;
             return this;
         }
 
-        /**
-         * Sets whether the JSON gateway is served, which the node's console needs too. The default is true.
-         *
-         * @since 0.0.5
-         */
+        /** Sets whether the JSON gateway is served, which the node's console needs too. The default is true. */
         public Builder jsonGateway(boolean jsonGateway) {
             this.jsonGateway = jsonGateway;
             return this;
         }
 
-        /**
-         * Sets the origins whose web pages may call the JSON gateway. The default is {@code "*"}, which allows all.
-         *
-         * @since 0.0.2
-         */
+        /** Sets the origins whose web pages may call the JSON gateway. The default is {@code "*"}, which allows all. */
         public Builder corsOrigins(Set<String> corsOrigins) {
             this.corsOrigins = corsOrigins;
             return this;
         }
 
-        /**
-         * Sets the schedule of automatic backups. The default is null, for no automatic backups.
-         *
-         * @since 0.0.2
-         */
+        /** Sets the schedule of automatic backups. The default is null, for no automatic backups. */
         public Builder backups(@Nullable BackupSchedule backups) {
             this.backups = backups;
             return this;
@@ -559,8 +508,6 @@ public record NodeOptions(
         /**
          * Sets whether the node keeps its data and becomes the only member of a new cluster, to recover after a
          * majority of the members is lost. Writes that this node does not have are lost. The default is false.
-         *
-         * @since 0.0.2
          */
         public Builder forceNewCluster(boolean forceNewCluster) {
             this.forceNewCluster = forceNewCluster;
@@ -574,8 +521,6 @@ public record NodeOptions(
          *
          * <p>Set this option on all remaining members if they log {@code no-leader} while they wait for such a member.
          * A replacement node gets a new id, so the option can stay set afterwards.
-         *
-         * @since 0.0.4
          */
         public Builder givenUpMembers(Set<Long> memberIds) {
             this.givenUpMembers = memberIds;

@@ -16,7 +16,6 @@ import java.util.Optional;
  * store, so they can be served without authentication.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public final class ConsoleFiles {
     /** The content security policy of the page: nothing from other hosts, no inline script, and no frame around it. */

@@ -15,7 +15,6 @@ import java.util.Optional;
  * run is still the election's current term. Methods block, and throw a {@link StoreException} if the store fails.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public final class Holders {
     private Holders() {}

@@ -9,7 +9,6 @@ import java.util.List;
  * given.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public record NamedSurvey(LeaseStore store) implements Survey {
     /** The maximum number of keys that are read under one prefix. */

@@ -4,7 +4,6 @@ package io.mandate.console.store;
  * Thrown to answer a console request with an HTTP error status. The browser shows the message to the user.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public final class Refusal extends RuntimeException {
     public static final int BAD_REQUEST = 400;

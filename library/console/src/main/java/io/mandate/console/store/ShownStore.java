@@ -8,7 +8,6 @@ import io.mandate.election.store.StoreException;
  * throws a {@link StoreException} if it cannot reach the store.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public interface ShownStore {
     /** Opens a connection to a Raft group of the store. Stores other than Mandate's own have only group 0. */

@@ -23,7 +23,6 @@ import java.util.stream.Stream;
  * thread may read it.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public final class Snapshot implements KeySource {
     /** The maximum total length of all keys and values. */

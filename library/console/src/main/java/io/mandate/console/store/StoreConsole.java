@@ -30,7 +30,6 @@ import java.util.function.Supplier;
  * partitions and jobs, and steers jobs. Methods block, and report errors as a {@link Refusal}. Thread-safe.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public final class StoreConsole implements AutoCloseable {
     /** The maximum number of elections and workloads that are read by name. */

@@ -11,7 +11,6 @@ import java.util.stream.IntStream;
  * of store has its own implementation. Methods block. Not thread-safe.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public interface Survey extends AutoCloseable {
     /**

@@ -22,7 +22,6 @@ import java.util.function.ToLongFunction;
  * {@link KeyLayout}. Thread-safe if its {@link KeySource} is.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public final class ElectionIndex {
     /** The maximum number of leased keys that are examined, and also of the keys of histories and jobs. */

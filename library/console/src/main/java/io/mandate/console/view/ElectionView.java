@@ -11,7 +11,6 @@ import java.util.function.LongFunction;
  * one.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public final class ElectionView {
     /** The longest history that is shown. The library writes none longer, but other programs may write to its key. */

@@ -11,7 +11,6 @@ import java.util.StringJoiner;
  * because they would impose their protobuf version on the application. Not thread-safe.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public final class Fields {
     private final Map<String, String> values = new LinkedHashMap<>();

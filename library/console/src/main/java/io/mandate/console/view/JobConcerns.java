@@ -12,7 +12,6 @@ import java.util.Optional;
  * What an operator must know about a job beyond its last result. The console and the command judge by it alike.
  *
  * @apiNote For integrations.
- * @since 0.1.0
  */
 public record JobConcerns(JobStatus status, JobProgress progress, UnfinishedSlots unfinished) {
     /** Returns whether some partitions are paused while others are not. */

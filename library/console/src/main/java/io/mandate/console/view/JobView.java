@@ -26,7 +26,6 @@ import java.util.stream.Stream;
  * Builds the console's view of scheduled jobs, and executes the user's requests to steer a job.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public final class JobView {
     /** Truncates a schedule or failure text. The library stores 300 characters, but other programs may store more. */

@@ -8,7 +8,6 @@ import java.util.stream.Stream;
  * Read access to a store's keys, from which the console builds its views. No method waits for the network.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public interface KeySource {
     /** Keys that are on a lease, in any order. */

@@ -11,7 +11,6 @@ import java.util.Map;
  * one.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public final class PartitionView {
     private static final int NO_OWNER = -1;

@@ -6,6 +6,5 @@ package io.mandate.console.view;
  * @param prefix only rows whose names start with this prefix are listed
  * @param name the election, workload or {@code ELECTION/JOB} to show in detail
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public record Query(String prefix, String name) {}

@@ -5,7 +5,6 @@ package io.mandate.console.view;
  * the state is derived from whether the term that started the run is still current.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public enum RunState {
     /** Its term is the election's current one. */

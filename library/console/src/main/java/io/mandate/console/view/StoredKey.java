@@ -5,7 +5,6 @@ package io.mandate.console.view;
  * Mandate node also holds binary keys. The arrays are not copied, so callers must not modify them.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public interface StoredKey {
     byte[] key();

@@ -4,7 +4,6 @@ package io.mandate.console.view;
  * The permissions of the console's user: which keys the user may read, and which jobs the user may control.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public interface Viewer {
     boolean mayReadPrefix(String prefix);

@@ -6,7 +6,6 @@ import java.util.Optional;
  * The size limits that all console views share, and the methods that apply them to requests and displayed values.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public final class Views {
     /** The maximum number of rows in a table. Users reach further rows with a filter. */

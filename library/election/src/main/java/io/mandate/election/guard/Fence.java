@@ -18,21 +18,14 @@ import java.time.Duration;
  * @param writer an opaque number below 2^39, which distinguishes the last writing term and its store from others with
  *     the same token. A guard stores the number unchanged. See {@link #WRITER_NOT_KEPT} and {@link #WRITER_UNKNOWN}
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public record Fence(String election, long token, long writer) {
-    /**
-     * The writer of a resource that has no room to store a writer. Every term with the fence's token is accepted.
-     *
-     * @since 0.0.4
-     */
+    /** The writer of a resource that has no room to store a writer. Every term with the fence's token is accepted. */
     public static final long WRITER_NOT_KEPT = 0;
 
     /**
      * The writer of a resource that has room for a writer but has none stored, because an earlier version of its guard
      * wrote the resource. Only larger tokens are accepted.
-     *
-     * @since 0.0.4
      */
     public static final long WRITER_UNKNOWN = 1;
 
@@ -46,11 +39,7 @@ public record Fence(String election, long token, long writer) {
         this(election, token, WRITER_NOT_KEPT);
     }
 
-    /**
-     * Returns the fence that a resource has after a write by the given term.
-     *
-     * @since 0.0.4
-     */
+    /** Returns the fence that a resource has after a write by the given term. */
     public static Fence of(Term term) {
         return new Fence(
                 term.election(), term.token(), TermAccess.stateOf(term).origin().writer());

@@ -54,7 +54,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the type that the work acts on, such as a connection or a draft
  * @apiNote For applications.
- * @since 0.0.2
  */
 public interface Guard<R> {
     /** The maximum length of an operation id or a resource name, in characters. */
@@ -92,11 +91,7 @@ public interface Guard<R> {
      */
     String once(Term term, String operationId, GuardedWork<R, String> operation);
 
-    /**
-     * Makes a change that has no result, as {@link #update} describes.
-     *
-     * @since 0.1.0
-     */
+    /** Makes a change that has no result, as {@link #update} describes. */
     default void runUpdate(Term term, GuardedAction<R> work) {
         update(term, resource -> {
             work.run(resource);
@@ -104,11 +99,7 @@ public interface Guard<R> {
         });
     }
 
-    /**
-     * Runs an operation that has no result, and does so only once for the given id, as {@link #once} describes.
-     *
-     * @since 0.0.3
-     */
+    /** Runs an operation that has no result, and does so only once for the given id, as {@link #once} describes. */
     default void runOnce(Term term, String operationId, GuardedAction<R> operation) {
         once(term, operationId, resource -> {
             operation.run(resource);

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * {@link OutcomeUnknownException}. The message names the resource, the reason and a remedy.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public class GuardException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -5,7 +5,6 @@ package io.mandate.election.guard;
  *
  * @param <R> the type that the work acts on; the object is valid only until {@link #run} returns
  * @apiNote For applications.
- * @since 0.0.3
  */
 @FunctionalInterface
 public interface GuardedAction<R> {

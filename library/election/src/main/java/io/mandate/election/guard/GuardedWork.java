@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the type that the work acts on; the object is valid only until {@link #run} returns
  * @param <T> the type of the result
  * @apiNote For applications.
- * @since 0.0.2
  */
 @FunctionalInterface
 public interface GuardedWork<R, T extends @Nullable Object> {

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <V> the type of a version of the resource
  * @apiNote For applications.
- * @since 0.0.2
  */
 public sealed interface GuardedWrite<V> {
     /** Returns the version that the resource had when the write ended, or null if the resource does not exist. */

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * on the calling thread. This class is thread-safe.
  *
  * @apiNote For integrations.
- * @since 0.0.3
  */
 public final class NestedWrites {
     /**
@@ -52,7 +51,6 @@ public final class NestedWrites {
      * Checks that a write is not nested in another write. Call this method when the write begins.
      *
      * @throws IllegalStateException if the calling thread is running guarded work of this term on this resource
-     * @since 0.0.4
      */
     public void refuse(Term term) {
         refuse(Fence.of(term));
@@ -82,7 +80,6 @@ public final class NestedWrites {
      *
      * @return the result of the work
      * @throws X if the work throws it
-     * @since 0.0.4
      */
     public <T extends @Nullable Object, X extends Exception> T run(Term term, Work<T, X> work) throws X {
         return run(Fence.of(term), work);

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * not be done twice.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class OutcomeUnknownException extends GuardException {
     private static final long serialVersionUID = 1L;

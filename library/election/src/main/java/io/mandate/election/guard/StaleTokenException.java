@@ -9,7 +9,6 @@ import io.mandate.election.internal.TermAccess;
  * fencing token, or a term of another store. Nothing was written, and the refused term has been ended.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class StaleTokenException extends GuardException {
     private static final long serialVersionUID = 1L;

@@ -10,7 +10,6 @@ import io.mandate.election.internal.TermOrigin;
  * Thrown if a guard refuses a write because the resource belongs to another election. Nothing was written.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class WrongElectionException extends GuardException {
     private static final long serialVersionUID = 1L;

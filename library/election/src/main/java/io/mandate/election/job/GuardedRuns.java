@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * {@link UnguardedWriteException}, and the run's other transactions are fenced. This class is thread-safe.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public final class GuardedRuns {
     /**
@@ -54,27 +53,17 @@ public final class GuardedRuns {
         /**
          * Returns null unless the application has chosen another tenant since the transaction began, and otherwise a
          * text that names both tenants. Called within the work of {@link #inNew}.
-         *
-         * @since 0.0.6
          */
         default @Nullable String otherTenant() {
             return null;
         }
 
-        /**
-         * Returns a value that changes with the tenant to which a new transaction of this thread would go.
-         *
-         * @since 0.1.0
-         */
+        /** Returns a value that changes with the tenant to which a new transaction of this thread would go. */
         default @Nullable Object currentTenant() {
             return null;
         }
 
-        /**
-         * Returns whether the guard may create its tables in a database or schema that lacks them.
-         *
-         * @since 0.0.6
-         */
+        /** Returns whether the guard may create its tables in a database or schema that lacks them. */
         default boolean createsTables() {
             return true;
         }
@@ -82,8 +71,6 @@ public final class GuardedRuns {
         /**
          * Returns how many runs may have connections of one pool at once, or 0 for the default of
          * {@link JdbcJob#limitTransactions}.
-         *
-         * @since 0.0.6
          */
         default int openMax() {
             return 0;
@@ -132,7 +119,6 @@ public final class GuardedRuns {
      * application can start during an outage.
      *
      * @throws GuardException if the database fails
-     * @since 0.0.6
      */
     public void createTables() {
         try {
@@ -162,11 +148,7 @@ public final class GuardedRuns {
         return handOver(task, TaskSubmission.undelayed(Duration.ZERO));
     }
 
-    /**
-     * As {@link #handOver(Callable)}, for a framework that knows more of the task and its executor.
-     *
-     * @since 0.1.0
-     */
+    /** As {@link #handOver(Callable)}, for a framework that knows more of the task and its executor. */
     public static <T> Callable<T> handOver(Callable<T> task, TaskSubmission submission) {
         return JobRunner.handOver(SessionGuard.handOver(task, submission));
     }
@@ -174,8 +156,6 @@ public final class GuardedRuns {
     /**
      * Returns work that runs on a thread of a fork-join pool of its own, so that a run within it knows the threads of
      * its parallel streams. That thread gets the caller's class loader, MDC and interruptions, and no thread-local.
-     *
-     * @since 0.0.6
      */
     public static RunWork inOwnPool(RunWork work) {
         return run -> RunPool.run(() -> work.run(run));
@@ -186,7 +166,6 @@ public final class GuardedRuns {
      * another tenant than the transaction's. Returns the exception to throw.
      *
      * @param tenants the text from {@link Transactions#otherTenant}
-     * @since 0.0.6
      */
     public static UnguardedWriteException refuseForTenant(String write, String tenants) {
         return (UnguardedWriteException) JobRunner.refuseForTenant(write, tenants);

@@ -30,7 +30,6 @@ import javax.sql.DataSource;
  * Starts an exactly-once job without a framework.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.5
  */
 public final class JdbcJob {
     /** The work of one slot. */
@@ -59,30 +58,18 @@ public final class JdbcJob {
         /** As {@link Pieces#once}. A checked exception becomes the cause of a guard's exception. */
         void once(String name, GuardedAction<Connection> work);
 
-        /**
-         * As {@link Pieces#atLeastOnce}.
-         *
-         * @since 0.0.6
-         */
+        /** As {@link Pieces#atLeastOnce}. */
         default void atLeastOnce(String name, GuardedAction<String> work) {
             once(name, connection -> work.run(name));
         }
 
-        /**
-         * As {@link Pieces#atMostOnce}. The work gets a key as in {@link #atLeastOnce}, for a message's id.
-         *
-         * @since 0.0.6
-         */
+        /** As {@link Pieces#atMostOnce}. The work gets a key as in {@link #atLeastOnce}, for a message's id. */
         default void atMostOnce(String name, GuardedAction<String> work) {
             once(name, connection -> work.run(name));
         }
     }
 
-    /**
-     * The work of one partition for one slot.
-     *
-     * @since 0.0.6
-     */
+    /** The work of one partition for one slot. */
     @FunctionalInterface
     public interface PartitionWork {
         /** Does the work outside any transaction, and writes within pieces. */
@@ -128,7 +115,6 @@ public final class JdbcJob {
      * connections stay free. A number that is set here does not.
      *
      * @throws IllegalArgumentException if the number is below 1
-     * @since 0.0.6
      */
     public static void limitTransactions(DataSource dataSource, int runs) {
         if (runs < 1) {
@@ -170,8 +156,6 @@ public final class JdbcJob {
     /**
      * As {@link #startInPieces}, for a job whose {@linkplain ScheduleBuilder#partitions partitions} run on all
      * instances.
-     *
-     * @since 0.0.6
      */
     public static LeaderSchedule startPartitioned(
             Election election,
@@ -186,8 +170,6 @@ public final class JdbcJob {
     /**
      * As the method without {@code atOnce}, which is the {@linkplain ScheduleBuilder#partitionsAtOnce most runs} of the
      * job's partitions on one instance.
-     *
-     * @since 0.1.0
      */
     public static LeaderSchedule startPartitioned(
             Election election,
@@ -221,11 +203,7 @@ public final class JdbcJob {
         return guardedPartitioned(name, dataSource, (partition, pieces, slot) -> work.run(pieces, slot));
     }
 
-    /**
-     * As {@link #guarded}, for {@link #startPartitioned}.
-     *
-     * @since 0.0.6
-     */
+    /** As {@link #guarded}, for {@link #startPartitioned}. */
     public static RunWork guardedPartitioned(String name, DataSource dataSource, PartitionWork work) {
         Objects.requireNonNull(work, "work");
         return workOf(

@@ -13,7 +13,6 @@ import java.util.Set;
  * the job in another election, as {@link JdbcJob} does. It is immutable.
  *
  * @apiNote For integrations.
- * @since 0.0.6
  */
 public final class JobOwner {
     final ElectionCheck check;

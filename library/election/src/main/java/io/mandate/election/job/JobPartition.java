@@ -13,7 +13,6 @@ import java.util.Objects;
  * @param index from 0 to {@code count - 1}
  * @param count the job's number of partitions, from 1 to {@value #COUNT_MAX}
  * @apiNote For applications with jobs.
- * @since 0.0.6
  */
 public record JobPartition(String job, int index, int count) {
     /** The most partitions of one job. */

@@ -6,7 +6,6 @@ package io.mandate.election.job;
  * throw it if the effect may have happened, as after a timeout.
  *
  * @apiNote For applications with jobs.
- * @since 0.1.0
  */
 public final class NothingSentException extends RuntimeException {
     private static final long serialVersionUID = 1L;

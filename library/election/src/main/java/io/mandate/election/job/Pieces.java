@@ -12,7 +12,6 @@ import java.util.function.Consumer;
  * failure.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.5
  */
 @FunctionalInterface
 public interface Pieces {
@@ -46,7 +45,6 @@ public interface Pieces {
      * @param name as in {@link #once}, and different from the names of all other pieces of the run
      * @param work gets the key: a UUID that depends only on the job's name, the partition, the slot and the piece's
      *     name
-     * @since 0.0.6
      */
     default void atLeastOnce(String name, Consumer<String> work) {
         once(name, () -> work.accept(name));
@@ -65,7 +63,6 @@ public interface Pieces {
      *
      * @param name as in {@link #once}, and different from the names of all other pieces of the run. The piece counts
      *     twice towards {@link #PIECES_MAX}
-     * @since 0.0.6
      */
     default void atMostOnce(String name, Runnable work) {
         once(name, work);

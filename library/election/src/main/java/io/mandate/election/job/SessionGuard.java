@@ -43,7 +43,6 @@ import org.jspecify.annotations.Nullable;
  * first use. Where the login cannot use those tables, the job can only read. This class is immutable and thread-safe.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.6
  */
 public final class SessionGuard {
     private static final CallerWarning NO_GUARD = new CallerWarning(
@@ -92,7 +91,6 @@ public final class SessionGuard {
      * Returns this guard with one more data source, which is checked as in {@link #on}.
      *
      * @throws GuardException as {@link #on} does
-     * @since 0.1.0
      */
     public SessionGuard and(WatchedDataSource dataSource) {
         DataSource target = dataSource.unwatched();
@@ -156,8 +154,6 @@ public final class SessionGuard {
      * Returns a guard that tells an observer of each connection on which its work or a task sends statements. The
      * observer gets the target of the watched data source. It runs on the borrowing thread, and must not block or
      * throw.
-     *
-     * @since 0.1.0
      */
     public SessionGuard observedBy(BiConsumer<DataSource, SessionUse> observer) {
         return new SessionGuard(settings, logins, Objects.requireNonNull(observer, "observer"));
@@ -221,8 +217,6 @@ public final class SessionGuard {
     /**
      * As {@link #handOver(Callable)}, for an integration that knows more of the task and its executor. An integration
      * wraps the tasks of all threads, so a thread without a guard causes no warning.
-     *
-     * @since 0.1.0
      */
     public static <T extends @Nullable Object> Callable<T> handOver(Callable<T> task, TaskSubmission submission) {
         return Unguarded.isDeclared() ? task : GuardScope.current().handOver(task, submission);

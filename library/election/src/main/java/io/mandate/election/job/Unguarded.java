@@ -10,7 +10,6 @@ import java.util.concurrent.Callable;
  * that it hands over.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.5
  */
 public final class Unguarded {
     private Unguarded() {}
@@ -24,11 +23,7 @@ public final class Unguarded {
         Declaration.run(work);
     }
 
-    /**
-     * As {@link #run}, for work that has a result or throws checked exceptions.
-     *
-     * @since 0.0.6
-     */
+    /** As {@link #run}, for work that has a result or throws checked exceptions. */
     public static <T> T call(Callable<T> work) throws Exception {
         return Declaration.call(work);
     }

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @see Unguarded
  * @apiNote For applications with jobs.
- * @since 0.0.5
  */
 public final class UnguardedWriteException extends GuardException {
     private static final long serialVersionUID = 1L;

@@ -14,7 +14,6 @@ import java.util.Map;
  * @param planned the number of partitions that the plan assigns to the member
  * @param owned the number of partitions that the member owns
  * @apiNote For applications.
- * @since 0.0.1
  */
 public record MemberState(
         String name,

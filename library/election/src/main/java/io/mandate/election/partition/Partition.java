@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
  * A partition that this member owns for the length of one term. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class Partition {
     private final String workload;

@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class PartitionAdmin {
     /** The limit of tries to write the settings. Only operators change them, so collisions are rare. */

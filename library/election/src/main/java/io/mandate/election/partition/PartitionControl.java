@@ -4,7 +4,6 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * @apiNote Kept for compatibility.
- * @since 0.0.1
  * @deprecated use {@link PartitionAdmin}, where {@code state(true)} is {@code detailedState()}
  */
 @Deprecated

@@ -36,7 +36,6 @@ import org.slf4j.LoggerFactory;
  * members. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class PartitionMembership implements AutoCloseable {
     // How it works: the state machine Membership decides, and this class executes its effects on the event loop.

@@ -11,7 +11,6 @@ import java.util.Map;
  *     can refuse the request
  * @param labels the labels of the owner, such as its address; empty if the owner is no longer a member
  * @apiNote For applications.
- * @since 0.0.1
  */
 public record PartitionOwner(int partition, String member, long token, Map<String, String> labels) {
     /** Creates the owner, with an immutable copy of the labels. */

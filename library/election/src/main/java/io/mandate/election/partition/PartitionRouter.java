@@ -42,7 +42,6 @@ import org.slf4j.LoggerFactory;
  * such a router has seen an owner, its methods fail with an {@link IllegalStateException}. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class PartitionRouter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionRouter.class);

@@ -5,7 +5,6 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * @apiNote Kept for compatibility.
- * @since 0.0.1
  * @deprecated use {@link PartitionMembership}, where {@code resume} is {@code undrain}
  */
 @Deprecated

@@ -14,7 +14,6 @@ import java.util.Optional;
  *     was not read by {@link PartitionAdmin#detailedState}
  * @param pinned the member to which an operator has pinned the partition; empty if it is not pinned
  * @apiNote For applications.
- * @since 0.0.1
  */
 public record PartitionState(
         int partition,

@@ -8,7 +8,6 @@ import java.util.concurrent.CompletionStage;
  * {@link PartitionedWorkload#joinAsync}. {@link PartitionWork} is the blocking counterpart.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 @FunctionalInterface
 public interface PartitionTask {

@@ -6,7 +6,6 @@ import java.util.List;
  * The work that a member runs for each partition that it owns, on one thread for each partition.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 @FunctionalInterface
 public interface PartitionWork {

@@ -37,7 +37,6 @@ import org.jspecify.annotations.Nullable;
  * remedy. This class is not thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class PartitionedWorkload {
     private static final Duration TTL_DEFAULT = Duration.ofSeconds(5);
@@ -167,7 +166,6 @@ public final class PartitionedWorkload {
      *
      * @param grace the time that a living member needs to reconnect; at least 50 ms, and less than the TTL. Zero, the
      *     default, turns early take-over off
-     * @since 0.0.3
      */
     public PartitionedWorkload earlyTakeOver(Duration grace) {
         this.grace = Objects.requireNonNull(grace, "grace");

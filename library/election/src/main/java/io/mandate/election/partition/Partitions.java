@@ -7,7 +7,6 @@ import java.util.concurrent.Executor;
 
 /**
  * @apiNote Kept for compatibility.
- * @since 0.0.1
  * @deprecated use {@link PartitionedWorkload}, where {@code settle} is {@code rebalanceDelay} and {@code control} is
  *     {@code admin}
  */
@@ -94,11 +93,7 @@ public final class Partitions {
         return this;
     }
 
-    /**
-     * Replaced by the method {@code workload} of the test kit's {@code VirtualScheduler}.
-     *
-     * @since 0.0.3
-     */
+    /** Replaced by the method {@code workload} of the test kit's {@code VirtualScheduler}. */
     public Partitions scheduler(RuntimeSource process, long seed) {
         workload.runtime(process.electionRuntime(seed));
         return this;

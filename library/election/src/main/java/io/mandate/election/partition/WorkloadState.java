@@ -11,7 +11,6 @@ import java.util.List;
  * @param members the members, sorted by name
  * @param partitions the partitions, sorted by number; empty before the first member has joined
  * @apiNote For applications.
- * @since 0.0.1
  */
 public record WorkloadState(
         String workload, boolean paused, List<MemberState> members, List<PartitionState> partitions) {

@@ -6,7 +6,6 @@ import io.mandate.election.store.LeaseStore;
 
 /**
  * @apiNote Kept for compatibility.
- * @since 0.0.1
  * @deprecated use {@code election.schedule(schedule).missedRuns(policy).start(work)}
  */
 @Deprecated

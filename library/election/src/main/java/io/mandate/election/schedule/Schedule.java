@@ -6,7 +6,6 @@ import java.time.ZoneId;
 
 /**
  * @apiNote Kept for compatibility.
- * @since 0.0.1
  * @deprecated use {@link io.mandate.election.Schedule}, which has the same methods
  */
 @Deprecated
@@ -14,11 +13,7 @@ public sealed interface Schedule permits Schedule.FixedRate, Schedule.FixedDelay
     /** Replaced by {@link io.mandate.election.Schedule#PERIOD_MIN}. */
     Duration PERIOD_MIN = io.mandate.election.Schedule.PERIOD_MIN;
 
-    /**
-     * Returns the same schedule in the type that {@link io.mandate.election.Election#schedule} accepts.
-     *
-     * @since 0.0.3
-     */
+    /** Returns the same schedule in the type that {@link io.mandate.election.Election#schedule} accepts. */
     io.mandate.election.Schedule current();
 
     /** Replaced by {@link io.mandate.election.Schedule#next}. */

@@ -19,7 +19,6 @@ import java.util.function.Function;
  * <p>Its futures may complete on the thread that renews leases, so wait for them, and attach no work to them.
  *
  * @apiNote For integrations.
- * @since 0.1.0
  */
 public final class ElectionShutdown {
     /** One candidate of the election, which has further ones for its spread jobs and partitions. */

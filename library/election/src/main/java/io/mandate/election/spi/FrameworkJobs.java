@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * has as long as the framework waits for it. This class is thread-safe.
  *
  * @apiNote For integrations.
- * @since 0.1.0
  */
 public final class FrameworkJobs {
     private FrameworkJobs() {}

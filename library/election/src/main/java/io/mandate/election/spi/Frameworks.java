@@ -14,7 +14,6 @@ import java.util.function.UnaryOperator;
  * Helpers for integrations that run the jobs of a framework on a leader. This class is thread-safe.
  *
  * @apiNote For integrations.
- * @since 0.0.3
  */
 public final class Frameworks {
     private Frameworks() {}
@@ -36,8 +35,6 @@ public final class Frameworks {
     /**
      * Returns whether the system property {@code mandate.behave-like} selects the behaviour of release 0.0.2 where
      * later releases behave differently.
-     *
-     * @since 0.0.4
      */
     public static boolean behavesLikeEarlierRelease() {
         return Compatibility.isEarlier();
@@ -47,7 +44,6 @@ public final class Frameworks {
      * Returns whether the system property {@code mandate.behave-like} names a release, such as {@code 0.0.3}.
      *
      * @throws IllegalArgumentException if the property names an unknown release
-     * @since 0.0.5
      */
     public static boolean behavesLike(String release) {
         return Compatibility.names(release);
@@ -58,7 +54,6 @@ public final class Frameworks {
      * run. A framework calls this method if its own configuration has the switch.
      *
      * @throws IllegalArgumentException if the release is unknown
-     * @since 0.0.6
      */
     public static Runnable behaveLike(String release) {
         return Compatibility.add(release);

@@ -23,7 +23,6 @@ import java.util.stream.Stream;
  * is thread-safe.
  *
  * @apiNote For integrations.
- * @since 0.0.3
  */
 public final class KeyLayout {
     private KeyLayout() {}
@@ -49,8 +48,6 @@ public final class KeyLayout {
     /**
      * Returns whether a key has the form of a candidate's key. Such a key belongs to a candidate only if the key also
      * has a lease.
-     *
-     * @since 0.0.4
      */
     public static boolean canBeCandidate(String key) {
         int slash = key.lastIndexOf('/');
@@ -62,7 +59,6 @@ public final class KeyLayout {
      *
      * @param election the election in which the job was started, even if the job is spread
      * @param name the name of the job; empty for a schedule that was given no name
-     * @since 0.0.4
      */
     public record Job(String election, String name) {
         /**
@@ -80,7 +76,6 @@ public final class KeyLayout {
          *
          * @param record the value that is stored under this job's {@link #key}
          * @throws IllegalArgumentException if the value is not a job record that this version can read
-         * @since 0.0.5
          */
         public List<NumberedRun> history(String record) {
             return JobAdmin.historyOf(record);
@@ -91,7 +86,6 @@ public final class KeyLayout {
          *
          * @param record the value that is stored under this job's {@link #key}
          * @throws IllegalArgumentException if the value is not a job record that this version can read
-         * @since 0.0.6
          */
         public UnfinishedSlots unfinished(String record) {
             return JobAdmin.unfinishedOf(record);
@@ -118,15 +112,12 @@ public final class KeyLayout {
      *
      * @param election the election of the term, which is the job's own election if the job is spread
      * @param token the fencing token of the term
-     * @since 0.0.4
      */
     public record Holder(String election, long token) {}
 
     /**
      * Returns the job whose record has the given key, or an empty optional for any other key. The keys of job records
      * begin with the {@link #historyPrefix}.
-     *
-     * @since 0.0.4
      */
     public static Optional<Job> jobOf(String key) {
         return JobKeys.ofRecord(key).map(keys -> new Job(keys.election(), keys.name()));
@@ -135,8 +126,6 @@ public final class KeyLayout {
     /**
      * Returns the prefixes to list for the named election or workload, in a store that cannot list all its keys. Pass
      * the keys that are found to {@link #prefixesBehind} to get further prefixes.
-     *
-     * @since 0.0.4
      */
     public static List<String> prefixesOf(String name) {
         return List.of(name + "/", historyKey(name), JobKeys.listings(name), planKey(name));
@@ -146,8 +135,6 @@ public final class KeyLayout {
      * Returns the further prefixes to list after a key was found. For a workload's plan, these are the prefixes of its
      * partitions. For a job's key in the index of an election's jobs, they are the prefixes of that job. For any other
      * key, the list is empty.
-     *
-     * @since 0.0.4
      */
     public static List<String> prefixesBehind(String key, String value) {
         Optional<JobKeys> job = JobKeys.ofListing(key);
@@ -165,11 +152,7 @@ public final class KeyLayout {
                 .toList();
     }
 
-    /**
-     * Returns the prefix of the keys that record {@linkplain io.mandate.election.ElectionMove moves}.
-     *
-     * @since 0.0.4
-     */
+    /** Returns the prefix of the keys that record {@linkplain io.mandate.election.ElectionMove moves}. */
     public static String movePrefix() {
         return Origins.PREFIX;
     }
@@ -179,7 +162,6 @@ public final class KeyLayout {
      * version of its key plus this offset.
      *
      * @param moves the values of all keys that begin with the {@link #movePrefix}
-     * @since 0.0.4
      */
     public static ToLongFunction<String> tokenOffsets(List<String> moves) {
         Origins origins = Origins.ofMoves(moves);

@@ -13,7 +13,6 @@ import java.util.function.Predicate;
  * file. This class is thread-safe.
  *
  * @apiNote For integrations.
- * @since 0.0.3
  */
 public final class SecretFile {
     /** The maximum size of the file, in bytes. */

@@ -11,7 +11,6 @@ import java.sql.SQLException;
  * may miss later commits. It does not report transactions at other levels, including SERIALIZABLE.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public final class Snapshots {
     private Snapshots() {}
@@ -31,8 +30,6 @@ public final class Snapshots {
      * snapshot. On other databases only a query without locks begins a snapshot, and the connections of an exactly-once
      * job or of a check can tell such queries from other statements. On any other connection, a transaction counts as
      * soon as its driver reports that it has begun.
-     *
-     * @since 0.0.6
      */
     public static boolean hasBegun(Connection connection) throws SQLException {
         boolean isFollowed =

@@ -33,7 +33,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * seen the lease expire.
  *
  * @apiNote For integrations.
- * @since 0.0.3
  */
 public final class StoredElections {
     private StoredElections() {}
@@ -68,8 +67,6 @@ public final class StoredElections {
      * Reads the offset that turns the creation version of a candidate's entry into its fencing token. The offset is 0
      * unless the election was {@linkplain io.mandate.election.ElectionMove moved} to this store. The result is also 0
      * if the caller has no permission to read the store's moves.
-     *
-     * @since 0.0.4
      */
     public static CompletionStage<Long> tokenOffset(LeaseStore store, String election) {
         return Origins.readOrNone(store)
@@ -80,8 +77,6 @@ public final class StoredElections {
      * Reads which of the given locks this process cannot acquire, because a move has taken them to a store that this
      * process does not follow. The result maps each such name to a text that names the move. It is empty if the caller
      * has no permission to read the store's moves.
-     *
-     * @since 0.0.5
      */
     public static CompletionStage<Map<String, String>> lostLocks(LeaseStore store, List<String> locks) {
         Map<String, String> lost = new ConcurrentSkipListMap<>();
@@ -105,8 +100,6 @@ public final class StoredElections {
      * Reads whether the move with this name, whose target is this store, has searched its source for locks that are
      * still held. Moves that release 0.0.4 has made have not searched. The result is false if the store's moves cannot
      * be read.
-     *
-     * @since 0.0.5
      */
     public static CompletionStage<Boolean> hasCarriedLocks(LeaseStore store, String move) {
         return Origins.readOrNone(store)
@@ -116,8 +109,6 @@ public final class StoredElections {
 
     /**
      * Reads the names that a move has brought to the store. The result is empty if the store's moves cannot be read.
-     *
-     * @since 0.0.6
      */
     public static CompletionStage<List<String>> namesMovedBy(LeaseStore store, String move) {
         return Origins.readOrNone(store)
@@ -127,20 +118,12 @@ public final class StoredElections {
                         .toList());
     }
 
-    /**
-     * Returns the text by which {@link io.mandate.election.JobStatus#schedule} describes a schedule.
-     *
-     * @since 0.0.6
-     */
+    /** Returns the text by which {@link io.mandate.election.JobStatus#schedule} describes a schedule. */
     public static String textOf(Schedule schedule) {
         return ScheduleText.of(schedule);
     }
 
-    /**
-     * Returns the {@link Entry#creation} of the entry with which the term's candidate leads.
-     *
-     * @since 0.0.4
-     */
+    /** Returns the {@link Entry#creation} of the entry with which the term's candidate leads. */
     public static long creationOf(Term term) {
         return TermAccess.stateOf(term).origin().creation();
     }

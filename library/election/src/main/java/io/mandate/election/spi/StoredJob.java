@@ -17,7 +17,6 @@ import java.util.Map;
  * This class is immutable.
  *
  * @apiNote For integrations.
- * @since 0.0.6
  */
 public final class StoredJob {
     private final JobFamily family;
@@ -60,11 +59,7 @@ public final class StoredJob {
         return shown.history();
     }
 
-    /**
-     * Returns the progress of the whole job.
-     *
-     * @since 0.1.0
-     */
+    /** Returns the progress of the whole job. */
     public JobProgress progress() {
         return family.progress();
     }

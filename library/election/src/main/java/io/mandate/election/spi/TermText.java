@@ -32,7 +32,6 @@ import java.util.stream.Stream;
  * <p>This class is thread-safe.
  *
  * @apiNote For integrations.
- * @since 0.0.4
  */
 public final class TermText {
     /** The environment variable in which {@code mandate run} and {@code mandate lock} pass the text. */

@@ -11,7 +11,6 @@ import java.util.concurrent.locks.ReentrantLock;
  * that is in progress.
  *
  * @apiNote For integrations.
- * @since 0.0.3
  */
 public final class TimedLock {
     private final LockKey key;

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
  * holds other data, or the locks were moved to another store. The message names the lock.
  *
  * @apiNote For integrations.
- * @since 0.0.3
  */
 public final class TimedLockException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -36,7 +36,6 @@ import org.slf4j.LoggerFactory;
  * thread-safe.
  *
  * @apiNote For integrations.
- * @since 0.0.3
  */
 public final class TimedLocks {
     private static final Logger LOG = LoggerFactory.getLogger(TimedLocks.class);

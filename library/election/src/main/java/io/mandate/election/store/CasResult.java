@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
  * The result of a compare-and-set.
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public sealed interface CasResult {
     /**

@@ -6,6 +6,5 @@ package io.mandate.election.store;
  * @param key the key to delete
  * @param creation the {@link Entry#creation} that the key must have
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public record ConditionalDelete(String key, long creation) {}

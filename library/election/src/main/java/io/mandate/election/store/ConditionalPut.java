@@ -7,6 +7,5 @@ package io.mandate.election.store;
  * @param expectedVersion the {@link Entry#version} of the entry to replace, or 0 if the key must not exist
  * @param value the new value
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public record ConditionalPut(String key, long expectedVersion, String value) {}

@@ -10,6 +10,5 @@ package io.mandate.election.store;
  *     that was created later always has a larger creation version, even if the earlier keys have been deleted
  * @param leaseId the lease whose end deletes the key; 0 if the key has no lease
  * @apiNote For applications.
- * @since 0.0.1
  */
 public record Entry(String key, String value, long version, long creation, long leaseId) {}

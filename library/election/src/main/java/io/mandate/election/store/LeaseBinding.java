@@ -5,7 +5,6 @@ package io.mandate.election.store;
  * Implementations are thread-safe.
  *
  * @apiNote For integrations.
- * @since 0.0.3
  */
 public interface LeaseBinding extends AutoCloseable {
     /** The binding that a store returns if it cannot bind leases to connections. */

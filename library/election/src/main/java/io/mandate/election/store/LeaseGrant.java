@@ -6,6 +6,5 @@ package io.mandate.election.store;
  * @param leaseId the id of the lease, which is never 0
  * @param ttlMillis the granted TTL in milliseconds, which is at least the requested TTL
  * @apiNote For integrations.
- * @since 0.0.1
  */
 public record LeaseGrant(long leaseId, long ttlMillis) {}

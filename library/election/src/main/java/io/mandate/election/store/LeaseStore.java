@@ -23,7 +23,6 @@ import java.util.function.Consumer;
  * treated like a store that does not answer.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public interface LeaseStore extends AutoCloseable {
     /**
@@ -68,8 +67,6 @@ public interface LeaseStore extends AutoCloseable {
      * <p>By default this method calls {@link #list}, so a store whose lists omit keys must override it. A store that
      * wraps another store must forward it. The default stage fails with an {@link UnsupportedOperationException} if
      * {@linkplain StoreGuarantees.Expiry#OBSERVER observers} end the store's leases, because such stores omit keys.
-     *
-     * @since 0.0.5
      */
     default CompletionStage<List<Entry>> scan(List<String> prefixes) {
         if (guarantees().expiry() == StoreGuarantees.Expiry.OBSERVER) {
@@ -119,8 +116,6 @@ public interface LeaseStore extends AutoCloseable {
      * <p>If renewals are expensive, a store may keep such a lease for longer than its TTL and skip the write. The store
      * then takes longer to notice that the holder has died, and the holder takes longer to notice that its lease was
      * revoked.
-     *
-     * @since 0.0.2
      */
     default CompletionStage<Optional<Long>> renewStandby(long leaseId) {
         return renew(leaseId);
@@ -137,7 +132,6 @@ public interface LeaseStore extends AutoCloseable {
      *
      * @param lease a lease that this store object has granted, and that is not bound yet
      * @param graceMillis the grace in milliseconds: at least 1, and less than the TTL
-     * @since 0.0.3
      */
     default LeaseBinding bindToConnection(LeaseGrant lease, long graceMillis, LeaseBinding.Listener listener) {
         listener.unsupported("this store does not report closed connections");
@@ -160,7 +154,6 @@ public interface LeaseStore extends AutoCloseable {
      *
      * @return a stage with true if the lease has ended, and with false if the lease is alive or the store ends leases
      *     itself
-     * @since 0.0.3
      */
     default CompletionStage<Boolean> endIfAbandoned(long leaseId) {
         return CompletableFuture.completedFuture(false);
@@ -240,11 +233,7 @@ public interface LeaseStore extends AutoCloseable {
         return watch(prefix, () -> changed.accept(Optional.empty()));
     }
 
-    /**
-     * Returns whether {@link #close} was called on this object. Elections refuse to start on a closed store.
-     *
-     * @since 0.0.2
-     */
+    /** Returns whether {@link #close} was called on this object. Elections refuse to start on a closed store. */
     boolean isClosed();
 
     /**

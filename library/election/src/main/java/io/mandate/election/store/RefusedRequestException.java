@@ -5,7 +5,6 @@ package io.mandate.election.store;
  * nothing. The message says what to do.
  *
  * @apiNote For applications.
- * @since 0.1.0
  */
 public final class RefusedRequestException extends StoreException {
     private static final long serialVersionUID = 1L;

@@ -14,7 +14,6 @@ import java.util.function.Function;
  * an {@link IllegalArgumentException} whose message names the value, its bounds and the remedy.
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public final class RequestLimits {
     /**

@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * answers come too late. A request for a lease is sent as long as any of its timeout is left.
  *
  * @apiNote For integrations.
- * @since 0.0.3
  */
 public final class RequestSlots {
     /**
@@ -47,11 +46,7 @@ public final class RequestSlots {
         this(store, count, RequestTimeout.fixed(timeout));
     }
 
-    /**
-     * Creates a limiter for requests whose timeout may follow the TTL.
-     *
-     * @since 0.0.4
-     */
+    /** Creates a limiter for requests whose timeout may follow the TTL. */
     public RequestSlots(String store, int count, RequestTimeout timeout) {
         this(store, count, timeout, System::nanoTime);
     }

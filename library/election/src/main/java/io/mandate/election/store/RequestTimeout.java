@@ -16,7 +16,6 @@ import java.util.function.LongSupplier;
  * store may be too slow for the shorter TTLs. This class is thread-safe.
  *
  * @apiNote For integrations.
- * @since 0.0.4
  */
 public final class RequestTimeout {
     private static final int RENEWALS_PER_TTL = 3;

@@ -5,7 +5,6 @@ package io.mandate.election.store;
  * The operation may or may not have taken effect. The message names the store and a remedy.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public sealed class StoreException extends RuntimeException permits RefusedRequestException {
     private static final long serialVersionUID = 1L;

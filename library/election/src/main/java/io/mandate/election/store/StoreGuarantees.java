@@ -12,7 +12,6 @@ package io.mandate.election.store;
  *     fencing tokens require
  * @param watches whether {@link LeaseStore#watch} reports changes; if not, candidates poll more often
  * @apiNote For integrations.
- * @since 0.0.1
  */
 public record StoreGuarantees(
         String store, Expiry expiry, long ttlMillisMin, long ttlMillisStep, boolean creationsGrow, boolean watches) {

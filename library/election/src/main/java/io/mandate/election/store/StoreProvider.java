@@ -9,7 +9,6 @@ import java.util.List;
  * {@link Stores} finds the provider.
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public interface StoreProvider {
     /**

@@ -12,7 +12,6 @@ import java.util.TreeSet;
  * Opens stores by their address, with the {@link StoreProvider} of an adapter on the class path or module path.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class Stores {
     /**

@@ -4,7 +4,6 @@ package io.mandate.election.store;
  * The registration of a callback for changes in a store. Close it to stop the calls.
  *
  * @apiNote For integrations.
- * @since 0.0.1
  */
 public interface Watch extends AutoCloseable {
     /** The watch that a store returns if it cannot watch. */

@@ -25,7 +25,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class ElectionMetrics implements MeterBinder, AutoCloseable {
     private final ElectionRuntime runtime;

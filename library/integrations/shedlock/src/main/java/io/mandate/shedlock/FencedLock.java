@@ -22,7 +22,6 @@ import net.javacrumbs.shedlock.support.LockException;
  * {@link IllegalStateException}. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class FencedLock implements SimpleLock {
     /**

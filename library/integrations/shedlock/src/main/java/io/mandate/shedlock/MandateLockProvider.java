@@ -36,7 +36,6 @@ import net.javacrumbs.shedlock.support.Utils;
  * <p>This class is thread-safe.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.2
  */
 public final class MandateLockProvider implements ExtensibleLockProvider {
     /** How long failed requests are retried. It equals HikariCP's default timeout for getting a connection. */
@@ -70,11 +69,7 @@ public final class MandateLockProvider implements ExtensibleLockProvider {
                         + " the term in the locked method, and pass it on"));
     }
 
-    /**
-     * As {@link #currentTerm}, but empty if the current thread holds no such lock.
-     *
-     * @since 0.1.0
-     */
+    /** As {@link #currentTerm}, but empty if the current thread holds no such lock. */
     public static Optional<Term> findCurrentTerm() {
         return FencedLock.innermostTerm();
     }
@@ -82,8 +77,6 @@ public final class MandateLockProvider implements ExtensibleLockProvider {
     /**
      * Sets the one observer of this provider, for integrations. It is told of each lock on the thread that has acquired
      * the lock, and must not block or throw.
-     *
-     * @since 0.1.0
      */
     public void observeWith(Consumer<Term> acquired) {
         observer = Objects.requireNonNull(acquired, "acquired");

@@ -17,7 +17,6 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  * class is thread-safe.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.3
  */
 public final class MigratingLockProvider implements ExtensibleLockProvider {
     private final LockProvider from;

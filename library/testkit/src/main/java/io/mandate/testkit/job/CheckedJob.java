@@ -17,7 +17,6 @@ import java.util.function.Supplier;
  * {@link io.mandate.election.ScheduleBuilder}. This class is not thread-safe.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.6
  */
 public final class CheckedJob {
     private static final AtomicLong LAST_MILLIS = new AtomicLong();

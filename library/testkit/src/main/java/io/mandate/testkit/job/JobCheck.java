@@ -35,7 +35,6 @@ import org.junit.jupiter.api.function.ThrowingConsumer;
  * This class is thread-safe, and runs one check at a time.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.5
  */
 public final class JobCheck {
     /**
@@ -74,7 +73,6 @@ public final class JobCheck {
      * @param lock the name of the lock
      * @param staleWork a description of the work if it used a snapshot or entities from before the lock, and otherwise
      *     null
-     * @since 0.0.6
      */
     public void observeLock(String lock, @Nullable String staleWork) {
         Instance owner = ownerOfThisThread();
@@ -115,8 +113,6 @@ public final class JobCheck {
     /**
      * Runs the check as {@link #verify(RunWork, Executable, Executable)} does, with the job's own settings. If the
      * settings do not repeat a run that failed or was cut off, the assertion must hold without the repetition.
-     *
-     * @since 0.0.6
      */
     public Report verify(CheckedJob job, Executable setUp, Executable assertion) {
         return run(job.name, new Trials(job, setUp, assertion, active::set, Trials.Promise.ONCE));
@@ -132,7 +128,6 @@ public final class JobCheck {
      *
      * @param assertion throws unless the database has the effect of exactly one run
      * @throws AssertionError as {@link #verify(RunWork, Executable, Executable)} does
-     * @since 0.0.6
      */
     public Report verifyFence(RunWork job, Executable setUp, Executable assertion) {
         return verifyFence(CheckedJob.of(job), setUp, assertion);
@@ -143,7 +138,6 @@ public final class JobCheck {
      * election.
      *
      * @param terms returns a later term at each call. The term may already have ended
-     * @since 0.0.6
      */
     public Report verifyFence(String name, Supplier<Term> terms, RunWork job, Executable setUp, Executable assertion) {
         return verifyFence(CheckedJob.of(job).name(name).terms(terms), setUp, assertion);
@@ -152,8 +146,6 @@ public final class JobCheck {
     /**
      * Runs the check as {@link #verifyFence(RunWork, Executable, Executable)} does. The job's policies do not matter,
      * because this guard does not promise that a slot completes.
-     *
-     * @since 0.0.6
      */
     public Report verifyFence(CheckedJob job, Executable setUp, Executable assertion) {
         return run(job.name, new Trials(job, setUp, assertion, active::set, Trials.Promise.FENCE));
@@ -168,7 +160,6 @@ public final class JobCheck {
      * @param assertion receives the slots, oldest first, and throws unless each has had its effect
      * @throws AssertionError if a run or the assertion fails
      * @throws IllegalArgumentException if the period is too short, or the job does not catch up on its missed slots
-     * @since 0.1.0
      */
     public synchronized void verifyCatchUp(
             CheckedJob job, Duration period, Executable setUp, ThrowingConsumer<List<Instant>> assertion) {

@@ -6,7 +6,6 @@ package io.mandate.testkit.time;
  * {@link VirtualScheduler#stallHere}), change the clocks, or do nothing.
  *
  * @apiNote For applications.
- * @since 0.0.3
  */
 @FunctionalInterface
 public interface Preemption {

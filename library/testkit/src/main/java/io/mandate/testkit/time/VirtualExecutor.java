@@ -13,7 +13,6 @@ import java.util.random.RandomGenerator;
  * class only on the thread that runs the simulation.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class VirtualExecutor implements Executor {
     private final VirtualScheduler process;

@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Use this class only on the thread that runs the simulation.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 @SuppressWarnings("deprecation") // It has a deprecated supertype for earlier programs.
 public final class VirtualScheduler implements Scheduler, io.mandate.election.RuntimeSource {
@@ -91,7 +90,6 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
      * Returns a builder for an election that runs on this process's event loop and clocks.
      *
      * @param seed the seed of this process's random choices. Only the seed of the first election or workload is used
-     * @since 0.0.2
      */
     public ElectionBuilder election(LeaseStore store, long seed) {
         return Election.on(store).runtime(runtime(seed));
@@ -102,7 +100,6 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
      *
      * @param workload the name of the workload
      * @param seed the seed of this process's random choices, as for {@link #election}
-     * @since 0.0.2
      */
     public PartitionedWorkload workload(LeaseStore store, String workload, int partitions, long seed) {
         return PartitionedWorkload.of(store, workload, partitions).runtime(runtime(seed));
@@ -114,7 +111,6 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
      * @param records the record store, which is closed when the returned store is closed
      * @param driftBound see {@link EmulatedLeases#EmulatedLeases(CasStore, double)}
      * @param seed the seed of the returned store's random choices
-     * @since 0.0.2
      */
     public EmulatedLeases emulatedLeases(CasStore records, double driftBound, long seed) {
         return EmulationAccess.of(
@@ -122,7 +118,6 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
     }
 
     /**
-     * @since 0.0.3
      * @deprecated use {@link #election} or {@link #workload}
      */
     @Deprecated
@@ -263,8 +258,6 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
     /**
      * Sets the callback that is called at every preemption point in this process's tasks, replacing any previous
      * callback.
-     *
-     * @since 0.0.3
      */
     public void preemptBy(Preemption next) {
         preemption = next;
@@ -273,8 +266,6 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
     /**
      * Marks a preemption point, and calls the {@link Preemption} if a task of this process is running. A simulated
      * resource calls this method before it accepts a request.
-     *
-     * @since 0.0.3
      */
     public void reach(Preemption.Point point) {
         if (insideTask && preemption != null) {
@@ -292,8 +283,6 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
      * Pauses the process in the middle of the current task, and returns when the process resumes. The rest of the
      * simulation continues meanwhile. If another task is paused in that time until a later moment, this method returns
      * only after that task has resumed. Only a {@link Preemption} may call this method.
-     *
-     * @since 0.0.3
      */
     public void pauseHere(long nanos) {
         pause(nanos);
@@ -304,8 +293,6 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
      * Pauses only the thread of the current task, and otherwise works like {@link #pauseHere}. The process's other
      * threads continue. They do not block on a lock that the task holds, because all simulated threads share one real
      * thread.
-     *
-     * @since 0.0.3
      */
     public void stallHere(long nanos) {
         boolean onLoop = insideLoop;
@@ -345,8 +332,6 @@ public final class VirtualScheduler implements Scheduler, io.mandate.election.Ru
     /**
      * Makes the monotonic clock jump forward, as after the migration of a virtual machine. Timers that are already set
      * fire late by at most the size of the jump.
-     *
-     * @since 0.0.3
      */
     public void setMonotonicForward(long nanos) {
         monotonicShiftNanos += nanos;

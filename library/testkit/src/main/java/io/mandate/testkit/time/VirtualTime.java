@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * {@link VirtualScheduler#now}. This class is not thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class VirtualTime {
     /**

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param auditLog the file that receives a line for each call and for each watcher that is created or refused, or null
  *     for no audit log
  * @apiNote For applications.
- * @since 0.0.2
  */
 public record AuthOptions(
         Duration tokenTtl,
@@ -55,8 +54,6 @@ public record AuthOptions(
         /**
          * Reads the key files, and returns why a node would refuse the algorithm or the keys, or empty if they are
          * usable.
-         *
-         * @since 0.0.4
          */
         public Optional<String> fault() {
             try {

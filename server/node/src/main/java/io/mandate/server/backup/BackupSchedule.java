@@ -13,7 +13,6 @@ import java.time.Duration;
  * @param ageMax the age after which a backup is deleted, or zero for no limit. Even if the clock jumps, this limit
  *     keeps at least the newest {@code ageMax / interval} backups
  * @apiNote For applications.
- * @since 0.0.2
  */
 public record BackupSchedule(Path directory, Duration interval, int filesMax, Duration ageMax) {
     /**

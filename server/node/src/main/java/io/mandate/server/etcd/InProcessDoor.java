@@ -6,7 +6,6 @@ import io.grpc.ManagedChannel;
  * The former name of {@link InProcessServer}.
  *
  * @apiNote Kept for compatibility.
- * @since 0.0.1
  * @deprecated use {@link InProcessServer}
  */
 @Deprecated

@@ -13,7 +13,6 @@ import java.util.List;
  * {@link io.mandate.server.Node#inProcess()}. This class is thread-safe.
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 @SuppressWarnings("deprecation") // It has a deprecated supertype for earlier programs.
 public final class InProcessServer implements InProcessDoor {

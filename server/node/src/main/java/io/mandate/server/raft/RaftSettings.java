@@ -11,7 +11,6 @@ package io.mandate.server.raft;
  * @param snapshotCount the number of small commands between two snapshots of a group
  * @param requestBytesMax the maximum size of an encoded request, from 1 KiB to 32 MiB
  * @apiNote For applications.
- * @since 0.0.2
  */
 public record RaftSettings(
         int groups, long heartbeatMillis, long electionTimeoutMillis, long snapshotCount, int requestBytesMax) {
@@ -28,8 +27,6 @@ public record RaftSettings(
     /**
      * The maximum size of a write, regardless of {@code requestBytesMax}. A record of the Raft log holds at most 16
      * MiB, including its headers.
-     *
-     * @since 0.0.3
      */
     public static final int WRITE_BYTES_LIMIT = (16 << 20) - (1 << 10);
 
@@ -112,8 +109,6 @@ public record RaftSettings(
     /**
      * Returns the maximum size of an encoded write, which is the smaller of {@code requestBytesMax} and
      * {@link #WRITE_BYTES_LIMIT}.
-     *
-     * @since 0.0.3
      */
     public int writeBytesMax() {
         return Math.min(requestBytesMax, WRITE_BYTES_LIMIT);
@@ -122,8 +117,6 @@ public record RaftSettings(
     /**
      * Returns the time after which a node fails a request with TIMED_OUT or NO_LEADER, which is 5 s plus twice the
      * election timeout.
-     *
-     * @since 0.0.3
      */
     public long requestTimeoutMillis() {
         return REQUEST_MILLIS_BASE + 2 * electionTimeoutMillis;

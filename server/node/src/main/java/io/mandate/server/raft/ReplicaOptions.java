@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * @param peerScheme the scheme of all peer URLs, "http" or "https"
  * @param security the TLS between members, or null for "http" and for a node that is only being restored
  * @apiNote For applications.
- * @since 0.0.1
  */
 public record ReplicaOptions(
         String node,
@@ -34,18 +33,13 @@ public record ReplicaOptions(
         RaftSettings settings,
         String peerScheme,
         @Nullable PortTls security) {
-    /**
-     * The separator between the name and the cluster token in {@link #node}.
-     *
-     * @since 0.0.6
-     */
+    /** The separator between the name and the cluster token in {@link #node}. */
     public static final String OF_CLUSTER = " of cluster ";
 
     /**
      * Creates the options.
      *
      * @throws IllegalArgumentException if {@code memberId} is not a key of {@code peers}
-     * @since 0.0.2
      */
     public ReplicaOptions {
         peers = Map.copyOf(peers);
@@ -54,11 +48,7 @@ public record ReplicaOptions(
         }
     }
 
-    /**
-     * Returns a copy with the given cluster id, member id and members.
-     *
-     * @since 0.0.3
-     */
+    /** Returns a copy with the given cluster id, member id and members. */
     public ReplicaOptions in(long cluster, long member, Map<Long, InetSocketAddress> members) {
         return new ReplicaOptions(
                 node,
@@ -73,31 +63,19 @@ public record ReplicaOptions(
                 security);
     }
 
-    /**
-     * Returns the addresses of all members except this node, by member id.
-     *
-     * @since 0.0.3
-     */
+    /** Returns the addresses of all members except this node, by member id. */
     public Map<Long, InetSocketAddress> others() {
         return peers.entrySet().stream()
                 .filter(member -> member.getKey() != memberId)
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
-    /**
-     * Returns the address at which the other members reach this node.
-     *
-     * @since 0.0.3
-     */
+    /** Returns the address at which the other members reach this node. */
     public InetSocketAddress ownAddress() {
         return Objects.requireNonNull(peers.get(memberId));
     }
 
-    /**
-     * Returns the peer URL for a member's address.
-     *
-     * @since 0.0.3
-     */
+    /** Returns the peer URL for a member's address. */
     public String peerUrl(InetSocketAddress address) {
         return peerScheme() + "://" + address.getHostString() + ":" + address.getPort();
     }

@@ -41,7 +41,6 @@ import org.slf4j.LoggerFactory;
  * handshakes of members. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class PortTls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PortTls.class);

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * @param connecting the certificate and key that the node presents when it connects to another member, or null to use
  *     {@code certificate}
  * @apiNote For applications.
- * @since 0.0.2
  */
 public record TlsOptions(
         @Nullable Path certificate,
@@ -47,11 +46,7 @@ public record TlsOptions(
         }
     }
 
-    /**
-     * The PEM files of a certificate, followed by any intermediate certificates, and of its private key.
-     *
-     * @since 0.0.3
-     */
+    /** The PEM files of a certificate, followed by any intermediate certificates, and of its private key. */
     public record KeyFiles(Path certificate, Path key) {}
 
     /** Creates options that use the same certificate for incoming and outgoing connections. */
@@ -69,7 +64,6 @@ public record TlsOptions(
      *
      * @throws IllegalArgumentException if only one of {@code certificate} and {@code key} is given, or
      *     {@code protocols} is empty or has an unsupported version
-     * @since 0.0.3
      */
     public TlsOptions {
         protocols = List.copyOf(protocols);

@@ -14,7 +14,6 @@ import java.time.Duration;
  * @param progressInterval the interval between progress notifications to an idle watcher that requested them, at least
  *     100 ms
  * @apiNote For applications.
- * @since 0.0.1
  */
 public record WatchLimits(
         int watchersPerStreamMax,
@@ -48,11 +47,7 @@ public record WatchLimits(
         }
     }
 
-    /**
-     * Returns a copy with another interval between progress notifications.
-     *
-     * @since 0.0.2
-     */
+    /** Returns a copy with another interval between progress notifications. */
     public WatchLimits withProgressInterval(Duration interval) {
         return new WatchLimits(watchersPerStreamMax, watchersMax, eventsQueuedMax, bytesQueuedMax, interval);
     }
@@ -60,8 +55,6 @@ public record WatchLimits(
     /**
      * Returns one group's equal share of these limits, so that all groups together use no more memory than a single
      * group would.
-     *
-     * @since 0.0.2
      */
     public WatchLimits share(int groups) {
         return new WatchLimits(

@@ -8,7 +8,6 @@ import java.nio.file.Path;
  * that version is restored from a backup or removed.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class FileDamagedException extends GuardException {
     private static final long serialVersionUID = 1L;

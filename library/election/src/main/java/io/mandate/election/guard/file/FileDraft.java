@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  * the content stays unchanged. A draft is valid only until the work returns, and is not thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class FileDraft {
     private final @Nullable FileVersion present;

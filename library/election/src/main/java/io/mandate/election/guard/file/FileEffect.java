@@ -2,7 +2,6 @@ package io.mandate.election.guard.file;
 
 /**
  * @apiNote Kept for compatibility.
- * @since 0.0.1
  * @deprecated use {@link FileGuard#once}, whose work writes to a draft and returns the result
  */
 @Deprecated

@@ -112,7 +112,6 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is immutable and thread-safe. Threads compete for the file in the same way as processes.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class FileGuard implements Guard<FileDraft> {
     /**

@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
  * One version of a guarded file, with its content. This class is immutable.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class FileVersion {
     private final long version;

@@ -4,7 +4,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * @apiNote Kept for compatibility.
- * @since 0.0.1
  * @deprecated use {@link FileGuard#write}, which returns a {@link io.mandate.election.guard.GuardedWrite}
  */
 @Deprecated

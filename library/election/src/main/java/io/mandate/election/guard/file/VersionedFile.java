@@ -21,7 +21,6 @@ import java.util.function.Supplier;
  * {@link IllegalStateException}.
  *
  * @apiNote Kept for compatibility.
- * @since 0.0.1
  * @deprecated use {@link FileGuard}
  */
 @Deprecated

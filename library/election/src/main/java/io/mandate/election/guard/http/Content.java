@@ -9,7 +9,6 @@ import java.util.Arrays;
  * their bytes and their media types are equal.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class Content {
     private static final String TYPE_DEFAULT = "application/octet-stream";

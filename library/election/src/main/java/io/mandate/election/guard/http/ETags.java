@@ -7,7 +7,6 @@ package io.mandate.election.guard.http;
  * ETag stays the same, the condition of a stale writer still holds, and its smaller token replaces the larger token.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public enum ETags {
     /**

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * immutable.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class Expected {
     private static final Expected ABSENT = new Expected(null);

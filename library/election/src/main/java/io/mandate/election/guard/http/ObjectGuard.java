@@ -37,7 +37,6 @@ import org.slf4j.LoggerFactory;
  * deleted with it. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class ObjectGuard extends ObjectGuardForwards implements Guard<ObjectDraft> {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectGuard.class);
@@ -119,7 +118,6 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
      * @throws GuardException if the server cannot be reached, refuses the request, or has no such bucket or container,
      *     or if the object is larger than {@link ObjectGuardBuilder#contentBytesMax}
      * @throws UnsafeServerException if the server sends no strong ETag
-     * @since 0.0.2
      */
     public Optional<StoredObject> read() {
         try {
@@ -129,11 +127,7 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
         }
     }
 
-    /**
-     * Reads the object as {@link #read} does, without blocking.
-     *
-     * @since 0.0.2
-     */
+    /** Reads the object as {@link #read} does, without blocking. */
     public CompletableFuture<Optional<StoredObject>> readAsync() {
         return exchange.start(reading());
     }
@@ -146,7 +140,6 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
      * @throws io.mandate.election.guard.OutcomeUnknownException if the write was sent and the guard could not find out
      *     its outcome, or the thread was interrupted after the write was sent
      * @throws IllegalArgumentException if the content is larger than {@link ObjectGuardBuilder#contentBytesMax}
-     * @since 0.0.2
      */
     public GuardedWrite<StoredObject> write(Term term, Expected expected, Content content) {
         return run(term, writing(term, expected, content));
@@ -155,8 +148,6 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
     /**
      * Writes the object as {@link #write} does, without blocking. If the future is cancelled, the write may still take
      * effect.
-     *
-     * @since 0.0.2
      */
     public CompletableFuture<GuardedWrite<StoredObject>> writeAsync(Term term, Expected expected, Content content) {
         return exchange.start(writing(term, expected, content));
@@ -169,7 +160,6 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
      * @param work the change, which runs on the calling thread. After a conflict it is retried, up to 100 times
      * @throws GuardException in the same cases as {@link #write}
      * @throws IllegalStateException if called within the work of another write of the same term to this object
-     * @since 0.0.2
      */
     @Override
     public <T extends @Nullable Object> T update(Term term, GuardedWork<ObjectDraft, T> work) {
@@ -181,8 +171,6 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
     /**
      * Changes the object as {@link #update} does, without blocking. The work runs on the guard's executor. If the
      * future is cancelled, the write may still take effect.
-     *
-     * @since 0.0.2
      */
     public <T extends @Nullable Object> CompletableFuture<T> updateAsync(Term term, GuardedWork<ObjectDraft, T> work) {
         Update<T> update = new Update<>(term, work);
@@ -200,7 +188,6 @@ public final class ObjectGuard extends ObjectGuardForwards implements Guard<Obje
      *
      * @throws UnsupportedOperationException if the guard uses {@link ETags#OF_WRITE}, because the content is then
      *     stored without a gzip header
-     * @since 0.0.2
      */
     @Override
     public String once(Term term, String operationId, GuardedWork<ObjectDraft, String> operation) {

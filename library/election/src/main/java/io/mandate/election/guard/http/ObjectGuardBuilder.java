@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * the message of its exception names the setting, its bounds and the remedy. This class is not thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class ObjectGuardBuilder {
     private final HttpClient client;
@@ -49,8 +48,6 @@ public final class ObjectGuardBuilder {
      * Sets further headers that the server stores with an object, and that each write must therefore send again; by
      * default there are none. Standard headers and the metadata of object stores are always preserved. Other headers
      * have to be named, because the guard cannot tell a stored header from a header that belongs to one response.
-     *
-     * @since 0.0.4
      */
     public ObjectGuardBuilder keepHeaders(String... names) {
         this.keptHeaders =
@@ -112,7 +109,6 @@ public final class ObjectGuardBuilder {
      * Builds a guard for the object at the given URI. One builder can build guards for several objects.
      *
      * @throws IllegalArgumentException if a setting is out of its bounds
-     * @since 0.0.2
      */
     public ObjectGuard build(URI object) {
         return guard(Objects.requireNonNull(object, "object"));

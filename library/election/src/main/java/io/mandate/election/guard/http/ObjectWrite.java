@@ -5,7 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * @apiNote Kept for compatibility.
- * @since 0.0.1
  * @deprecated use {@link ObjectGuardBuilder#build(java.net.URI)} and its {@code write}, which returns a
  *     {@code GuardedWrite}
  */

@@ -16,7 +16,6 @@ import java.nio.ByteBuffer;
  * previous values.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 @FunctionalInterface
 public interface RequestSigner {

@@ -9,6 +9,5 @@ package io.mandate.election.guard.http;
  *     write that expects it reports a conflict
  * @param token the fencing token of the term that wrote this version; 0 if it was not written through a guard
  * @apiNote For applications.
- * @since 0.0.1
  */
 public record StoredObject(Content content, String etag, long token) {}

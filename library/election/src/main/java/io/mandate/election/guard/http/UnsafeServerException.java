@@ -7,7 +7,6 @@ import io.mandate.election.guard.GuardException;
  * says what the server did, and what the remedy is.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class UnsafeServerException extends GuardException {
     private static final long serialVersionUID = 1L;

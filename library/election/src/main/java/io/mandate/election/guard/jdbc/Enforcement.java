@@ -40,7 +40,6 @@ import org.slf4j.Logger;
  * {@link IllegalArgumentException} for a value out of its bounds. This class is not thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.4
  */
 public final class Enforcement {
     /** The SQLState of a refused write. */

@@ -26,7 +26,6 @@ import java.sql.SQLException;
  * <p>Roll the transaction back after any exception. This class is not thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.3
  */
 public final class FencedTransaction {
     private final GuardedTransaction transaction;
@@ -73,11 +72,7 @@ public final class FencedTransaction {
         transaction.confirm();
     }
 
-    /**
-     * Fences the connection's transaction as {@link JdbcGuard#enter} does, or passes its fence again.
-     *
-     * @since 0.0.6
-     */
+    /** Fences the connection's transaction as {@link JdbcGuard#enter} does, or passes its fence again. */
     public void enter(Connection connection) throws SQLException {
         transaction.enter(connection);
     }
@@ -87,8 +82,6 @@ public final class FencedTransaction {
      * to the resource. False means that no write is missing; true means that a write is missing or that the guard
      * cannot tell. Only two kinds of writes count: writes that have passed this fence, and writes that this process has
      * made under the term's lock.
-     *
-     * @since 0.0.6
      */
     public boolean enterAfter(ReadTime reads, Connection connection) throws SQLException {
         return transaction.enterAfter(reads.point, connection);
@@ -97,36 +90,22 @@ public final class FencedTransaction {
     /**
      * Notes that the transaction has committed. Call this method after the commit, so that {@link #enterAfter} knows
      * that later reads include this write.
-     *
-     * @since 0.0.6
      */
     public void committed() {
         transaction.committed();
     }
 
-    /**
-     * Returns whether the transaction has a fence that is neither confirmed nor {@link #undone}.
-     *
-     * @since 0.0.6
-     */
+    /** Returns whether the transaction has a fence that is neither confirmed nor {@link #undone}. */
     public boolean isFenced() {
         return transaction.isFenced();
     }
 
-    /**
-     * Notes that the transaction was rolled back to a savepoint that is older than its fence.
-     *
-     * @since 0.0.6
-     */
+    /** Notes that the transaction was rolled back to a savepoint that is older than its fence. */
     public void undone() {
         transaction.undone();
     }
 
-    /**
-     * Does what {@link #confirm} does, and also checks the term. A fence that was {@link #undone} is passed again.
-     *
-     * @since 0.0.6
-     */
+    /** Does what {@link #confirm} does, and also checks the term. A fence that was {@link #undone} is passed again. */
     public void beforeCommit(Connection connection) throws SQLException {
         transaction.beforeCommit(connection);
     }
@@ -135,8 +114,6 @@ public final class FencedTransaction {
      * Checks whether a successor has ended the transaction's session; call this method if the rollback has failed. It
      * throws as {@link JdbcGuard#throwIfEvicted} does. If the fence was already confirmed, it always returns normally,
      * because the commit may have been sent.
-     *
-     * @since 0.0.6
      */
     public void sessionLost(Exception failure) {
         transaction.sessionLost(failure);

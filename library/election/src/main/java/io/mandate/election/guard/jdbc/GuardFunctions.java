@@ -41,7 +41,6 @@ import org.jspecify.annotations.Nullable;
  * {@code io.mandate.election.spi.TermText}. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.4
  */
 public enum GuardFunctions {
     /** The functions for PostgreSQL 11 and later. */
@@ -109,7 +108,6 @@ public enum GuardFunctions {
      * @param schema an existing schema, or a database on MySQL, as in {@link JdbcGuardBuilder#schema}
      * @throws IllegalArgumentException if the name of the schema is invalid
      * @throws GuardException if the database refuses, or is not PostgreSQL, MySQL or MariaDB
-     * @since 0.0.5
      */
     public static void install(DataSource dataSource, String schema) {
         installIn(dataSource, SqlName.parse("schema", schema));
@@ -130,7 +128,6 @@ public enum GuardFunctions {
      *
      * @throws IllegalArgumentException if the name of the schema is invalid
      * @throws GuardException if the database refuses
-     * @since 0.0.5
      */
     public static void purge(DataSource dataSource, String schema) {
         purgeBy(JdbcGuard.on(dataSource).schema(schema));
@@ -148,7 +145,6 @@ public enum GuardFunctions {
      * Returns a script that does what {@link #install(DataSource, String)} does.
      *
      * @throws IllegalArgumentException if the name of the schema is invalid
-     * @since 0.0.5
      */
     public String script(String schema) {
         return scriptFor(SqlName.parse("schema", schema));
@@ -163,7 +159,6 @@ public enum GuardFunctions {
      * Returns the statements of {@link #script(String)} as a Liquibase changelog in formatted SQL.
      *
      * @throws IllegalArgumentException if the name of the schema is invalid
-     * @since 0.0.5
      */
     public String liquibaseChangelog(String schema) {
         return changelogFor(SqlName.parse("schema", schema));

@@ -78,7 +78,6 @@ import org.jspecify.annotations.Nullable;
  * connection.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connection> {
     /**
@@ -117,8 +116,6 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
      * than an earlier term's write. Use it if the transaction reads the resource's data only in statements that ignore
      * the snapshot, such as {@code UPDATE stock SET amount = amount - 1} or {@code SELECT … FOR UPDATE}. Stale terms
      * are refused as before. Where the database itself refuses an old snapshot, as PostgreSQL does, nothing changes.
-     *
-     * @since 0.0.6
      */
     public JdbcGuard acceptingOldSnapshots() {
         return new JdbcGuard(resource.dataSource(), options.acceptingOldSnapshots());
@@ -155,7 +152,6 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
      * @throws io.mandate.election.guard.OutcomeUnknownException if the commit failed without proof of a rollback, or if
      *     a statement that the guard did not recognize may have committed a part of the work
      * @throws IllegalStateException if called within the work of another write of this guard
-     * @since 0.0.2
      */
     @Override
     public <T extends @Nullable Object> T update(Term term, GuardedWork<Connection, T> work) {
@@ -167,7 +163,6 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
      * result are recorded in the same transaction, and a repeated call returns the recorded result.
      *
      * @see JdbcGuardBuilder#retention
-     * @since 0.0.2
      */
     @Override
     public String once(Term term, String operationId, GuardedWork<Connection, String> operation) {
@@ -182,7 +177,6 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
      *
      * @param operation the change, which receives the caller's own connection and must not end the transaction
      * @throws SQLException if the database fails; roll the transaction back after this or any other exception
-     * @since 0.0.2
      */
     public String once(Term term, Connection connection, String operationId, GuardedWork<Connection, String> operation)
             throws SQLException {
@@ -197,8 +191,6 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
      * Fences the caller's transaction as {@link #fence(Term, Connection)} does, and returns an object with which the
      * caller {@linkplain FencedTransaction#confirm confirms} the fence just before the commit. Prefer this method,
      * unless every {@code SQLException} in the transaction leads to a rollback.
-     *
-     * @since 0.0.3
      */
     public FencedTransaction enter(Term term, Connection connection) throws SQLException {
         FencedTransaction fenced = transaction(term);
@@ -210,8 +202,6 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
      * Returns a {@link FencedTransaction} that is not fenced yet; call its {@link FencedTransaction#enter enter} method
      * to fence it. This method is for integrations, which track a framework's transaction from before the fence until
      * the commit or rollback.
-     *
-     * @since 0.0.6
      */
     public FencedTransaction transaction(Term term) {
         return new FencedTransaction(resource.transaction(term), term, options.resource());
@@ -223,7 +213,6 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
      * write while passing the fence. This method is for integrations.
      *
      * @return true if the database supports this query, which only PostgreSQL does; false if further calls are useless
-     * @since 0.0.6
      */
     public boolean observeCommits() throws SQLException {
         return resource.observe();
@@ -241,18 +230,13 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
      * @throws io.mandate.election.guard.StaleTokenException if a larger token has written to the resource
      * @throws IllegalArgumentException if auto-commit is on, because the lock would be released before the next
      *     statement
-     * @since 0.0.2
      */
     @Override
     public void fence(Term term, Connection connection) throws SQLException {
         resource.fence(term, connection);
     }
 
-    /**
-     * Returns the name of the resource.
-     *
-     * @since 0.0.5
-     */
+    /** Returns the name of the resource. */
     public String resource() {
         return options.resource();
     }
@@ -321,7 +305,6 @@ public final class JdbcGuard extends JdbcGuardForwards implements Guard<Connecti
      * @param failure is added to the thrown exception as suppressed
      * @throws io.mandate.election.guard.StaleTokenException if a later leader has written
      * @throws TermEndedException if the term has ended
-     * @since 0.0.5
      */
     public void throwIfEvicted(Term term, Exception failure) {
         resource.transaction(term).sessionLost(failure);

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * This class is not thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class JdbcGuardBuilder {
     private final DataSource dataSource;
@@ -77,8 +76,6 @@ public final class JdbcGuardBuilder {
      * default is true. With false, this guard neither ends other transactions nor marks its own transactions for other
      * guards to end, so a frozen leader blocks its successor. Behind Pgpool-II and Vitess, the guard always behaves as
      * with false.
-     *
-     * @since 0.0.4
      */
     public JdbcGuardBuilder endStaleTransactions(boolean end) {
         this.endsStaleTransactions = end;

@@ -7,7 +7,6 @@ import java.sql.Connection;
  * what the work reads.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public enum JdbcIsolation {
     /** The level {@link Connection#TRANSACTION_READ_COMMITTED}. */

@@ -57,7 +57,6 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is immutable and thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class JdbcRow {
     /** The maximum number of columns in a PostgreSQL table. */
@@ -116,8 +115,6 @@ public final class JdbcRow {
      *
      * <p>With this column, the row refuses another term that has the same token, and refuses the terms of another store
      * unless the election was moved to that store. All writers of the row must name the column.
-     *
-     * @since 0.0.4
      */
     public JdbcRow writer(String column) {
         return new JdbcRow(table, token, version, SqlName.parse("column", column), key);
@@ -151,7 +148,6 @@ public final class JdbcRow {
      *     or if a column would be written twice
      * @throws IllegalStateException if the key is not unique, or the row's token is null; roll the transaction back. If
      *     auto-commit is on and the key is not unique, all matching rows were written
-     * @since 0.0.2
      */
     public boolean update(Term term, Connection connection, Map<String, ? extends @Nullable Object> values)
             throws SQLException {

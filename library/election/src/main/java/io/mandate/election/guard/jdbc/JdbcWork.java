@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * @apiNote Kept for compatibility.
- * @since 0.0.1
  * @deprecated use {@link io.mandate.election.guard.GuardedWork}
  */
 @Deprecated

@@ -8,7 +8,6 @@ import io.mandate.election.internal.jdbc.fence.ReadPoint;
  * class is for integrations, and is immutable.
  *
  * @apiNote For integrations.
- * @since 0.0.6
  */
 public final class ReadTime {
     final ReadPoint point;

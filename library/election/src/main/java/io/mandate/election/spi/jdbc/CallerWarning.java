@@ -8,7 +8,6 @@ import org.slf4j.LoggerFactory;
  * A warning about the application's code, which is logged once for each place in that code. This class is thread-safe.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public final class CallerWarning {
     /** The limit of places that are remembered. Further places are not logged. */
@@ -26,11 +25,7 @@ public final class CallerWarning {
         this(logger.getName(), event, consequence, remedy);
     }
 
-    /**
-     * Creates a warning for the logger with this name.
-     *
-     * @since 0.1.0
-     */
+    /** Creates a warning for the logger with this name. */
     public CallerWarning(String logger, String event, String consequence, String remedy) {
         this.logger = logger;
         this.event = event;

@@ -7,7 +7,6 @@ import java.util.regex.Pattern;
  * Finds out from the current thread's stack which code uses a database.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public final class Callers {
     private static final Pattern LIBRARY = Pattern.compile("(java|jdk|sun|kotlinx?|reactor|io\\.mandate|io\\.micrometer"

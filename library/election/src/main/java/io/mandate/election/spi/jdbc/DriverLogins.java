@@ -9,7 +9,6 @@ import javax.sql.DataSource;
  * new sessions, such as its initial SQL, are not applied. This class is for adapters, and is thread-safe.
  *
  * @apiNote For integrations.
- * @since 0.1.0
  */
 public final class DriverLogins {
     /** The name of HikariCP's data source. */

@@ -9,7 +9,6 @@ import java.sql.SQLException;
  * a missing count is reported as a failure, and never as 0.
  *
  * @apiNote For integrations.
- * @since 0.0.3
  */
 public enum RowCount {
     /** Uses the update count that the driver reports. */

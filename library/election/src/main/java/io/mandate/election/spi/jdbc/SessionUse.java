@@ -4,7 +4,6 @@ package io.mandate.election.spi.jdbc;
  * How the session guard has kept a replaced leader from committing on a connection.
  *
  * @apiNote For integrations.
- * @since 0.1.0
  */
 public enum SessionUse {
     /** The server takes no writes, or has made the login read-only, so the session needed no fence. */

@@ -13,7 +13,6 @@ import java.util.stream.Stream;
  * if the exception also identifies its driver.
  *
  * @apiNote For applications.
- * @since 0.0.3
  */
 public final class SqlStates {
     private static final String GENERAL = "HY000";
@@ -78,8 +77,6 @@ public final class SqlStates {
      * Returns whether the failure or one of its causes says that the database is unavailable: there is no connection,
      * the server is starting, stopping or full, or it has ended the session. Conflicts and lock timeouts are not
      * outages. A pool's timeout is an outage only if its state or its cause says so.
-     *
-     * @since 0.0.6
      */
     public static boolean isOutage(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)

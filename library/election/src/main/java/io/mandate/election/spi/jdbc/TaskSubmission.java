@@ -15,7 +15,6 @@ import java.util.function.BooleanSupplier;
  * @param awaitedFor how long the executor would wait for the task at a shutdown. A hand-over waits as long, if that is
  *     longer than the drain timeout
  * @apiNote For integrations.
- * @since 0.1.0
  */
 public record TaskSubmission(Class<?> kind, Duration delay, BooleanSupplier isCancelled, Duration awaitedFor) {
     /** Describes a task that runs as soon as its executor has a thread. */

@@ -7,7 +7,6 @@ import javax.sql.DataSource;
  * On threads that do not work for such a job, it behaves as its target does.
  *
  * @apiNote For applications.
- * @since 0.0.5
  */
 public interface WatchedDataSource extends DataSource {
     /** Returns the target of this proxy. */

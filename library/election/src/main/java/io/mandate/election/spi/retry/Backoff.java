@@ -9,7 +9,6 @@ import java.util.random.RandomGenerator;
  * methods differ in how they spread a pause around its {@link #bound}. This class is immutable.
  *
  * @apiNote For integrations.
- * @since 0.0.3
  */
 public final class Backoff {
     private static final Duration PAUSE_MAX = Duration.ofDays(1);
@@ -42,7 +41,6 @@ public final class Backoff {
      * zero, and a {@code firstNanos} above {@code longestNanos} is reduced to {@code longestNanos}.
      *
      * @throws IllegalArgumentException if a time is negative, or if {@code longestNanos} is {@link Long#MAX_VALUE}
-     * @since 0.0.4
      */
     public static Backoff ofNanos(long firstNanos, long longestNanos) {
         if (firstNanos < 0 || longestNanos < 0 || longestNanos == Long.MAX_VALUE) {
@@ -58,7 +56,6 @@ public final class Backoff {
      *
      * @param failuresBefore the number of consecutive failures before this failure, which is 0 for the first failure. A
      *     negative number is treated as a counter that has overflowed, and gives the largest bound
-     * @since 0.0.4
      */
     public Duration bound(int failuresBefore) {
         return Duration.ofNanos(boundNanos(failuresBefore));
@@ -78,18 +75,12 @@ public final class Backoff {
     /**
      * Returns a random pause between zero and the bound (full jitter). This spread is best at separating writers that
      * have conflicted.
-     *
-     * @since 0.0.4
      */
     public Duration pauseUpToBound(int failuresBefore, RandomGenerator random) {
         return Duration.ofNanos(random.nextLong(boundNanos(failuresBefore) + 1));
     }
 
-    /**
-     * Returns a random pause between 75 and 125 percent of the bound, so that the mean pause equals the bound.
-     *
-     * @since 0.0.4
-     */
+    /** Returns a random pause between 75 and 125 percent of the bound, so that the mean pause equals the bound. */
     public Duration pauseAroundBound(int failuresBefore, RandomGenerator random) {
         return Duration.ofNanos((long) (boundNanos(failuresBefore) * random.nextDouble(0.75, 1.25)));
     }

@@ -7,7 +7,6 @@ import java.util.concurrent.CompletionException;
  * Helpers that unwrap and describe exceptions. This class is thread-safe.
  *
  * @apiNote For integrations.
- * @since 0.0.3
  */
 public final class Causes {
     private Causes() {}

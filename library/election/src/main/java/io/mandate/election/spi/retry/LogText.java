@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * class is thread-safe.
  *
  * @apiNote For integrations.
- * @since 0.0.3
  */
 public final class LogText {
     private LogText() {}

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * ask for one in each turn. This class is thread-safe.
  *
  * @apiNote For integrations.
- * @since 0.1.0
  */
 public final class SharedFuture<T extends @Nullable Object> {
     private static final int SWEEP_AT_MIN = 256;

@@ -9,7 +9,6 @@ import java.util.Optional;
  * may run; the other methods must return at once.
  *
  * @apiNote For integrations.
- * @since 0.1.0
  */
 public interface JobTrigger {
     /** Describes the rule for operators. If the text changes, the job's times count from that change. */

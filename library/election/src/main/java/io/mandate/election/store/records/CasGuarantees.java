@@ -16,7 +16,6 @@ package io.mandate.election.store.records;
  *     request; 0 for no minimum
  * @param watches whether {@link CasStore#watch} reports changes; if not, records are polled
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public record CasGuarantees(
         String store,

@@ -32,7 +32,6 @@ import java.util.function.BooleanSupplier;
  * <p>Implementations are thread-safe. The conformance suite of the test kit tests these rules.
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public interface CasStore extends AutoCloseable {
     /**
@@ -41,8 +40,6 @@ public interface CasStore extends AutoCloseable {
      * <p>An adapter that queues requests, for example for a connection, must serve requests for leases first, and must
      * never refuse them because its queue is full. A late renewal ends all terms of the process. A {@link #readAll}
      * counts as a request for leases if all its records are leases.
-     *
-     * @since 0.0.3
      */
     static boolean isLease(String name) {
         return name.startsWith("lease/");
@@ -68,18 +65,12 @@ public interface CasStore extends AutoCloseable {
      * Reads several records as {@link #readAll} does, but without any write to the store, for a tool that only displays
      * the records. The results may be outdated, and their versions must not be used in a write. An adapter must
      * override this method if its reads create a table or write to one.
-     *
-     * @since 0.0.4
      */
     default CompletionStage<List<VersionedRecord>> peek(List<String> names) {
         return readAll(names);
     }
 
-    /**
-     * Returns whether the store supports {@link #list}; false by default.
-     *
-     * @since 0.0.4
-     */
+    /** Returns whether the store supports {@link #list}; false by default. */
     default boolean lists() {
         return false;
     }
@@ -90,7 +81,6 @@ public interface CasStore extends AutoCloseable {
      * unless {@link #lists} returns true.
      *
      * @param prefix lower-case letters, followed by a slash
-     * @since 0.0.4
      */
     default CompletionStage<Map<String, String>> list(String prefix) {
         return CompletableFuture.failedStage(
@@ -103,7 +93,6 @@ public interface CasStore extends AutoCloseable {
      * possible. By default the stage fails with an {@link UnsupportedOperationException}.
      *
      * @param prefix lower-case letters, followed by a slash
-     * @since 0.0.6
      */
     default CompletionStage<Set<String>> existing(String prefix) {
         return CompletableFuture.failedStage(
@@ -125,8 +114,6 @@ public interface CasStore extends AutoCloseable {
     /**
      * Returns whether a write with a {@link Witness} can currently succeed; false by default. Such a write saves the
      * caller a read before the write.
-     *
-     * @since 0.0.4
      */
     default boolean checksWitness() {
         return false;
@@ -136,8 +123,6 @@ public interface CasStore extends AutoCloseable {
      * Writes a record as {@link #compareAndSet(String, String, String, String)} does, but only if the second record,
      * the {@code witness}, also had its expected version at some moment between this call and the write. A store may
      * refuse the write even if both versions match; the default implementation always refuses.
-     *
-     * @since 0.0.4
      */
     default CompletionStage<Optional<String>> compareAndSet(
             String name, String expectedVersion, String content, String summary, Witness witness) {
@@ -150,7 +135,6 @@ public interface CasStore extends AutoCloseable {
      *
      * @param name the name of the record
      * @param version the version that was last read or written
-     * @since 0.0.4
      */
     record Witness(String name, String version) {}
 
@@ -174,7 +158,6 @@ public interface CasStore extends AutoCloseable {
      *
      * @param urgent returns false while a call may come a fraction of a second late, as for a candidate that is not
      *     next in its queue. It is thread-safe and does not block
-     * @since 0.0.5
      */
     default Watch watch(String name, Runnable changed, BooleanSupplier urgent) {
         return watch(name, changed);
@@ -187,7 +170,6 @@ public interface CasStore extends AutoCloseable {
      *
      * @param ttlMillis the TTL in milliseconds; neither side may close the connection because the other side has been
      *     silent for a shorter time
-     * @since 0.0.3
      */
     default LeaseBinding keepConnection(long ttlMillis, ConnectionListener listener) {
         listener.unsupported("clients of this store cannot see each other's connections");
@@ -199,7 +181,6 @@ public interface CasStore extends AutoCloseable {
      * a connection that ended together with its server, in a restart or a failover.
      *
      * @param connections the names of the connections, at most {@link CasGuarantees#readAllMax}
-     * @since 0.0.3
      */
     default CompletionStage<Set<String>> closedAmong(Set<String> connections) {
         return CompletableFuture.completedFuture(Set.of());
@@ -208,8 +189,6 @@ public interface CasStore extends AutoCloseable {
     /**
      * Receives the events of a kept connection. Its methods are called on any thread, in the order of the events, and
      * must not block.
-     *
-     * @since 0.0.3
      */
     interface ConnectionListener {
         /** Called when a connection has been opened. The name is short, not empty, and unique among all connections. */

@@ -52,7 +52,6 @@ import java.util.random.RandomGenerator;
  * closed.
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public final class EmulatedLeases implements LeaseStore, RequestTimeout.Owner {
     /** How much the clocks of two machines may differ in speed, as a fraction. */
@@ -137,8 +136,6 @@ public final class EmulatedLeases implements LeaseStore, RequestTimeout.Owner {
     /**
      * Returns the timeout of the underlying adapter, or a timeout of zero if the adapter is not a
      * {@link RequestTimeout.Owner}.
-     *
-     * @since 0.0.4
      */
     @Override
     public RequestTimeout requestTimeout() {
@@ -152,7 +149,6 @@ public final class EmulatedLeases implements LeaseStore, RequestTimeout.Owner {
      *
      * @return a stage with true if the store accepts the write; it fails with a {@link StoreException} if the store
      *     does not answer
-     * @since 0.0.3
      */
     public CompletionStage<Boolean> probeReplacementOfMissingRecord() {
         return ask(probe::replacesMissingRecord);
@@ -161,8 +157,6 @@ public final class EmulatedLeases implements LeaseStore, RequestTimeout.Owner {
     /**
      * Returns a read-only view of the store, for a tool that must not write to it. The other methods of this class may
      * write even when they only read, because they test the store and end the leases of dead holders.
-     *
-     * @since 0.0.4
      */
     public RecordReader reader() {
         return new RecordReader(parts.store());

@@ -18,7 +18,6 @@ import java.util.function.Function;
  * another program. This class is thread-safe.
  *
  * @apiNote For integrations.
- * @since 0.0.4
  */
 public final class RecordReader {
     /**

@@ -44,7 +44,6 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the type of the records' keys
  * @param <V> the type of the records' values
  * @apiNote For applications.
- * @since 0.0.3
  */
 public final class KafkaGuard<K, V> implements Guard<KafkaDraft<K, V>>, AutoCloseable {
     private final Clients clients;

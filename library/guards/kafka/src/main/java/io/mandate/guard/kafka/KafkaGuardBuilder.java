@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the type of the records' keys
  * @param <V> the type of the records' values
  * @apiNote For applications.
- * @since 0.0.3
  */
 public final class KafkaGuardBuilder<K, V> {
     private static final Duration TIMEOUT_MIN = Duration.ofMillis(100);

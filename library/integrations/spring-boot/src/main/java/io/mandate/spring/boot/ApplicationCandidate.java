@@ -43,7 +43,6 @@ import org.springframework.context.SmartLifecycle;
  * jobs, and publishes a {@link LeadershipLostEvent}. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class ApplicationCandidate {
     private static final Logger LOG = LoggerFactory.getLogger(ApplicationCandidate.class);
@@ -102,8 +101,6 @@ public final class ApplicationCandidate {
      *
      * <p>This method is meant for a test that runs within a transaction and requests a hand-over, which would otherwise
      * wait for the test itself.
-     *
-     * @since 0.0.4
      */
     public void releaseFromTransactions() {
         Calls.transactionsOfThread().open().forEach(transaction -> transaction.release(this));

@@ -30,7 +30,6 @@ import org.springframework.context.event.ContextStartedEvent;
  * again. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class ApplicationCandidates implements SmartLifecycle, ApplicationListener<ContextStartedEvent> {
     private final Elections elections;
@@ -58,11 +57,7 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
         this(elections, defaultElection, stopTimeout, events, true);
     }
 
-    /**
-     * Creates the bean like the other constructor. If {@code enabled} is false, the candidates never campaign.
-     *
-     * @since 0.0.3
-     */
+    /** Creates the bean like the other constructor. If {@code enabled} is false, the candidates never campaign. */
     public ApplicationCandidates(
             Elections elections,
             String defaultElection,
@@ -84,11 +79,7 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
         return List.copyOf(candidates.values());
     }
 
-    /**
-     * Returns the sorted lock names of all {@link WithLock} annotations, without their keys.
-     *
-     * @since 0.0.4
-     */
+    /** Returns the sorted lock names of all {@link WithLock} annotations, without their keys. */
     public List<String> lockNames() {
         return List.copyOf(lockNames);
     }
@@ -172,8 +163,6 @@ public final class ApplicationCandidates implements SmartLifecycle, ApplicationL
      * Makes the candidate of an election hand over and join again, with the settings that {@link Elections} gives now.
      * The auto-configuration calls this method when the election has moved. It does not block, and has no effect unless
      * the candidates are running.
-     *
-     * @since 0.0.5
      */
     public synchronized void rejoin(String election) {
         ApplicationCandidate candidate = in(election);

@@ -13,7 +13,6 @@ import io.mandate.spring.boot.internal.calls.TermScope;
  * read the term from their Reactor context instead, under the key {@code Term.class}.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.2
  */
 public final class CurrentTerm {
     private CurrentTerm() {}

@@ -7,7 +7,6 @@ import io.mandate.election.ElectionBuilder;
  * {@code mandate.*} properties. It is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 @FunctionalInterface
 public interface Elections {

@@ -27,7 +27,6 @@ import org.springframework.core.annotation.AliasFor;
  * method are not guarded.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.5
  */
 @Documented
 @LeaderScheduled
@@ -60,16 +59,12 @@ public @interface GuardedJob {
     /**
      * Whether the job has an election of its own, as in {@link LeaderScheduled#spread}. To change this for an existing
      * job, make a {@linkplain io.mandate.election.ElectionMove move}.
-     *
-     * @since 0.0.6
      */
     @AliasFor(annotation = LeaderScheduled.class)
     boolean spread() default false;
 
     /**
      * The number of partitions, as in {@link LeaderScheduled#partitions}. Each partition commits once for each slot.
-     *
-     * @since 0.0.6
      */
     @AliasFor(annotation = LeaderScheduled.class)
     int partitions() default 1;

@@ -19,7 +19,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param timeLimit Maximum duration of a run, after which the run is interrupted and counts as failed. By default there
  *     is no limit. The annotation of a job can override it.
  * @apiNote Kept for compatibility.
- * @since 0.0.3
  */
 @ConfigurationProperties(JobSettings.PREFIX)
 public record JobProperties(

@@ -36,7 +36,6 @@ import org.springframework.core.type.AnnotationMetadata;
  * auto-configuration imports this class, so applications do not need to.
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 @Configuration(proxyBeanMethods = false)
 @Role(BeanDefinition.ROLE_INFRASTRUCTURE)

@@ -33,7 +33,6 @@ import java.lang.annotation.Target;
  * {@link #guarded} does.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.2
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -59,8 +58,6 @@ public @interface LeaderOnly {
      * and runs it on its own scheduler. A cron slot runs once through deployments, a fixed rate or delay keeps its
      * rhythm, and a run goes on after a pause or an outage of the store unless another instance replaces it.
      * {@link LeaderTasks} does the same for a task that is registered in code.
-     *
-     * @since 0.1.0
      */
     boolean guarded() default false;
 }

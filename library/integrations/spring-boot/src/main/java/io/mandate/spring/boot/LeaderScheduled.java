@@ -27,7 +27,6 @@ import org.springframework.aot.hint.annotation.Reflective;
  * result completes, and the result is cancelled when the term ends.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.2
  */
 @Documented
 @Reflective
@@ -67,7 +66,6 @@ public @interface LeaderScheduled {
      * change this for a job that writes through a guard, make a {@linkplain io.mandate.election.ElectionMove move}.
      *
      * @see io.mandate.election.ScheduleBuilder#spread
-     * @since 0.0.6
      */
     boolean spread() default false;
 
@@ -77,7 +75,6 @@ public @interface LeaderScheduled {
      * pause the job between two slots, deploy, and resume it; otherwise the instance does not start.
      *
      * @see io.mandate.election.ScheduleBuilder#partitions
-     * @since 0.0.6
      */
     int partitions() default 1;
 
@@ -94,7 +91,6 @@ public @interface LeaderScheduled {
      * {@code mandate.jobs.guarded} turns it on for all jobs.
      *
      * @see io.mandate.election.job.SessionGuard
-     * @since 0.0.6
      */
     boolean guarded() default false;
 
@@ -107,31 +103,23 @@ public @interface LeaderScheduled {
     /**
      * How long after its slot a run may still start under {@link MissedRuns#SKIP}. Defaults to the property
      * {@code mandate.jobs.late-tolerance}, which is one minute unless it is set.
-     *
-     * @since 0.0.3
      */
     String lateTolerance() default "";
 
     /**
      * The maximum duration of a run, after which the run is interrupted or cancelled. Defaults to the property
      * {@code mandate.jobs.time-limit}; if neither is set, there is no limit.
-     *
-     * @since 0.0.3
      */
     String timeLimit() default "";
 
     /**
      * The maximum number of attempts for one slot on all instances together, including the first. Unlimited by default.
-     *
-     * @since 0.0.3
      */
     int attemptsMax() default Integer.MAX_VALUE;
 
     /**
      * How long this instance waits after its start before it takes part in the job. Other instances may run the job
      * meanwhile. See {@link io.mandate.election.ScheduleBuilder#initialDelay}.
-     *
-     * @since 0.0.3
      */
     String initialDelay() default "";
 }

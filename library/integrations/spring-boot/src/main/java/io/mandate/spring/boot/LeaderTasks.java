@@ -21,7 +21,6 @@ import java.util.function.Function;
  * class is thread-safe.
  *
  * @apiNote For applications with jobs.
- * @since 0.1.0
  */
 public final class LeaderTasks {
     private final KeptJobs jobs;

@@ -8,6 +8,5 @@ import io.mandate.election.Term;
  *
  * @param term the new term, which may already have ended by the time a listener acts
  * @apiNote For applications.
- * @since 0.0.2
  */
 public record LeadershipGainedEvent(Term term) {}

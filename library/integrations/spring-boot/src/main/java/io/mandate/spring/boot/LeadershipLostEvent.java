@@ -11,6 +11,5 @@ import io.mandate.election.TermEnd;
  * @param term the term of the matching {@link LeadershipGainedEvent}
  * @param reason why the term ends; {@link TermEnd#RESIGNED} in a hand-over
  * @apiNote For applications.
- * @since 0.0.2
  */
 public record LeadershipLostEvent(Term term, TermEnd reason) {}

@@ -6,16 +6,11 @@ package io.mandate.spring.boot;
  * not know. The method has not run.
  *
  * @apiNote For applications.
- * @since 0.0.3
  */
 public final class LockNotAcquiredException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /**
-     * Creates the exception.
-     *
-     * @since 0.0.6
-     */
+    /** Creates the exception. */
     public LockNotAcquiredException(String message, Throwable cause) {
         super(message, cause);
     }

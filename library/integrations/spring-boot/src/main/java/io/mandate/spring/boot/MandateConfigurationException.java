@@ -7,7 +7,6 @@ import org.springframework.util.StringUtils;
  * problem and the remedy without a stack trace.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class MandateConfigurationException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -10,7 +10,6 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     the method is called at once, a follower throws NotLeaderException, and the result is neither awaited by a
  *     hand-over nor cancelled when the term ends.
  * @apiNote For applications.
- * @since 0.0.4
  */
 @ConfigurationProperties(prefix = "mandate.methods", ignoreUnknownFields = false)
 public record MethodProperties(@DefaultValue("true") boolean deferReactive) {}

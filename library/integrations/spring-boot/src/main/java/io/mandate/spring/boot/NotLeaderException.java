@@ -7,7 +7,6 @@ import org.springframework.util.ClassUtils;
  * Thrown when a {@link LeaderOnly} method is called on an instance that is not the leader. The method has not run.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.2
  */
 public final class NotLeaderException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -21,7 +21,6 @@ import java.lang.annotation.Target;
  * <p>As with {@code @Transactional}, a call from within the same bean is not intercepted.
  *
  * @apiNote For applications.
- * @since 0.0.3
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -24,7 +24,6 @@ import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
  * This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class LeaderInitiator implements SmartLifecycle, ApplicationEventPublisherAware {
     /**

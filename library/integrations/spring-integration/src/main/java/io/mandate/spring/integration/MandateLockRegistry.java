@@ -20,7 +20,6 @@ import org.springframework.integration.support.locks.LockRegistry;
  * is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class MandateLockRegistry implements LockRegistry, AutoCloseable {
     private static final int KEY_CHARS_MAX = 128;

@@ -9,7 +9,6 @@ import org.springframework.integration.leader.Context;
  * term. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class TermContext implements Context {
     private final Election election;

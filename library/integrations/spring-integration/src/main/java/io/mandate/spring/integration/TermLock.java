@@ -31,7 +31,6 @@ import org.springframework.dao.CannotAcquireLockException;
  * every acquisition throws {@link CannotAcquireLockException}. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class TermLock implements Lock {
     private static final long ANSWER_SECONDS_MAX = 10;

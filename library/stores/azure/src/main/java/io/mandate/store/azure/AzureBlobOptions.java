@@ -20,7 +20,6 @@ import java.util.regex.Pattern;
  * @param timeoutFollowsTtl whether a request may take a third of the TTL when that is longer than {@code timeout}; true
  *     unless you set a timeout
  * @apiNote For applications.
- * @since 0.0.2
  */
 public record AzureBlobOptions(
         String account,
@@ -55,7 +54,6 @@ public record AzureBlobOptions(
      * Creates the options.
      *
      * @throws IllegalArgumentException if a value is malformed or out of range
-     * @since 0.0.4
      */
     public AzureBlobOptions {
         requireAccount(account);

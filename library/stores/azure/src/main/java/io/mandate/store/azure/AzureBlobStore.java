@@ -17,7 +17,6 @@ import io.mandate.election.store.records.EmulatedLeases;
  * and provide no increasing number for a fencing token.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class AzureBlobStore {
     private AzureBlobStore() {}

@@ -17,7 +17,6 @@ import java.util.regex.Pattern;
  * shared access signature from {@value #SIGNATURE_VARIABLE}. If neither is set, the managed identity is used.
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public final class AzureBlobStoreProvider implements StoreProvider {
     static final String KEY_VARIABLE = "AZURE_STORAGE_KEY";

@@ -13,7 +13,6 @@ import java.util.regex.Pattern;
  * {@code toString()} shows no secret.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class AzureCredential {
     private static final Pattern SIGNATURE = Pattern.compile("(?:[!-~&&[^#]]*&)?sig=[!-~&&[^#]]+");
@@ -77,7 +76,6 @@ public final class AzureCredential {
      * Returns a credential that gets the account key from a supplier, so that the key can be rotated.
      *
      * @param source supplies the key in Base64, and is called in the same way as the supplier of {@link #token}
-     * @since 0.0.3
      */
     public static AzureCredential keys(Supplier<String> source) {
         return new AzureCredential(Kind.KEY, () -> Issued.of(checkedKey(source.get())));
@@ -112,7 +110,6 @@ public final class AzureCredential {
      * before it expires.
      *
      * @param source supplies the query string, and is called in the same way as the supplier of {@link #token}
-     * @since 0.0.3
      */
     public static AzureCredential signatures(Supplier<String> source) {
         return new AzureCredential(Kind.SIGNATURE, () -> Issued.of(checkedSignature(source.get())));

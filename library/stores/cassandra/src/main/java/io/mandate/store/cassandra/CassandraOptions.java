@@ -15,7 +15,6 @@ import java.util.regex.Pattern;
  * @param timeoutFollowsTtl whether a request may take a third of the TTL when that is longer than {@code timeout}; true
  *     unless you set a timeout
  * @apiNote For applications.
- * @since 0.0.2
  */
 public record CassandraOptions(String keyspace, boolean perDatacenter, Duration timeout, boolean timeoutFollowsTtl) {
     /** The default request timeout, 2 s, which is longer than Cassandra's own retries of a contended write. */
@@ -29,7 +28,6 @@ public record CassandraOptions(String keyspace, boolean perDatacenter, Duration 
      * Creates the options.
      *
      * @throws IllegalArgumentException if a value is malformed or out of range
-     * @since 0.0.4
      */
     public CassandraOptions {
         if (!KEYSPACE.matcher(keyspace).matches()) {

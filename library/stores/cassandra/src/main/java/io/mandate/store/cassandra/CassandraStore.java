@@ -18,7 +18,6 @@ import io.mandate.election.store.records.EmulatedLeases;
  * requests fail with a message that contains the statement to create it.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class CassandraStore {
     private CassandraStore() {}

@@ -20,7 +20,6 @@ import java.util.regex.Pattern;
  * Configure TLS in the driver's configuration file or system properties.
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public final class CassandraStoreProvider implements StoreProvider {
     private static final int PORT_DEFAULT = 9042;

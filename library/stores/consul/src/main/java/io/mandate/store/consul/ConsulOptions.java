@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * @param timeoutFollowsTtl whether a request may take a third of the TTL when that is longer than {@code timeout}; true
  *     unless you set a timeout
  * @apiNote For applications.
- * @since 0.0.2
  */
 public record ConsulOptions(
         URI agent,
@@ -57,7 +56,6 @@ public record ConsulOptions(
      * Creates the options.
      *
      * @throws IllegalArgumentException if a value is malformed or out of range
-     * @since 0.0.4
      */
     public ConsulOptions {
         requireAgent(agent);
@@ -78,11 +76,7 @@ public record ConsulOptions(
         requireName("partition", partition);
     }
 
-    /**
-     * Creates options with a fixed request timeout, which does not grow with the TTL.
-     *
-     * @since 0.0.3
-     */
+    /** Creates options with a fixed request timeout, which does not grow with the TTL. */
     public ConsulOptions(
             URI agent,
             String root,
@@ -159,8 +153,6 @@ public record ConsulOptions(
     /**
      * Returns a copy that reads the ACL token from a file before each request, so that the token can be rotated. The
      * file replaces any token that was set with {@link #withToken}.
-     *
-     * @since 0.0.3
      */
     public ConsulOptions withTokenFile(Path file) {
         return new ConsulOptions(
@@ -196,11 +188,7 @@ public record ConsulOptions(
                 agent, root, timeout, token, datacenter, name, tls, partition, tokenFile, timeoutFollowsTtl);
     }
 
-    /**
-     * Returns a copy that uses an admin partition of Consul Enterprise. The rules of {@link #withNamespace} apply.
-     *
-     * @since 0.0.3
-     */
+    /** Returns a copy that uses an admin partition of Consul Enterprise. The rules of {@link #withNamespace} apply. */
     public ConsulOptions withPartition(String name) {
         return new ConsulOptions(
                 agent, root, timeout, token, datacenter, namespace, tls, name, tokenFile, timeoutFollowsTtl);

@@ -18,7 +18,6 @@ import java.net.URI;
  * and they expire only after twice their TTL.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class ConsulStore {
     private ConsulStore() {}

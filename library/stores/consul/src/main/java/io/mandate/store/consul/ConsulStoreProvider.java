@@ -17,7 +17,6 @@ import java.util.Map;
  * {@value #NAMESPACE_VARIABLE} and {@value #PARTITION_VARIABLE}. All of these variables are optional.
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public final class ConsulStoreProvider implements StoreProvider {
     static final String TOKEN_VARIABLE = "CONSUL_HTTP_TOKEN";

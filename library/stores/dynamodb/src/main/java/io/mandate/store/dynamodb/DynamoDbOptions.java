@@ -14,7 +14,6 @@ import java.time.Duration;
  * @param timeoutFollowsTtl whether a request may take a third of the TTL when that is longer than {@code timeout}; true
  *     unless you set a timeout
  * @apiNote For applications.
- * @since 0.0.2
  */
 public record DynamoDbOptions(
         String table, boolean createsTable, Duration timeout, Duration pollPauseMin, boolean timeoutFollowsTtl) {
@@ -31,7 +30,6 @@ public record DynamoDbOptions(
      * Creates the options.
      *
      * @throws IllegalArgumentException if a value is malformed or out of range
-     * @since 0.0.4
      */
     public DynamoDbOptions {
         TableName.of(table);

@@ -22,7 +22,6 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbAsyncClient;
  * could accept conflicting writes to the same record.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class DynamoDbStore {
     private DynamoDbStore() {}

@@ -12,7 +12,6 @@ import java.util.List;
  * Credentials always come from the SDK's sources.
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public final class DynamoDbStoreProvider implements StoreProvider {
     @Override

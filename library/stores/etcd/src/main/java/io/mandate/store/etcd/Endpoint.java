@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * @param port the port, from 1 to 65535
  * @param encrypted whether to use TLS, by default with the CAs that the JVM trusts
  * @apiNote For applications.
- * @since 0.0.2
  */
 public record Endpoint(String host, int port, boolean encrypted) {
     private static final int PORT_MAX = 65_535;

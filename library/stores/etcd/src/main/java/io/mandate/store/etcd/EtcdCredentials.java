@@ -6,7 +6,6 @@ import java.util.Objects;
  * The name and password of a user of the store. {@code toString()} omits the password.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public record EtcdCredentials(String user, String password) {
     /**

@@ -17,7 +17,6 @@ import java.util.List;
  * @param timeoutFollowsTtl whether a request may take a third of the TTL when that is longer than
  *     {@code requestTimeout}; true unless you set a timeout
  * @apiNote For applications.
- * @since 0.0.1
  */
 public record EtcdOptions(
         List<String> endpoints, Duration requestTimeout, int group, EtcdSecurity security, boolean timeoutFollowsTtl) {
@@ -37,7 +36,6 @@ public record EtcdOptions(
      * Creates the options.
      *
      * @throws IllegalArgumentException if a value is malformed or out of range
-     * @since 0.0.4
      */
     public EtcdOptions {
         endpoints =
@@ -51,11 +49,7 @@ public record EtcdOptions(
         }
     }
 
-    /**
-     * Creates options with a fixed request timeout, which does not grow with the TTL.
-     *
-     * @since 0.0.2
-     */
+    /** Creates options with a fixed request timeout, which does not grow with the TTL. */
     public EtcdOptions(List<String> endpoints, Duration requestTimeout, int group, EtcdSecurity security) {
         this(endpoints, requestTimeout, group, security, false);
     }
@@ -86,17 +80,12 @@ public record EtcdOptions(
      * </ul>
      *
      * @throws IllegalArgumentException if an endpoint or a parameter is invalid
-     * @since 0.0.2
      */
     public static EtcdOptions ofAddress(String address) {
         return EtcdAddress.parse(address);
     }
 
-    /**
-     * Returns a copy with the given TLS settings and credentials.
-     *
-     * @since 0.0.2
-     */
+    /** Returns a copy with the given TLS settings and credentials. */
     public EtcdOptions withSecurity(EtcdSecurity other) {
         return new EtcdOptions(endpoints, requestTimeout, group, other, timeoutFollowsTtl);
     }

@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * {@code https} endpoints use TLS, with the CAs that the JVM trusts.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class EtcdSecurity {
     /** The settings without certificates and without a user. */

@@ -45,7 +45,6 @@ import java.util.zip.CRC32C;
  * <p>This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class EtcdStore implements LeaseStore, RequestTimeout.Owner {
     private static final long MANDATE_TTL_MILLIS_MIN = 100;
@@ -100,7 +99,6 @@ public final class EtcdStore implements LeaseStore, RequestTimeout.Owner {
      * Connects like {@link #connect(EtcdOptions)}, with additional gRPC settings such as tracing interceptors.
      *
      * @param customizer is called with the channel builder of each endpoint, and must not enable gRPC's retries
-     * @since 0.0.2
      */
     public static EtcdStore connect(EtcdOptions options, Consumer<ManagedChannelBuilder<?>> customizer) {
         ProtobufVersion.requireSupported();
@@ -175,8 +173,6 @@ public final class EtcdStore implements LeaseStore, RequestTimeout.Owner {
     /**
      * Connects like {@link #connectFor(String, EtcdOptions)}, with a customizer as in {@link #connect(EtcdOptions,
      * Consumer)}.
-     *
-     * @since 0.0.2
      */
     public static EtcdStore connectFor(
             String election, EtcdOptions options, Consumer<ManagedChannelBuilder<?>> customizer) {

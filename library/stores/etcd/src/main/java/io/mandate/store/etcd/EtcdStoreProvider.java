@@ -11,7 +11,6 @@ import java.util.List;
  * the store uses group 0; see {@link EtcdStore#connectFor} for the others.
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public final class EtcdStoreProvider implements StoreProvider {
     @Override

@@ -18,7 +18,6 @@ import java.util.Set;
  * <p>An instance is valid only while the work that received it runs. This class is not thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class StoreChanges {
     /**

@@ -52,15 +52,12 @@ import org.slf4j.LoggerFactory;
  * retried request is refused, the marker shows whether the first attempt took effect.
  *
  * @apiNote For applications.
- * @since 0.0.1
  */
 public final class StoreGuard implements Guard<StoreChanges> {
     private static final Logger LOG = LoggerFactory.getLogger(StoreGuard.class);
 
     /**
      * The maximum length of a resource name in bytes of UTF-8, which leaves room for operation ids in the guard's keys.
-     *
-     * @since 0.0.2
      */
     public static final int RESOURCE_BYTES_MAX = 256;
 
@@ -177,7 +174,6 @@ public final class StoreGuard implements Guard<StoreChanges> {
      * @throws OutcomeUnknownException if the store did not answer in time
      * @throws IllegalStateException if this method is called from within another write of the same term to this
      *     resource
-     * @since 0.0.2
      */
     @Override
     public <T extends @Nullable Object> T update(Term term, GuardedWork<StoreChanges, T> work) {
@@ -223,8 +219,6 @@ public final class StoreGuard implements Guard<StoreChanges> {
      * Runs an operation like {@link #update}, unless an operation with the same id has already been applied. The guard
      * remembers about the latest {@value #OPERATIONS_MAX} operations for 7 days, measured on the leaders' wall clocks.
      * It keeps the latest 16 operations regardless of their age.
-     *
-     * @since 0.0.2
      */
     @Override
     public String once(Term term, String operationId, GuardedWork<StoreChanges, String> operation) {

@@ -10,7 +10,6 @@ import java.sql.SQLException;
  * migration.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public enum Dialect {
     /** PostgreSQL 10 or later, and databases that use its protocol. */
@@ -31,25 +30,13 @@ public enum Dialect {
     /** Oracle. */
     ORACLE("VARCHAR", "BLOB"),
 
-    /**
-     * CockroachDB, which reports itself as PostgreSQL and uses the same table definition.
-     *
-     * @since 0.0.3
-     */
+    /** CockroachDB, which reports itself as PostgreSQL and uses the same table definition. */
     COCKROACHDB("VARCHAR", "BYTEA"),
 
-    /**
-     * A Spanner database with the GoogleSQL dialect.
-     *
-     * @since 0.0.3
-     */
+    /** A Spanner database with the GoogleSQL dialect. */
     SPANNER("STRING", "BYTES(MAX)"),
 
-    /**
-     * A Spanner database with the PostgreSQL dialect, accessed through Spanner's own JDBC driver.
-     *
-     * @since 0.0.3
-     */
+    /** A Spanner database with the PostgreSQL dialect, accessed through Spanner's own JDBC driver. */
     SPANNER_POSTGRESQL("VARCHAR", "BYTEA");
 
     private final String textType;

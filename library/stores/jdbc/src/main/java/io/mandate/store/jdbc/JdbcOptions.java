@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param timeoutFollowsTtl whether a request may take a third of the TTL when that is longer than {@code timeout}; true
  *     unless you set a timeout
  * @apiNote For applications.
- * @since 0.0.2
  */
 public record JdbcOptions(
         String table,
@@ -52,7 +51,6 @@ public record JdbcOptions(
      * Creates the options.
      *
      * @throws IllegalArgumentException if a value is malformed or out of range
-     * @since 0.0.4
      */
     public JdbcOptions {
         if (!TABLE.matcher(table).matches()) {
@@ -97,11 +95,7 @@ public record JdbcOptions(
         return new JdbcOptions(table, replication, limit, notifications, false);
     }
 
-    /**
-     * Returns the same as {@link #timeout(Duration)}. The options of the other stores use this name.
-     *
-     * @since 0.0.3
-     */
+    /** Returns the same as {@link #timeout(Duration)}. The options of the other stores use this name. */
     public JdbcOptions withTimeout(Duration limit) {
         return timeout(limit);
     }

@@ -25,7 +25,6 @@ import javax.sql.DataSource;
  * on its own threads, so it never uses the connection of a caller's transaction.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class JdbcStore {
     private JdbcStore() {}
@@ -66,8 +65,6 @@ public final class JdbcStore {
      * {@linkplain JdbcOptions#notifications(DataSource) notifications} if they cannot affect the application. That is
      * the case on PostgreSQL if the store can open its own connections and they do not go through a pooler such as
      * PgBouncer.
-     *
-     * @since 0.0.3
      */
     public static LeaseStore listeningIfPossible(DataSource dataSource, JdbcOptions options) {
         Optional<Login> login = PoolLogins.of(dataSource);
@@ -92,7 +89,6 @@ public final class JdbcStore {
      *
      * @param properties the driver's properties, such as {@code user} and {@code password}, which take precedence over
      *     the environment variables
-     * @since 0.0.3
      */
     public static LeaseStore open(String url, Properties properties, JdbcOptions options) {
         return new JdbcStoreProvider().open(url, properties, options, System.getenv(), null);
@@ -111,7 +107,6 @@ public final class JdbcStore {
      *
      * @param pool the pool, which the store uses only before it answers its first request, and which stays open when
      *     the store is closed
-     * @since 0.0.4
      */
     public static LeaseStore openInPlaceOf(DataSource pool, String url, Properties properties, JdbcOptions options) {
         return new JdbcStoreProvider()
@@ -124,7 +119,6 @@ public final class JdbcStore {
      * that nothing else uses.
      *
      * @param dataSource the data source, which stays open when the store is closed
-     * @since 0.0.3
      */
     public static LeaseStore borrowing(DataSource dataSource, JdbcOptions options) {
         return new EmulatedLeases(records(dataSource, options));

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * file is read for each new connection, so the password can be rotated.
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public final class JdbcStoreProvider implements StoreProvider {
     static final String USER = "MANDATE_JDBC_USER";

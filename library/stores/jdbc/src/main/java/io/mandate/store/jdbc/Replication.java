@@ -6,7 +6,6 @@ package io.mandate.store.jdbc;
  * timeline.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public enum Replication {
     /** The replication mode is unknown. The store logs a warning if the database does not number its failovers. */

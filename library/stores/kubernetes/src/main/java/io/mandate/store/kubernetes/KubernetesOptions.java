@@ -25,7 +25,6 @@ import javax.net.ssl.SSLContext;
  * @param timeoutFollowsTtl whether a request may take a third of the TTL when that is longer than {@code timeout}; true
  *     unless you set a timeout
  * @apiNote For applications.
- * @since 0.0.2
  */
 public record KubernetesOptions(
         URI server,
@@ -54,7 +53,6 @@ public record KubernetesOptions(
      * Creates the options.
      *
      * @throws IllegalArgumentException if a value is malformed or out of range
-     * @since 0.0.4
      */
     public KubernetesOptions {
         boolean web = "https".equals(server.getScheme()) || "http".equals(server.getScheme());

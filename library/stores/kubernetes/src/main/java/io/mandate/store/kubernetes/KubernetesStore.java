@@ -18,7 +18,6 @@ import io.mandate.election.store.records.EmulatedLeases;
  * <p>Opening a store sends no request. If a request fails, its message names the remedy, such as the role to create.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class KubernetesStore {
     private KubernetesStore() {}

@@ -12,7 +12,6 @@ import java.util.List;
  * uses the current context of {@code kubectl}.
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public final class KubernetesStoreProvider implements StoreProvider {
     @Override

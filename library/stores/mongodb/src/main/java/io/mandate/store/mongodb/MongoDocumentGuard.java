@@ -41,7 +41,6 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link Guard} describes the exceptions. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.3
  */
 public final class MongoDocumentGuard implements Guard<Document> {
     private static final int RETENTION_DEFAULT = 100;
@@ -97,7 +96,6 @@ public final class MongoDocumentGuard implements Guard<Document> {
      * @param collection the document's collection. The guard uses its name and codecs, but not its read preference,
      *     read concern or write concern
      * @param id the {@code _id} of the document, which does not have to exist
-     * @since 0.0.4
      */
     public static MongoDocumentGuard on(MongoClient client, MongoCollection<Document> collection, Object id) {
         MongoNamespace namespace = collection.getNamespace();

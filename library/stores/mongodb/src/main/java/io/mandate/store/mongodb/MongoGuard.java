@@ -45,7 +45,6 @@ import org.slf4j.LoggerFactory;
  * the order of their calls.
  *
  * @apiNote For applications.
- * @since 0.0.3
  */
 public final class MongoGuard implements Guard<ClientSession> {
     private static final Logger LOG = LoggerFactory.getLogger(MongoGuard.class);

@@ -9,7 +9,6 @@ import java.time.Duration;
  * This class is not thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.3
  */
 public final class MongoGuardBuilder {
     private final MongoClient client;

@@ -15,7 +15,6 @@ import java.util.regex.Pattern;
  * @param timeoutFollowsTtl whether a request may take a third of the TTL when that is longer than {@code timeout}; true
  *     unless you set a timeout
  * @apiNote For applications.
- * @since 0.0.3
  */
 public record MongoOptions(String database, String collection, Duration timeout, boolean timeoutFollowsTtl) {
     /** The default name of the collection. */
@@ -32,7 +31,6 @@ public record MongoOptions(String database, String collection, Duration timeout,
      * Creates the options.
      *
      * @throws IllegalArgumentException if a value is malformed or out of range
-     * @since 0.0.4
      */
     public MongoOptions {
         Majority.requireDatabase(database);

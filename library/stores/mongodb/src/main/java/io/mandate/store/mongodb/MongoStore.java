@@ -18,7 +18,6 @@ import io.mandate.election.store.records.EmulatedLeases;
  * minimum TTL is one second. On a standalone server, which is not part of a replica set, the first request fails.
  *
  * @apiNote For applications.
- * @since 0.0.3
  */
 public final class MongoStore {
     private MongoStore() {}

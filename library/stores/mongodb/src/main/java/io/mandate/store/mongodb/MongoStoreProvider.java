@@ -17,7 +17,6 @@ import java.util.Map;
  * files are read again when the server refuses the login.
  *
  * @apiNote For integrations.
- * @since 0.0.3
  */
 public final class MongoStoreProvider implements StoreProvider {
     private final Map<String, String> environment;

@@ -15,7 +15,6 @@ import java.util.regex.Pattern;
  * @param timeoutFollowsTtl whether a request may take a third of the TTL when that is longer than {@code timeout}; true
  *     unless you set a timeout
  * @apiNote For applications.
- * @since 0.0.2
  */
 public record S3Options(
         String bucket, String prefix, Duration timeout, Duration pollPauseMin, boolean timeoutFollowsTtl) {
@@ -37,7 +36,6 @@ public record S3Options(
      * Creates the options.
      *
      * @throws IllegalArgumentException if a value is malformed or out of range
-     * @since 0.0.4
      */
     public S3Options {
         if (!BUCKET.matcher(bucket).matches()) {

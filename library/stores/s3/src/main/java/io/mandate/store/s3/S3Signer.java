@@ -27,7 +27,6 @@ import software.amazon.awssdk.utils.http.SdkHttpUtils;
  * }</pre>
  *
  * @apiNote For applications.
- * @since 0.0.3
  */
 public final class S3Signer implements RequestSigner {
     private static final Pattern REGION = Pattern.compile("[A-Za-z0-9_-]{1,64}");

@@ -29,7 +29,6 @@ import software.amazon.awssdk.services.s3.S3AsyncClientBuilder;
  * <p>The minimum TTL is five seconds.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class S3Store {
     private S3Store() {}

@@ -12,7 +12,6 @@ import java.util.List;
  * optional, and default to what the AWS SDK finds. Credentials always come from the SDK's sources.
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public final class S3StoreProvider implements StoreProvider {
     @Override

@@ -11,7 +11,6 @@ import java.util.regex.Pattern;
  * for pods. This class is thread-safe.
  *
  * @apiNote For integrations.
- * @since 0.0.3
  */
 public final class BearerToken {
     private static final Pattern VISIBLE = Pattern.compile("[!-~]*");

@@ -7,7 +7,6 @@ import java.util.Optional;
  * HTML, so an unexpected body is no sign of a wrong address.
  *
  * @apiNote For integrations.
- * @since 0.0.5
  */
 public final class BusyStatus {
     private static final int TOO_MANY_REQUESTS = 429;

@@ -38,7 +38,6 @@ import org.jspecify.annotations.Nullable;
  * connections from one host; a Consul agent allows 200 for all processes together.
  *
  * @apiNote For integrations.
- * @since 0.0.3
  */
 public final class HttpRequests implements AutoCloseable {
     /** The limit of lease requests in flight, and separately of other requests. */
@@ -87,11 +86,7 @@ public final class HttpRequests implements AutoCloseable {
         this(store, threadName, RequestTimeout.fixed(timeout), tls, remedy);
     }
 
-    /**
-     * Creates a client like the other constructor, with a timeout that may grow with the TTL.
-     *
-     * @since 0.0.4
-     */
+    /** Creates a client like the other constructor, with a timeout that may grow with the TTL. */
     public HttpRequests(
             String store,
             String threadName,

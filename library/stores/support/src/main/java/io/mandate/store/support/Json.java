@@ -10,7 +10,6 @@ import java.util.stream.IntStream;
  * are kept as text, so no precision is lost. Reading a missing value returns an empty result instead of throwing.
  *
  * @apiNote For integrations.
- * @since 0.0.3
  */
 public final class Json {
     /** The value that stands for a missing member and for JSON's {@code null}. Compare with it by identity. */

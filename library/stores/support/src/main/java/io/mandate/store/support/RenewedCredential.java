@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the type of the credential, whose values are compared with {@code equals}
  * @apiNote For integrations.
- * @since 0.0.3
  */
 public final class RenewedCredential<T> {
     /**

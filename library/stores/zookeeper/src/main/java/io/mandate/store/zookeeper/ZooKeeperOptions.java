@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * @param timeoutFollowsTtl whether a request may take a third of the TTL when that is longer than {@code timeout}; true
  *     unless you set a timeout
  * @apiNote For applications.
- * @since 0.0.2
  */
 public record ZooKeeperOptions(
         String servers,
@@ -57,7 +56,6 @@ public record ZooKeeperOptions(
      * Creates the options.
      *
      * @throws IllegalArgumentException if a value is malformed or out of range
-     * @since 0.0.4
      */
     public ZooKeeperOptions {
         requireServers(servers);
@@ -72,11 +70,7 @@ public record ZooKeeperOptions(
         clientProperties = Map.copyOf(clientProperties);
     }
 
-    /**
-     * Creates options with a fixed request timeout, which does not grow with the TTL.
-     *
-     * @since 0.0.3
-     */
+    /** Creates options with a fixed request timeout, which does not grow with the TTL. */
     public ZooKeeperOptions(
             String servers,
             String root,
@@ -170,7 +164,6 @@ public record ZooKeeperOptions(
      * identity, so the file needs both the old and the new password while you change the records' ACLs.
      *
      * @param file a file with 1 to 8 lines of the form {@code user:password}
-     * @since 0.0.3
      */
     public ZooKeeperOptions withDigestFile(Path file) {
         return new ZooKeeperOptions(

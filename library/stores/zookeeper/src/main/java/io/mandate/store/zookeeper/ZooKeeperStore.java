@@ -17,7 +17,6 @@ import io.mandate.election.store.records.EmulatedLeases;
  * session does not by itself end a term.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class ZooKeeperStore {
     private ZooKeeperStore() {}

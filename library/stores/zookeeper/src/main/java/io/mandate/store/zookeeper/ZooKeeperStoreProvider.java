@@ -16,7 +16,6 @@ import java.util.Map;
  * {@link ZooKeeperOptions#withDigestFile}. Configure TLS and SASL with the system properties of the ZooKeeper client.
  *
  * @apiNote For integrations.
- * @since 0.0.2
  */
 public final class ZooKeeperStoreProvider implements StoreProvider {
     static final String DIGEST_VARIABLE = "ZOOKEEPER_DIGEST";

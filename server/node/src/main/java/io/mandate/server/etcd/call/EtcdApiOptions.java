@@ -7,7 +7,6 @@ package io.mandate.server.etcd.call;
  *     the quota to what its heap can hold, and divides it equally among the groups
  * @param transactionOperationsMax the maximum number of operations in one transaction, at least 1
  * @apiNote For applications.
- * @since 0.0.2
  */
 public record EtcdApiOptions(long quotaBytes, int transactionOperationsMax) {
     /** The defaults, which are etcd's: a quota of 2 GiB, and 128 operations in a transaction. */
@@ -16,8 +15,6 @@ public record EtcdApiOptions(long quotaBytes, int transactionOperationsMax) {
     /**
      * The etcd version that a node reports to clients, which is the newest version whose API it serves. The Kubernetes
      * API server uses this version to decide whether it can rely on watch progress notifications.
-     *
-     * @since 0.0.3
      */
     public static final String REPORTED_VERSION = "3.7.1";
 

@@ -13,7 +13,6 @@ import org.springframework.test.context.TestPropertySource;
  * Adds a {@link JobChecks} bean to a test, and includes {@link AutoConfigureMandate}. No job runs by its schedule.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.5
  */
 @Documented
 @Inherited

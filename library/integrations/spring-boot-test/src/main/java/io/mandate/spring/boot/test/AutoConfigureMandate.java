@@ -18,7 +18,6 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
  * the same election stop their candidates, and start them again when a test uses those contexts.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.2
  */
 @Documented
 @Inherited

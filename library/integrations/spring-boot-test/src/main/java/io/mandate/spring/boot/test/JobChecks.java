@@ -18,7 +18,6 @@ import org.junit.jupiter.api.function.ThrowingConsumer;
  * data sources of the application. {@link AutoConfigureJobChecks} adds it to the context. This class is thread-safe.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.5
  */
 public final class JobChecks {
     private final ObservedJobs jobs;
@@ -53,8 +52,6 @@ public final class JobChecks {
      * Runs the check as {@link #verify} does, but assumes that the job's beans keep no state in memory, such as a flag,
      * a lock or a cache of completed work. Use this if {@code verify} cannot judge a job because of something that real
      * instances share too, such as a directory or another service.
-     *
-     * @since 0.0.6
      */
     public JobCheck.Report verifyStateless(String job, Executable setUp, Executable assertion) {
         return verify(job, work -> CheckedJob.perInstance(() -> work), setUp, assertion);
@@ -71,7 +68,6 @@ public final class JobChecks {
      * @param assertion receives the slots, oldest first, and throws unless each has had its effect
      * @throws AssertionError if a run or the assertion fails
      * @throws IllegalArgumentException if the period is too short, or the job does not catch up on its missed slots
-     * @since 0.1.0
      */
     public void verifyCatchUp(
             String job, Duration period, Executable setUp, ThrowingConsumer<List<Instant>> assertion) {

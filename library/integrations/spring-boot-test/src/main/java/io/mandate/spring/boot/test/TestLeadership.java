@@ -33,7 +33,6 @@ import org.springframework.context.event.EventListener;
  * <p>Methods that wait throw an {@link AssertionError} after one minute. This class is thread-safe.
  *
  * @apiNote For applications with jobs.
- * @since 0.0.2
  */
 public final class TestLeadership {
     private record Rival(Election election, CompletableFuture<Leadership> lead) {

@@ -29,7 +29,6 @@ import org.springframework.transaction.support.TransactionTemplate;
  * {@link io.mandate.election.guard.Guard} describes all other exceptions. This class is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 public final class TransactionalGuard {
     private final JdbcGuard guard;
@@ -64,8 +63,6 @@ public final class TransactionalGuard {
     /**
      * Returns a guard of the same resource whose fences do not read JPA's entities again. Use it if the resource
      * protects none of the entities that were loaded before.
-     *
-     * @since 0.0.5
      */
     public TransactionalGuard keepingEntities() {
         return new TransactionalGuard(this, guard, EntityRefresh.NEVER);
@@ -74,8 +71,6 @@ public final class TransactionalGuard {
     /**
      * Returns a guard of the same resource whose fences always read JPA's entities again. Use it if their rows are also
      * written without this fence, or are read from a replica.
-     *
-     * @since 0.0.6
      */
     public TransactionalGuard refreshingEntities() {
         return new TransactionalGuard(this, guard, EntityRefresh.ALWAYS);
@@ -84,8 +79,6 @@ public final class TransactionalGuard {
     /**
      * Returns a guard of the same resource that {@linkplain JdbcGuard#acceptingOldSnapshots accepts an old snapshot} on
      * MySQL and MariaDB. Use it if the transaction relies on no plain SELECT of the resource's data, and on no entity.
-     *
-     * @since 0.0.6
      */
     public TransactionalGuard acceptingOldSnapshots() {
         return new TransactionalGuard(this, guard.acceptingOldSnapshots(), refresh);
@@ -119,11 +112,7 @@ public final class TransactionalGuard {
                 .once(operationId, same -> operation.get()));
     }
 
-    /**
-     * Runs an operation that has no result, with the same guarantees as {@link #once}.
-     *
-     * @since 0.0.3
-     */
+    /** Runs an operation that has no result, with the same guarantees as {@link #once}. */
     public void runOnce(Term term, String operationId, Runnable operation) {
         once(term, operationId, () -> {
             operation.run();

@@ -5,7 +5,6 @@ package io.mandate.spring.boot.jdbc;
  * is thread-safe.
  *
  * @apiNote For applications.
- * @since 0.0.2
  */
 @FunctionalInterface
 public interface TransactionalGuards {
