@@ -85,9 +85,7 @@
 
   <!-- Versions stand here, or in common/bom/pom.xml if the BOM needs them. Reasons: CONTRIBUTING.md. -->
   <properties>
-    <!-- What is published has class files of Java 17: Spring Boot 3.0 reads no newer ones, and the command shares its
-      JAVA_HOME with the programs that it runs. The examples and the tools that test nothing on Java 17 name 25. -->
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, so that builds are reproducible. A release passes the time of its commit. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>

@@ -15,7 +15,6 @@
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <maven.compiler.release>25</maven.compiler.release>
   </properties>
 
   <dependencies>
