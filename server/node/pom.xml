@@ -14,7 +14,7 @@
   <description>A node: the keyspace replicated by Raft, behind the etcd v3 door. Embeddable.</description>
 
   <properties>
-    <!-- Only the package io.mandate.server is public (UPGRADING.md). -->
+    <!-- Only the package io.mandate.server is public (CONTRIBUTING.md). -->
     <api.unstable>true</api.unstable>
     <!-- Javadoc on the class path. -->
     <legacyMode>true</legacyMode>

@@ -7,7 +7,7 @@ import { filesIn, PROJECT, read, TARGET, write } from './files.js'
 const SOURCES = 'src/main/java'
 const CLASS_PATH = 'target/javadoc-class-path'
 
-/** Public, though the rest of its module is not (UPGRADING.md). */
+/** Public, though the rest of its module is not (CONTRIBUTING.md). */
 const PARTLY_PUBLIC = new Map([['server/node', ['io.mandate.server']]])
 
 function modulesBelow(project, parent) {
@@ -49,7 +49,7 @@ function classPath(modules) {
 }
 
 /** The groups of the overview, by the mark that each public type has in its @apiNote. */
-const GROUPS = ['For applications with jobs', 'For applications', 'For integrations', 'Kept for compatibility']
+const GROUPS = ['For applications with jobs', 'For applications', 'For integrations']
 
 /** Lists the types of each group by package. Javadoc's own groups cannot split a package. */
 export function overview(project, files) {
@@ -78,7 +78,7 @@ export function buildJavadoc(destination) {
     write(groups, overview(PROJECT, files))
     const options = [
         '-d', destination, '-classpath', classPath(api.map(({ module }) => module)), '-sourcepath', destination,
-        '--release', '17', '-encoding', 'UTF-8', '-quiet', '-notimestamp', '-Xdoclint:none',
+        '--release', '25', '-encoding', 'UTF-8', '-quiet', '-notimestamp', '-Xdoclint:none',
         '-windowtitle', 'Mandate API', '-doctitle', 'Mandate API',
         '-header', '<a href="{@docRoot}/../index.html">Mandate</a>',
         '-overview', groups, '-tag', 'apiNote:t:Audience:', ...files,

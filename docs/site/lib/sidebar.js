@@ -13,7 +13,7 @@ const SECTIONS = [
     },
     {
         text: 'Go to production',
-        paths: [...library('setups', 'take-over', 'metrics', 'moving'), 'docs/reference/library-events', 'UPGRADING'],
+        paths: [...library('setups', 'take-over', 'metrics', 'moving'), 'docs/reference/library-events', 'CHANGELOG'],
     },
     { text: 'Choose a store', paths: library('stores/index', 'stores/jdbc', 'stores/'), shut: true },
     {

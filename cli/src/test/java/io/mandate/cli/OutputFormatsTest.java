@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Scripts rely on these lines. A change other than a new last field belongs in UPGRADING.md. */
+/** Scripts rely on these lines. A change other than a new last field belongs in CHANGELOG.md. */
 @Tag("integration")
 @Timeout(180)
 class OutputFormatsTest {

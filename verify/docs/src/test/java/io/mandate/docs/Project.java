@@ -25,10 +25,9 @@ final class Project {
             .map(file -> new Page(file, read(file)))
             .toList();
 
-    /** The pages that describe today's product. The change log and UPGRADING.md also name what is gone. */
-    static final List<Page> MANUAL = PAGES.stream()
-            .filter(page -> !Set.of("CHANGELOG.md", "UPGRADING.md").contains(page.path()))
-            .toList();
+    /** The pages that describe today's product. The changelog also names what is gone. */
+    static final List<Page> MANUAL =
+            PAGES.stream().filter(page -> !page.path().equals("CHANGELOG.md")).toList();
 
     private Project() {}
 

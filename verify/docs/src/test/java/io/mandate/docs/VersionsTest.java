@@ -62,10 +62,9 @@ class VersionsTest {
                 .containsExactly("a.md:1", "a.md:5", "a.md:6");
     }
 
-    /** A page may name the snapshot, or the release that the snapshot becomes. The releases 0.0.x are history. */
+    /** A page may name the snapshot, or the release that the snapshot becomes. */
     private static List<String> stale(Stream<Passage> passages, String version) {
-        String allowed =
-                "(?s).*(?<!\\d)(" + Pattern.quote(version.replace("-SNAPSHOT", "")) + "([-~]SNAPSHOT)?|0\\.0\\.\\d+)";
+        String allowed = "(?s).*(?<!\\d)" + Pattern.quote(version.replace("-SNAPSHOT", "")) + "([-~]SNAPSHOT)?";
         return passages.flatMap(passage -> Stream.concat(passage.find(OF_DEPENDENCY), passage.find(IN_NAME)))
                 .filter(printed -> !printed.text().matches(allowed))
                 .map(printed -> printed.fault(printed.text() + " is not the version of " + BOM + ", " + version))
