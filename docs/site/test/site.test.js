@@ -66,11 +66,11 @@ test('the Javadoc has the public packages of published modules', (context) => {
 
 test('the overview of the Javadoc splits a package by its types\' marks', (context) => {
     const project = tree(context, {
-        'Old.java': 'package a;\n/** @apiNote Kept for compatibility. */',
+        'Spi.java': 'package a;\n/** @apiNote For integrations. */',
         'Job.java': 'package a;\n/** @apiNote For applications with jobs. */',
         'Hidden.java': 'package a;',
     })
-    const page = overview(project, ['Old.java', 'Job.java', 'Hidden.java'])
-    assert.match(page, /with jobs.*a\.Job.*For integrations.*compatibility.*a\.Old/s)
+    const page = overview(project, ['Spi.java', 'Job.java', 'Hidden.java'])
+    assert.match(page, /with jobs.*a\.Job.*For integrations.*a\.Spi/s)
     assert.doesNotMatch(page, /Hidden/)
 })
