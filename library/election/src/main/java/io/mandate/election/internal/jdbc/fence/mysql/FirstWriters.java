@@ -40,7 +40,7 @@ final class FirstWriters {
          */
         void locked(Claim claim) {
             if (claim.creates()) {
-                creator = Thread.currentThread().getId();
+                creator = Thread.currentThread().threadId();
                 isCommitted = false;
             } else if (!isCreator() || !claim.mayHaveSnapshot()) {
                 isCommitted = true;
@@ -78,6 +78,6 @@ final class FirstWriters {
     }
 
     private boolean isCreator() {
-        return creator == Thread.currentThread().getId();
+        return creator == Thread.currentThread().threadId();
     }
 }
