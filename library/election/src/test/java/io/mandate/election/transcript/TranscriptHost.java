@@ -126,7 +126,7 @@ final class TranscriptHost {
             if (!(effect instanceof SessionEffect.WakeAt)) {
                 log.accept(name + " session   -> " + words((Record) effect));
             }
-            effect.accept(new SessionEffects());
+            perform(effect);
         }
     }
 
@@ -174,62 +174,43 @@ final class TranscriptHost {
         return (when.nanosSince(time.now()) + 999_999) / 1_000_000;
     }
 
-    private final class SessionEffects implements SessionEffect.Handler {
-        @Override
-        public void grant(SessionEffect.Grant effect) {
-            send("Grant", () -> {
-                long lease = store.grant(effect.ttlMillis());
-                return () -> session(new SessionEvent.Granted(effect.attempt(), lease, effect.ttlMillis()));
-            });
+    private void perform(SessionEffect effect) {
+        switch (effect) {
+            case SessionEffect.Grant(long attempt, long ttlMillis) ->
+                send("Grant", () -> {
+                    long lease = store.grant(ttlMillis);
+                    return () -> session(new SessionEvent.Granted(attempt, lease, ttlMillis));
+                });
+            case SessionEffect.Renew(long attempt, long leaseId) ->
+                send("Renew", () -> {
+                    SessionEvent answer = store.renew(leaseId, TTL_MILLIS)
+                            ? new SessionEvent.Renewed(attempt, TTL_MILLIS)
+                            : new SessionEvent.NotFound(attempt);
+                    return () -> session(answer);
+                });
+            case SessionEffect.Revoke(long leaseId) ->
+                send("Revoke", () -> {
+                    store.revoke(leaseId);
+                    return () -> {};
+                });
+            case SessionEffect.Began began ->
+                candidate(new CandidacyEvent.LeaseBegan(
+                        new HeldLease(began.leaseId(), began.deadline(), time.now(), Long.MAX_VALUE)));
+            case SessionEffect.Ended ended -> candidate(new CandidacyEvent.LeaseEnded(ended.why()));
+            case SessionEffect.WakeAt(Moment when) -> wakeSessionAt(when);
+            case SessionEffect.Extended _, SessionEffect.Endangered _ -> {}
         }
+    }
 
-        @Override
-        public void renew(SessionEffect.Renew effect) {
-            send("Renew", () -> {
-                boolean renewed = store.renew(effect.leaseId(), TTL_MILLIS);
-                return () -> session(
-                        renewed
-                                ? new SessionEvent.Renewed(effect.attempt(), TTL_MILLIS)
-                                : new SessionEvent.NotFound(effect.attempt()));
-            });
-        }
-
-        @Override
-        public void revoke(SessionEffect.Revoke effect) {
-            send("Revoke", () -> {
-                store.revoke(effect.leaseId());
-                return () -> {};
-            });
-        }
-
-        @Override
-        public void began(SessionEffect.Began effect) {
-            candidate(new CandidacyEvent.LeaseBegan(
-                    new HeldLease(effect.leaseId(), effect.deadline(), time.now(), Long.MAX_VALUE)));
-        }
-
-        @Override
-        public void extended(SessionEffect.Extended effect) {}
-
-        @Override
-        public void endangered(SessionEffect.Endangered effect) {}
-
-        @Override
-        public void ended(SessionEffect.Ended effect) {
-            candidate(new CandidacyEvent.LeaseEnded(effect.why()));
-        }
-
-        @Override
-        public void wakeAt(SessionEffect.WakeAt effect) {
-            long wake = ++sessionWake;
-            time.plan(
-                    delayMillis(effect.when()),
-                    () -> receiveTick(() -> {
-                        if (wake == sessionWake) {
-                            sessionEffects(session.on(new SessionEvent.Tick(), time.now()));
-                        }
-                    }));
-        }
+    private void wakeSessionAt(Moment when) {
+        long wake = ++sessionWake;
+        time.plan(
+                delayMillis(when),
+                () -> receiveTick(() -> {
+                    if (wake == sessionWake) {
+                        sessionEffects(session.on(new SessionEvent.Tick(), time.now()));
+                    }
+                }));
     }
 
     /** Ticks come from the process itself: also when it is cut off. */

@@ -4,6 +4,7 @@ import io.mandate.election.TermEnd;
 import io.mandate.election.internal.elections.history.HistoryWarnings;
 import io.mandate.election.internal.elections.origin.OriginReader;
 import io.mandate.election.internal.elections.process.ProcessMarks;
+import io.mandate.election.internal.elections.session.Deadline;
 import io.mandate.election.internal.elections.session.HeldLease;
 import io.mandate.election.internal.elections.session.Session;
 import io.mandate.election.internal.elections.session.SessionEffect;
@@ -92,8 +93,7 @@ public final class StoreLoop {
         this.origins = new OriginReader(leases, loop::now);
         this.lastTerm = scheduler.now();
         Session session = new Session(options, random);
-        SessionEffect.Handler effects = new Effects();
-        this.driver = drive(session::on, new SessionEvent.Tick(), effect -> effect.accept(effects));
+        this.driver = drive(session::on, new SessionEvent.Tick(), this::perform);
     }
 
     /** A driver for a state machine on this loop. From any thread. */
@@ -215,93 +215,90 @@ public final class StoreLoop {
         }
     }
 
-    private final class Effects implements SessionEffect.Handler {
-        @Override
-        public void grant(SessionEffect.Grant effect) {
-            long attempt = effect.attempt();
-            askFirst(
-                    leases.grant(effect.ttlMillis()),
-                    (granted, failure) -> on(
-                            granted == null
-                                    ? new SessionEvent.Failed(attempt)
-                                    : new SessionEvent.Granted(attempt, granted.leaseId(), granted.ttlMillis())));
+    private void perform(SessionEffect effect) {
+        switch (effect) {
+            case SessionEffect.Grant(long attempt, long ttlMillis) -> grant(attempt, ttlMillis);
+            case SessionEffect.Renew(long attempt, long leaseId) -> renew(attempt, leaseId);
+            case SessionEffect.Revoke(long leaseId) -> askFirst(leases.revoke(leaseId), (_, _) -> revoked());
+            case SessionEffect.Began(long leaseId, Deadline deadline) -> began(leaseId, deadline);
+            case SessionEffect.Extended(long _, Deadline deadline) ->
+                heldLease().extend(deadline);
+            case SessionEffect.Endangered(long _, long remainingNanos) -> endangered(remainingNanos);
+            case SessionEffect.Ended(long leaseId, TermEnd why) -> ended(leaseId, why);
+            case SessionEffect.WakeAt(Moment when) -> wakeAt(when);
         }
+    }
 
-        @Override
-        public void renew(SessionEffect.Renew effect) {
-            long attempt = effect.attempt();
-            standby = isWaiting();
-            askFirst(
-                    standby ? leases.renewStandby(effect.leaseId()) : renewAndReport(effect.leaseId()),
-                    (ttl, failure) -> on(
-                            ttl == null
-                                    ? new SessionEvent.Failed(attempt)
-                                    : ttl.<SessionEvent>map(millis -> new SessionEvent.Renewed(attempt, millis))
-                                            .orElseGet(() -> new SessionEvent.NotFound(attempt))));
-        }
+    private HeldLease heldLease() {
+        return Objects.requireNonNull(lease, "only a lease that has begun has this effect");
+    }
 
-        @Override
-        public void revoke(SessionEffect.Revoke effect) {
-            askFirst(leases.revoke(effect.leaseId()), (done, failure) -> revoked());
-        }
+    private void grant(long attempt, long ttlMillis) {
+        askFirst(
+                leases.grant(ttlMillis),
+                (granted, _) -> on(
+                        granted == null
+                                ? new SessionEvent.Failed(attempt)
+                                : new SessionEvent.Granted(attempt, granted.leaseId(), granted.ttlMillis())));
+    }
 
-        @Override
-        public void began(SessionEffect.Began effect) {
-            HeldLease begun =
-                    new HeldLease(effect.leaseId(), effect.deadline(), scheduler.now(), options.standstillNanos());
-            lease = begun;
-            earlyTakeOver.leaseBegan(effect.leaseId());
-            candidates.forEach(candidate -> candidate.leaseBegan(begun));
-            LOG.debug(
-                    "lease-began lease={} store=\"{}\"",
-                    Long.toHexString(effect.leaseId()),
-                    LogText.escaped(leases.guarantees().store()));
-        }
+    private void renew(long attempt, long leaseId) {
+        standby = isWaiting();
+        askFirst(
+                standby ? leases.renewStandby(leaseId) : renewAndReport(leaseId),
+                (ttl, _) -> on(
+                        ttl == null
+                                ? new SessionEvent.Failed(attempt)
+                                : ttl.<SessionEvent>map(millis -> new SessionEvent.Renewed(attempt, millis))
+                                        .orElseGet(() -> new SessionEvent.NotFound(attempt))));
+    }
 
-        @Override
-        public void extended(SessionEffect.Extended effect) {
-            Objects.requireNonNull(lease, "only what is held is extended").extend(effect.deadline());
-        }
+    private void began(long leaseId, Deadline deadline) {
+        HeldLease begun = new HeldLease(leaseId, deadline, scheduler.now(), options.standstillNanos());
+        lease = begun;
+        earlyTakeOver.leaseBegan(leaseId);
+        candidates.forEach(candidate -> candidate.leaseBegan(begun));
+        LOG.debug(
+                "lease-began lease={} store=\"{}\"",
+                Long.toHexString(leaseId),
+                LogText.escaped(leases.guarantees().store()));
+    }
 
-        @Override
-        public void endangered(SessionEffect.Endangered effect) {
-            Objects.requireNonNull(lease, "only what is held is endangered").endanger();
+    private void endangered(long remainingNanos) {
+        heldLease().endanger();
+        LOG.warn(
+                "lease-endangered store=\"{}\" remaining-millis={} cause=\"{}\"",
+                LogText.escaped(leases.guarantees().store()),
+                remainingNanos / 1_000_000,
+                LogText.escaped(lastFailure().isEmpty() ? "no answer to the renewals yet" : lastFailure()));
+        Duration remaining = Duration.ofNanos(Math.max(0, remainingNanos));
+        candidates.forEach(candidate -> candidate.leaseEndangered(remaining));
+    }
+
+    private void ended(long leaseId, TermEnd why) {
+        heldLease().end(why);
+        lease = null;
+        earlyTakeOver.leaseEnded();
+        candidates.forEach(candidate -> candidate.leaseEnded(why));
+        if (why != TermEnd.RESIGNED) {
             LOG.warn(
-                    "lease-endangered store=\"{}\" remaining-millis={} cause=\"{}\"",
+                    "lease-ended store=\"{}\" lease={} why={}",
                     LogText.escaped(leases.guarantees().store()),
-                    effect.remainingNanos() / 1_000_000,
-                    LogText.escaped(lastFailure().isEmpty() ? "no answer to the renewals yet" : lastFailure()));
-            Duration remaining = Duration.ofNanos(Math.max(0, effect.remainingNanos()));
-            candidates.forEach(candidate -> candidate.leaseEndangered(remaining));
+                    Long.toHexString(leaseId),
+                    why);
         }
+    }
 
-        @Override
-        public void ended(SessionEffect.Ended effect) {
-            Objects.requireNonNull(lease, "only what is held ends").end(effect.why());
-            lease = null;
-            earlyTakeOver.leaseEnded();
-            candidates.forEach(candidate -> candidate.leaseEnded(effect.why()));
-            if (effect.why() != TermEnd.RESIGNED) {
-                LOG.warn(
-                        "lease-ended store=\"{}\" lease={} why={}",
-                        LogText.escaped(leases.guarantees().store()),
-                        Long.toHexString(effect.leaseId()),
-                        effect.why());
-            }
-        }
-
-        /**
-         * Sets the timer, and notes that the loop has run. This is the last effect of every event, so a lease whose
-         * deadline passed during a pause has ended by now.
-         */
-        @Override
-        public void wakeAt(SessionEffect.WakeAt effect) {
-            driver.wakeAt(effect.when());
-            Moment now = scheduler.now();
-            if (lease != null && !lease.deadline().hasPassed(now)) {
-                lease.loopRan(now);
-                lanes.warnIfOverloaded(now);
-            }
+    /**
+     * Sets the timer, and notes that the loop has run. This is the last effect of every event, so a lease whose
+     * deadline passed during a pause has ended by now.
+     */
+    private void wakeAt(Moment when) {
+        driver.wakeAt(when);
+        Moment now = scheduler.now();
+        if (lease != null && !lease.deadline().hasPassed(now)) {
+            lease.loopRan(now);
+            lanes.warnIfOverloaded(now);
         }
     }
 

@@ -117,7 +117,7 @@ public final class Session {
         Step step = new Step(now);
         step.endIfOver();
         lastEvent = now;
-        event.accept(step);
+        step.handle(event);
         step.sendDueRequests();
         return step.effects;
     }
@@ -137,12 +137,26 @@ public final class Session {
     }
 
     /** Handles one event at one moment, and collects its effects. */
-    private final class Step implements SessionEvent.Handler {
+    private final class Step {
         private final Moment now;
         private final List<SessionEffect> effects = new ArrayList<>();
 
         Step(Moment now) {
             this.now = now;
+        }
+
+        void handle(SessionEvent event) {
+            switch (event) {
+                case SessionEvent.Open _ -> open();
+                case SessionEvent.Granted granted -> granted(granted);
+                case SessionEvent.Renewed renewed -> renewed(renewed);
+                case SessionEvent.NotFound(long attempt) -> notFound(attempt);
+                case SessionEvent.Failed(long attempt) -> failed(attempt);
+                case SessionEvent.RenewNow _ -> renewNow();
+                case SessionEvent.GiveUp _ -> giveUp();
+                case SessionEvent.Close _ -> close();
+                case SessionEvent.Tick _ -> {} // sendDueRequests runs after every event
+            }
         }
 
         void endIfOver() {
@@ -161,15 +175,13 @@ public final class Session {
             become(new State.Asking(SentRequests.NONE, 0, now, endedLeaseId));
         }
 
-        @Override
-        public void open(SessionEvent.Open event) {
+        private void open() {
             if (state instanceof State.Idle) {
                 ask(0);
             }
         }
 
-        @Override
-        public void granted(SessionEvent.Granted event) {
+        private void granted(SessionEvent.Granted event) {
             Optional<Moment> sent =
                     state instanceof State.Asking asking ? asking.sent.sent(event.attempt()) : Optional.empty();
             Optional<Deadline> deadline = sent.map(when -> Deadline.of(when, event.ttlMillis(), options.driftBound()));
@@ -199,8 +211,7 @@ public final class Session {
             return renewed.plusNanos(options.renewalIntervalNanos());
         }
 
-        @Override
-        public void renewed(SessionEvent.Renewed event) {
+        private void renewed(SessionEvent.Renewed event) {
             if (state instanceof State.Held held) {
                 held.sent.sent(event.attempt()).ifPresent(sent -> {
                     Deadline deadline = Deadline.of(sent, event.ttlMillis(), options.driftBound());
@@ -212,47 +223,36 @@ public final class Session {
             }
         }
 
-        @Override
-        public void notFound(SessionEvent.NotFound event) {
-            if (state instanceof State.Held held
-                    && held.sent.sent(event.attempt()).isPresent()) {
+        private void notFound(long attempt) {
+            if (state instanceof State.Held held && held.sent.sent(attempt).isPresent()) {
                 effects.add(new SessionEffect.Ended(held.leaseId, TermEnd.REVOKED));
                 ask(0);
             }
         }
 
-        @Override
-        public void failed(SessionEvent.Failed event) {
+        private void failed(long attempt) {
             if (state instanceof State.Asking asking) {
-                become(new State.Asking(
-                        asking.sent.without(event.attempt()), asking.grants, asking.next, asking.endedLeaseId));
+                become(new State.Asking(asking.sent.without(attempt), asking.grants, asking.next, asking.endedLeaseId));
             } else if (state instanceof State.Held held
-                    && held.sent.sent(event.attempt()).isPresent()) {
-                boolean isLatest = event.attempt() == attempts;
+                    && held.sent.sent(attempt).isPresent()) {
+                boolean isLatest = attempt == attempts;
                 Moment next = isLatest ? now.plusNanos(options.retryNanos(failures++)) : held.next;
-                become(held.sent(held.sent.without(event.attempt())).next(next));
+                become(held.sent(held.sent.without(attempt)).next(next));
             }
         }
 
-        @Override
-        public void renewNow(SessionEvent.RenewNow event) {
+        private void renewNow() {
             if (state instanceof State.Held held) {
                 failures = 0;
                 become(held.next(now));
             }
         }
 
-        @Override
-        public void tick(SessionEvent.Tick event) {
-            // Nothing to do here, because sendDueRequests runs after every event.
-        }
-
         /**
          * Ends and revokes the lease, and requests a new lease after a pause. The pause keeps a bug that recurs with
          * each lease from flooding the store.
          */
-        @Override
-        public void giveUp(SessionEvent.GiveUp event) {
+        private void giveUp() {
             if (state instanceof State.Held held) {
                 effects.add(new SessionEffect.Ended(held.leaseId, TermEnd.REVOKED));
                 effects.add(new SessionEffect.Revoke(held.leaseId));
@@ -260,8 +260,7 @@ public final class Session {
             }
         }
 
-        @Override
-        public void close(SessionEvent.Close event) {
+        private void close() {
             if (state instanceof State.Held held) {
                 effects.add(new SessionEffect.Ended(held.leaseId, TermEnd.RESIGNED));
                 effects.add(new SessionEffect.Revoke(held.leaseId));
@@ -273,18 +272,26 @@ public final class Session {
 
         /** Sends the grant or renewal that is due, warns if the lease is endangered, and schedules the next wake-up. */
         void sendDueRequests() {
-            if (state instanceof State.Asking asking) {
-                State.Asking sent = asking.next.nanosSince(now) <= 0 ? sendGrant(asking) : asking;
-                effects.add(new SessionEffect.WakeAt(now.plusNanos(sent.next.nanosSince(now))));
-            } else if (state instanceof State.Held held) {
-                State.Held sent = held.next.nanosSince(now) <= 0 ? sendRenewal(held) : held;
-                State.Held warned = warnIfEndangered(sent);
-                long idleNanos = Math.min(warned.next.nanosSince(now), warned.deadline.remainingNanos(now));
-                if (!warned.warned) {
-                    idleNanos = Math.min(idleNanos, untilEndangeredNanos(warned));
-                }
-                effects.add(new SessionEffect.WakeAt(now.plusNanos(idleNanos)));
+            switch (state) {
+                case State.Asking asking -> keepAsking(asking);
+                case State.Held held -> keepHolding(held);
+                case State.Idle _, State.Closed _ -> {}
             }
+        }
+
+        private void keepAsking(State.Asking asking) {
+            State.Asking sent = asking.next.nanosSince(now) <= 0 ? sendGrant(asking) : asking;
+            effects.add(new SessionEffect.WakeAt(now.plusNanos(sent.next.nanosSince(now))));
+        }
+
+        private void keepHolding(State.Held held) {
+            State.Held sent = held.next.nanosSince(now) <= 0 ? sendRenewal(held) : held;
+            State.Held warned = warnIfEndangered(sent);
+            long idleNanos = Math.min(warned.next.nanosSince(now), warned.deadline.remainingNanos(now));
+            if (!warned.warned) {
+                idleNanos = Math.min(idleNanos, untilEndangeredNanos(warned));
+            }
+            effects.add(new SessionEffect.WakeAt(now.plusNanos(idleNanos)));
         }
 
         /**
@@ -319,8 +326,7 @@ public final class Session {
          */
         private long pauseNanos(int grantsBefore) {
             long firstNanos = Math.max(GRANT_PAUSE_NANOS_MIN, options.answerNanosMax());
-            long longestNanos =
-                    Math.min(GRANT_PAUSE_NANOS_MAX, Math.max(GRANT_PAUSE_NANOS_LOW, options.standstillNanos()));
+            long longestNanos = Math.clamp(options.standstillNanos(), GRANT_PAUSE_NANOS_LOW, GRANT_PAUSE_NANOS_MAX);
             return Backoff.ofNanos(firstNanos, longestNanos)
                     .pauseAroundBound(grantsBefore, random)
                     .toNanos();

@@ -5,48 +5,14 @@ package io.mandate.election.internal.elections.session;
  * timer.
  */
 public sealed interface SessionEvent {
-    /** Calls the handler's method of this event. */
-    void accept(Handler handler);
-
-    /** One method for each event, so that a new event does not compile until it is handled. */
-    interface Handler {
-        void open(Open event);
-
-        void granted(Granted event);
-
-        void renewed(Renewed event);
-
-        void notFound(NotFound event);
-
-        void failed(Failed event);
-
-        void renewNow(RenewNow event);
-
-        void tick(Tick event);
-
-        void giveUp(GiveUp event);
-
-        void close(Close event);
-    }
-
     /**
      * The lease must be renewed at once: a waiting candidate has become the leader, or the connection that the lease is
      * bound to is new or lost.
      */
-    record RenewNow() implements SessionEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.renewNow(this);
-        }
-    }
+    record RenewNow() implements SessionEvent {}
 
     /** The holder wants a lease. */
-    record Open() implements SessionEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.open(this);
-        }
-    }
+    record Open() implements SessionEvent {}
 
     /**
      * The store granted a lease.
@@ -54,73 +20,38 @@ public sealed interface SessionEvent {
      * @param attempt the attempt number of the {@link SessionEffect.Grant} that this answers
      * @param ttlMillis as granted, which may differ from the request
      */
-    record Granted(long attempt, long leaseId, long ttlMillis) implements SessionEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.granted(this);
-        }
-    }
+    record Granted(long attempt, long leaseId, long ttlMillis) implements SessionEvent {}
 
     /**
      * The store renewed the lease.
      *
      * @param attempt the attempt number of the {@link SessionEffect.Renew} that this answers
      */
-    record Renewed(long attempt, long ttlMillis) implements SessionEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.renewed(this);
-        }
-    }
+    record Renewed(long attempt, long ttlMillis) implements SessionEvent {}
 
     /**
      * The store has no such lease.
      *
      * @param attempt the attempt number of the {@link SessionEffect.Renew} that this answers
      */
-    record NotFound(long attempt) implements SessionEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.notFound(this);
-        }
-    }
+    record NotFound(long attempt) implements SessionEvent {}
 
     /**
      * A request failed; whether it took effect is unknown.
      *
      * @param attempt the attempt number of the {@link SessionEffect.Grant} or {@link SessionEffect.Renew}
      */
-    record Failed(long attempt) implements SessionEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.failed(this);
-        }
-    }
+    record Failed(long attempt) implements SessionEvent {}
 
     /**
      * A timer has fired. The driver sends this event at the moment of the last {@link SessionEffect.WakeAt}; at any
      * other moment it does no harm.
      */
-    record Tick() implements SessionEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.tick(this);
-        }
-    }
+    record Tick() implements SessionEvent {}
 
     /** The holder no longer trusts the state of the keys on its lease, and wants a new lease. */
-    record GiveUp() implements SessionEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.giveUp(this);
-        }
-    }
+    record GiveUp() implements SessionEvent {}
 
     /** The holder wants no lease any more. */
-    record Close() implements SessionEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.close(this);
-        }
-    }
+    record Close() implements SessionEvent {}
 }
