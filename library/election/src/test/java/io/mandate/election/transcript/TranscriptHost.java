@@ -140,7 +140,7 @@ final class TranscriptHost {
             if (!(effect instanceof CandidacyEffect.WakeAt)) {
                 log.accept(name + " candidate -> " + words((Record) effect));
             }
-            effect.accept(new CandidateEffects());
+            perform(effect);
         }
     }
 
@@ -222,96 +222,71 @@ final class TranscriptHost {
         }
     }
 
-    private final class CandidateEffects implements CandidacyEffect.Handler {
-        @Override
-        public void enter(CandidacyEffect.Enter effect) {
-            ask("Enter", effect.attempt(), () -> {
-                CandidacyEvent answer = store.create(effect.key(), name, effect.leaseId())
-                        .<CandidacyEvent>map(creation -> new CandidacyEvent.Entered(effect.attempt(), creation))
-                        .orElseGet(() -> new CandidacyEvent.Failed(effect.attempt()));
-                return () -> candidate(answer);
-            });
+    private void perform(CandidacyEffect effect) {
+        switch (effect) {
+            case CandidacyEffect.Enter enter -> enter(enter);
+            case CandidacyEffect.Poll poll -> poll(poll);
+            case CandidacyEffect.Remove remove -> remove(remove);
+            case CandidacyEffect.Watch(String key) -> watched = key;
+            case CandidacyEffect.Unwatch _ -> watched = "";
+            case CandidacyEffect.BeginTerm(long token, HeldLease _) -> log.accept(name + " LEADS with token " + token);
+            case CandidacyEffect.EndTerm end -> log.accept(name + " NO LONGER LEADS: " + end.why());
+            case CandidacyEffect.Outranked _ -> throw new AssertionError("only an endless campaign is outranked");
+            case CandidacyEffect.WakeAt(Moment when) -> wakeCandidacyAt(when);
+            case CandidacyEffect.Withdraw _, CandidacyEffect.AskToFinish _, CandidacyEffect.Left _ -> {}
         }
+    }
 
-        @Override
-        public void poll(CandidacyEffect.Poll effect) {
-            ask("Poll", effect.attempt(), () -> {
-                CandidacyEvent answer = new CandidacyEvent.Polled(effect.attempt(), store.list());
-                return () -> candidate(answer);
-            });
-        }
+    private void enter(CandidacyEffect.Enter effect) {
+        ask("Enter", effect.attempt(), () -> {
+            CandidacyEvent answer = store.create(effect.key(), name, effect.leaseId())
+                    .<CandidacyEvent>map(creation -> new CandidacyEvent.Entered(effect.attempt(), creation))
+                    .orElseGet(() -> new CandidacyEvent.Failed(effect.attempt()));
+            return () -> candidate(answer);
+        });
+    }
 
-        @Override
-        public void remove(CandidacyEffect.Remove effect) {
-            ask("Remove", effect.attempt(), () -> {
-                store.delete(effect.key(), effect.creation());
-                return () -> candidate(new CandidacyEvent.Removed(effect.attempt()));
-            });
-        }
+    private void poll(CandidacyEffect.Poll effect) {
+        ask("Poll", effect.attempt(), () -> {
+            CandidacyEvent answer = new CandidacyEvent.Polled(effect.attempt(), store.list());
+            return () -> candidate(answer);
+        });
+    }
 
-        /** As the driver, which fails a request that is not answered in time. */
-        private void ask(String request, long attempt, Supplier<Runnable> effect) {
-            boolean[] answered = {false};
-            send(request, () -> {
-                Runnable answer = effect.get();
-                return () -> {
-                    answered[0] = true;
-                    answer.run();
-                };
-            });
-            time.plan(
-                    TIMEOUT_MILLIS,
-                    () -> receiveTick(() -> {
-                        if (!answered[0]) {
-                            candidate(new CandidacyEvent.Failed(attempt));
-                        }
-                    }));
-        }
+    private void remove(CandidacyEffect.Remove effect) {
+        ask("Remove", effect.attempt(), () -> {
+            store.delete(effect.key(), effect.creation());
+            return () -> candidate(new CandidacyEvent.Removed(effect.attempt()));
+        });
+    }
 
-        @Override
-        public void withdraw(CandidacyEffect.Withdraw effect) {}
+    /** As the driver, which fails a request that is not answered in time. */
+    private void ask(String request, long attempt, Supplier<Runnable> effect) {
+        boolean[] answered = {false};
+        send(request, () -> {
+            Runnable answer = effect.get();
+            return () -> {
+                answered[0] = true;
+                answer.run();
+            };
+        });
+        time.plan(
+                TIMEOUT_MILLIS,
+                () -> receiveTick(() -> {
+                    if (!answered[0]) {
+                        candidate(new CandidacyEvent.Failed(attempt));
+                    }
+                }));
+    }
 
-        @Override
-        public void watch(CandidacyEffect.Watch effect) {
-            watched = effect.key();
-        }
-
-        @Override
-        public void unwatch(CandidacyEffect.Unwatch effect) {
-            watched = "";
-        }
-
-        @Override
-        public void beginTerm(CandidacyEffect.BeginTerm effect) {
-            log.accept(name + " LEADS with token " + effect.token());
-        }
-
-        @Override
-        public void askToFinish(CandidacyEffect.AskToFinish effect) {}
-
-        @Override
-        public void outranked(CandidacyEffect.Outranked effect) {
-            throw new AssertionError("only an endless campaign is outranked");
-        }
-
-        @Override
-        public void endTerm(CandidacyEffect.EndTerm effect) {
-            log.accept(name + " NO LONGER LEADS: " + effect.why());
-        }
-
-        @Override
-        public void left(CandidacyEffect.Left effect) {}
-
-        @Override
-        public void wakeAt(CandidacyEffect.WakeAt effect) {
-            long wake = ++candidacyWake;
-            time.plan(
-                    delayMillis(effect.when()),
-                    () -> receiveTick(() -> {
-                        if (wake == candidacyWake) {
-                            candidateEffects(candidacy.on(new CandidacyEvent.Tick(), time.now()));
-                        }
-                    }));
-        }
+    private void wakeCandidacyAt(Moment when) {
+        long wake = ++candidacyWake;
+        time.plan(
+                delayMillis(when),
+                () -> receiveTick(() -> {
+                    if (wake == candidacyWake) {
+                        candidateEffects(candidacy.on(new CandidacyEvent.Tick(), time.now()));
+                    }
+                }));
     }
 }

@@ -77,6 +77,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Candidacy {
     private sealed interface State {
+        /** A state in which the candidate's key is in the queue, or is being removed from it. */
+        sealed interface Queued extends State {
+            QueueEntry entry();
+        }
+
+        /** A state with a term. */
+        sealed interface Leads extends Queued {}
+
+        /** A state that asks the store to remove the key. */
+        sealed interface Removes extends Queued {}
+
         record Out() implements State {}
 
         /** The candidate wants to lead, but its process has no lease. */
@@ -85,12 +96,12 @@ public final class Candidacy {
         /** The candidate is asking the store to create its key. */
         record Entering(String key, HeldLease lease) implements State {}
 
-        record Waiting(QueueEntry entry) implements State {}
+        record Waiting(QueueEntry entry) implements Queued {}
 
-        record Leading(QueueEntry entry) implements State {}
+        record Leading(QueueEntry entry) implements Leads {}
 
         /** Leading, and the work was asked to finish. */
-        record Finishing(QueueEntry entry) implements State {}
+        record Finishing(QueueEntry entry) implements Leads {}
 
         /**
          * The term is over and its work has not returned.
@@ -100,10 +111,10 @@ public final class Candidacy {
         record Draining(Optional<QueueEntry> entry) implements State {}
 
         /** Like {@code Draining}, but the key is being removed because the drain timeout has passed. */
-        record Yielding(QueueEntry entry) implements State {}
+        record Yielding(QueueEntry entry) implements Removes {}
 
         /** The key is being removed, and no work runs. */
-        record Leaving(QueueEntry entry) implements State {}
+        record Leaving(QueueEntry entry) implements Removes {}
     }
 
     private static final Map<Class<? extends State>, Set<Class<? extends State>>> TRANSITIONS = Map.of(
@@ -170,7 +181,7 @@ public final class Candidacy {
      */
     public List<CandidacyEffect> on(CandidacyEvent event, Moment now) {
         Step step = new Step(now);
-        event.accept(step);
+        step.handle(event);
         step.sendDueRequest();
         return step.effects;
     }
@@ -198,35 +209,17 @@ public final class Candidacy {
 
     /** The key that is, or may be, in the store; empty for none. */
     private String ownKey() {
-        if (state instanceof State.Entering entering) {
-            return entering.key;
-        }
-        return ownEntry().map(QueueEntry::key).orElse("");
-    }
-
-    private Optional<QueueEntry> ownEntry() {
-        if (state instanceof State.Waiting waiting) {
-            return Optional.of(waiting.entry);
-        } else if (state instanceof State.Draining draining) {
-            return draining.entry;
-        } else if (state instanceof State.Yielding yielding) {
-            return Optional.of(yielding.entry);
-        } else if (state instanceof State.Leaving leaving) {
-            return Optional.of(leaving.entry);
-        }
-        return ledEntry();
-    }
-
-    /** The entry by which this candidate leads. */
-    private Optional<QueueEntry> ledEntry() {
-        if (state instanceof State.Leading leading) {
-            return Optional.of(leading.entry);
-        }
-        return state instanceof State.Finishing finishing ? Optional.of(finishing.entry) : Optional.empty();
+        return switch (state) {
+            case State.Out _, State.Absent _ -> "";
+            case State.Entering(String key, HeldLease _) -> key;
+            case State.Queued queued -> queued.entry().key();
+            case State.Draining(Optional<QueueEntry> entry) ->
+                entry.map(QueueEntry::key).orElse("");
+        };
     }
 
     /** Handles one event at one moment, and collects its effects. */
-    private final class Step implements CandidacyEvent.Handler {
+    private final class Step {
         private final Moment now;
         private final List<CandidacyEffect> effects = new ArrayList<>();
 
@@ -234,8 +227,28 @@ public final class Candidacy {
             this.now = now;
         }
 
-        @Override
-        public void campaign(CandidacyEvent.Campaign event) {
+        void handle(CandidacyEvent event) {
+            switch (event) {
+                case CandidacyEvent.Campaign campaign -> campaign(campaign);
+                case CandidacyEvent.RequestHandOver(boolean asks) -> requestHandOver(asks);
+                case CandidacyEvent.Resign _ -> resign();
+                case CandidacyEvent.LeaseBegan(HeldLease begun) -> leaseBegan(begun);
+                case CandidacyEvent.LeaseEnded(TermEnd why) -> leaseEnded(why);
+                case CandidacyEvent.Entered(long attempt, long creation) -> entered(attempt, creation);
+                case CandidacyEvent.Polled(long attempt, List<Entry> listed) -> polled(attempt, listed);
+                case CandidacyEvent.TermOver(long token, TermEnd why) -> termOver(token, why);
+                case CandidacyEvent.HoldOff(long pauseNanos) -> holdOff(pauseNanos);
+                case CandidacyEvent.DrainOverdue _ -> drainOverdue();
+                case CandidacyEvent.WorkReturned(boolean done) -> workReturned(done);
+                case CandidacyEvent.Removed(long attempt) -> removed(attempt);
+                case CandidacyEvent.Failed(long attempt) -> failed(attempt);
+                case CandidacyEvent.Withdrawn _ -> withdrawn();
+                case CandidacyEvent.Changed _ -> changed();
+                case CandidacyEvent.Tick _ -> {} // sendDueRequest runs after every event
+            }
+        }
+
+        private void campaign(CandidacyEvent.Campaign event) {
             wanted = true;
             waits = event.waits();
             precedence.campaigns(event);
@@ -244,79 +257,67 @@ public final class Candidacy {
             }
         }
 
-        @Override
-        public void requestHandOver(CandidacyEvent.RequestHandOver event) {
-            precedence.requestHandOver(event.asks());
+        private void requestHandOver(boolean asks) {
+            precedence.requestHandOver(asks);
             if (state instanceof State.Waiting) {
                 requests.changed(now);
             }
         }
 
-        @Override
-        public void resign(CandidacyEvent.Resign event) {
+        private void resign() {
             wanted = false;
-            if (state instanceof State.Absent || (state instanceof State.Entering && enterRequests == 0)) {
-                again();
-            } else if (state instanceof State.Entering && enterRequests == 1 && requests.isPending()) {
-                effects.add(new CandidacyEffect.Withdraw());
-            } else if (state instanceof State.Waiting waiting) {
-                ask(new State.Leaving(waiting.entry), now);
-            } else if (state instanceof State.Leading leading) {
-                finish(leading.entry);
+            switch (state) {
+                case State.Absent _ -> again();
+                case State.Entering _ when enterRequests == 0 -> again();
+                case State.Entering _
+                when enterRequests == 1 && requests.isPending() -> effects.add(new CandidacyEffect.Withdraw());
+                case State.Waiting(QueueEntry entry) -> ask(new State.Leaving(entry), now);
+                case State.Leading(QueueEntry entry) -> finish(entry);
+                case State.Out _, State.Entering _, State.Finishing _, State.Draining _, State.Removes _ -> {}
             }
         }
 
-        @Override
-        public void leaseBegan(CandidacyEvent.LeaseBegan event) {
+        private void leaseBegan(HeldLease begun) {
             if (lease != null) {
                 throw new AssertionError("a lease begins while " + Long.toHexString(lease.id()) + " has not ended");
             }
-            lease = event.lease();
+            lease = begun;
             if (state instanceof State.Absent) {
-                enter(event.lease());
+                enter(begun);
             }
         }
 
-        @Override
-        public void leaseEnded(CandidacyEvent.LeaseEnded event) {
+        private void leaseEnded(TermEnd why) {
             lease = null;
-            Optional<QueueEntry> led = ledEntry();
-            if (led.isPresent()) {
-                endTerm(led.get(), event.why(), Optional.empty());
-            } else if (state instanceof State.Draining || state instanceof State.Yielding) {
-                rest(new State.Draining(Optional.empty()));
-            } else if (state instanceof State.Entering
-                    || state instanceof State.Waiting
-                    || state instanceof State.Leaving) {
-                again();
-            } else {
-                requests.pause();
+            switch (state) {
+                case State.Leads leads -> endTerm(leads.entry(), why, Optional.empty());
+                case State.Draining _, State.Yielding _ -> rest(new State.Draining(Optional.empty()));
+                case State.Entering _, State.Waiting _, State.Leaving _ -> again();
+                case State.Out _, State.Absent _ -> requests.pause();
             }
         }
 
-        @Override
-        public void entered(CandidacyEvent.Entered event) {
-            if (state instanceof State.Entering entering && requests.counts(event.attempt())) {
-                QueueEntry entry = new QueueEntry(entering.key, event.creation(), entering.lease);
+        private void entered(long attempt, long creation) {
+            if (state instanceof State.Entering entering && requests.counts(attempt)) {
+                QueueEntry entry = new QueueEntry(entering.key, creation, entering.lease);
                 ask(wanted ? new State.Waiting(entry) : new State.Leaving(entry), now);
             }
         }
 
-        @Override
-        public void polled(CandidacyEvent.Polled event) {
-            if (!requests.counts(event.attempt())) {
+        private void polled(long attempt, List<Entry> listed) {
+            if (!requests.counts(attempt)) {
                 return;
             }
-            requests.answered(event.attempt(), now);
+            requests.answered(attempt, now);
             if (state instanceof State.Out) {
                 requests.pause();
             }
-            List<Entry> candidates = CandidateKeys.among(options.election(), event.candidates());
-            removeStrayKeys(event.candidates());
+            List<Entry> candidates = CandidateKeys.among(options.election(), listed);
+            removeStrayKeys(listed);
             if (state instanceof State.Waiting waiting) {
-                polledWaiting(waiting.entry, event.candidates(), candidates);
-            } else {
-                ledEntry().ifPresent(led -> polledLeading(led, candidates));
+                polledWaiting(waiting.entry, listed, candidates);
+            } else if (state instanceof State.Leads leads) {
+                polledLeading(leads.entry(), candidates);
             }
         }
 
@@ -387,16 +388,14 @@ public final class Candidacy {
             }
         }
 
-        @Override
-        public void termOver(CandidacyEvent.TermOver event) {
-            ledEntry()
-                    .filter(led -> led.creation() == event.token())
-                    .ifPresent(led -> endTerm(led, event.why(), Optional.of(led)));
+        private void termOver(long token, TermEnd why) {
+            if (state instanceof State.Leads leads && leads.entry().creation() == token) {
+                endTerm(leads.entry(), why, Optional.of(leads.entry()));
+            }
         }
 
-        @Override
-        public void holdOff(CandidacyEvent.HoldOff event) {
-            heldOffUntil = now.plusNanos(event.pauseNanos());
+        private void holdOff(long pauseNanos) {
+            heldOffUntil = now.plusNanos(pauseNanos);
             if (state instanceof State.Waiting waiting) {
                 wanted &= waits;
                 ask(new State.Leaving(waiting.entry), now);
@@ -424,8 +423,7 @@ public final class Candidacy {
          * Removes the key, so that the next candidate need not wait any longer. The work still runs, but without a
          * term.
          */
-        @Override
-        public void drainOverdue(CandidacyEvent.DrainOverdue event) {
+        private void drainOverdue() {
             if (state instanceof State.Finishing finishing) {
                 effects.add(new CandidacyEffect.Unwatch());
                 effects.add(new CandidacyEffect.EndTerm(finishing.entry.creation(), TermEnd.OVERDUE));
@@ -435,26 +433,25 @@ public final class Candidacy {
             }
         }
 
-        @Override
-        public void workReturned(CandidacyEvent.WorkReturned event) {
-            if (event.done()) {
+        private void workReturned(boolean done) {
+            if (done) {
                 wanted = false;
             }
-            Optional<QueueEntry> led = ledEntry();
-            if (led.isPresent()) {
-                effects.add(new CandidacyEffect.Unwatch());
-                effects.add(new CandidacyEffect.EndTerm(led.get().creation(), TermEnd.RESIGNED));
-                ask(new State.Leaving(led.get()), now);
-            } else if (state instanceof State.Draining draining) {
-                draining.entry.ifPresentOrElse(entry -> ask(new State.Leaving(entry), now), this::againWithoutKey);
-            } else if (state instanceof State.Yielding yielding) {
-                ask(new State.Leaving(yielding.entry), now);
+            switch (state) {
+                case State.Leads leads -> {
+                    effects.add(new CandidacyEffect.Unwatch());
+                    effects.add(new CandidacyEffect.EndTerm(leads.entry().creation(), TermEnd.RESIGNED));
+                    ask(new State.Leaving(leads.entry()), now);
+                }
+                case State.Draining(Optional<QueueEntry> left) ->
+                    left.ifPresentOrElse(entry -> ask(new State.Leaving(entry), now), this::againWithoutKey);
+                case State.Yielding(QueueEntry entry) -> ask(new State.Leaving(entry), now);
+                case State.Out _, State.Absent _, State.Entering _, State.Waiting _, State.Leaving _ -> {}
             }
         }
 
-        @Override
-        public void removed(CandidacyEvent.Removed event) {
-            if (!requests.counts(event.attempt())) {
+        private void removed(long attempt) {
+            if (!requests.counts(attempt)) {
                 return;
             }
             if (state instanceof State.Leaving) {
@@ -478,33 +475,25 @@ public final class Candidacy {
             }
         }
 
-        @Override
-        public void failed(CandidacyEvent.Failed event) {
-            if (event.attempt() != CandidacyEffect.STRAY_ATTEMPT) {
-                requests.failed(event.attempt(), now);
+        private void failed(long attempt) {
+            if (attempt != CandidacyEffect.STRAY_ATTEMPT) {
+                requests.failed(attempt, now);
             } else if (state instanceof State.Out || state instanceof State.Draining) {
                 // These states have no regular polls, so schedule one more poll to find the stray key again.
                 requests.at(requests.nextPoll(now));
             }
         }
 
-        @Override
-        public void withdrawn(CandidacyEvent.Withdrawn event) {
+        private void withdrawn() {
             if (state instanceof State.Entering) {
                 again();
             }
         }
 
-        @Override
-        public void changed(CandidacyEvent.Changed event) {
-            if (state instanceof State.Waiting || ledEntry().isPresent()) {
+        private void changed() {
+            if (state instanceof State.Waiting || state instanceof State.Leads) {
                 requests.changed(now);
             }
-        }
-
-        @Override
-        public void tick(CandidacyEvent.Tick event) {
-            // Nothing to do here, because sendDueRequest runs after every event.
         }
 
         private void again() {
@@ -533,17 +522,18 @@ public final class Candidacy {
         }
 
         private CandidacyEffect request(long attempt) {
-            if (state instanceof State.Entering entering) {
-                enterRequests++;
-                return new CandidacyEffect.Enter(attempt, entering.key, entering.lease.id());
-            } else if (state instanceof State.Leaving leaving) {
-                return new CandidacyEffect.Remove(attempt, leaving.entry.key(), leaving.entry.creation());
-            } else if (state instanceof State.Yielding yielding) {
-                return new CandidacyEffect.Remove(attempt, yielding.entry.key(), yielding.entry.creation());
-            } else if (state instanceof State.Waiting) {
-                return new CandidacyEffect.Poll(attempt, waits ? Purpose.WAIT : Purpose.TRY);
-            }
-            return new CandidacyEffect.Poll(attempt, Purpose.CHECK);
+            return switch (state) {
+                case State.Entering(String key, HeldLease on) -> {
+                    enterRequests++;
+                    yield new CandidacyEffect.Enter(attempt, key, on.id());
+                }
+                case State.Removes removes ->
+                    new CandidacyEffect.Remove(
+                            attempt, removes.entry().key(), removes.entry().creation());
+                case State.Waiting _ -> new CandidacyEffect.Poll(attempt, waits ? Purpose.WAIT : Purpose.TRY);
+                case State.Out _, State.Absent _, State.Leads _, State.Draining _ ->
+                    new CandidacyEffect.Poll(attempt, Purpose.CHECK);
+            };
         }
     }
 }

@@ -10,44 +10,6 @@ import java.util.List;
  * lease, or a timer.
  */
 public sealed interface CandidacyEvent {
-    /** Calls the handler's method of this event. */
-    void accept(Handler handler);
-
-    /** One method for each event, so that a new event does not compile until it is handled. */
-    interface Handler {
-        void campaign(Campaign event);
-
-        void requestHandOver(RequestHandOver event);
-
-        void resign(Resign event);
-
-        void leaseBegan(LeaseBegan event);
-
-        void leaseEnded(LeaseEnded event);
-
-        void entered(Entered event);
-
-        void polled(Polled event);
-
-        void removed(Removed event);
-
-        void failed(Failed event);
-
-        void withdrawn(Withdrawn event);
-
-        void changed(Changed event);
-
-        void termOver(TermOver event);
-
-        void holdOff(HoldOff event);
-
-        void drainOverdue(DrainOverdue event);
-
-        void workReturned(WorkReturned event);
-
-        void tick(Tick event);
-    }
-
     /**
      * The candidate begins to campaign.
      *
@@ -55,47 +17,22 @@ public sealed interface CandidacyEvent {
      * @param endless whether the candidate campaigns again after each term; see {@link Precedence}
      * @param weight how much work the candidate has (see {@link Ranking}); 0 unless the campaign is endless
      */
-    record Campaign(boolean waits, boolean endless, int weight) implements CandidacyEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.campaign(this);
-        }
-    }
+    record Campaign(boolean waits, boolean endless, int weight) implements CandidacyEvent {}
 
     /**
      * The candidate makes ({@code asks} is true) or withdraws a hand-over request, for overdue work that the leader
      * does not run.
      */
-    record RequestHandOver(boolean asks) implements CandidacyEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.requestHandOver(this);
-        }
-    }
+    record RequestHandOver(boolean asks) implements CandidacyEvent {}
 
     /** The candidate stops campaigning: when its work has returned, or at once if none runs. */
-    record Resign() implements CandidacyEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.resign(this);
-        }
-    }
+    record Resign() implements CandidacyEvent {}
 
     /** This process has a lease. */
-    record LeaseBegan(HeldLease lease) implements CandidacyEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.leaseBegan(this);
-        }
-    }
+    record LeaseBegan(HeldLease lease) implements CandidacyEvent {}
 
     /** The lease has ended, and every key on it counts as deleted. */
-    record LeaseEnded(TermEnd why) implements CandidacyEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.leaseEnded(this);
-        }
-    }
+    record LeaseEnded(TermEnd why) implements CandidacyEvent {}
 
     /**
      * The key is in the store.
@@ -103,12 +40,7 @@ public sealed interface CandidacyEvent {
      * @param attempt the attempt number of the {@link CandidacyEffect.Enter} that this answers
      * @param creation the version at which the key was created
      */
-    record Entered(long attempt, long creation) implements CandidacyEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.entered(this);
-        }
-    }
+    record Entered(long attempt, long creation) implements CandidacyEvent {}
 
     /**
      * A poll has listed the keys that begin with the election's name and a slash.
@@ -120,11 +52,6 @@ public sealed interface CandidacyEvent {
         public Polled {
             candidates = List.copyOf(candidates);
         }
-
-        @Override
-        public void accept(Handler handler) {
-            handler.polled(this);
-        }
     }
 
     /**
@@ -132,12 +59,7 @@ public sealed interface CandidacyEvent {
      *
      * @param attempt the attempt number of the {@link CandidacyEffect.Remove} that this answers
      */
-    record Removed(long attempt) implements CandidacyEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.removed(this);
-        }
-    }
+    record Removed(long attempt) implements CandidacyEvent {}
 
     /**
      * A request failed; whether it took effect is unknown.
@@ -145,79 +67,39 @@ public sealed interface CandidacyEvent {
      * @param attempt the attempt number of the {@link CandidacyEffect.Enter}, {@link CandidacyEffect.Poll} or
      *     {@link CandidacyEffect.Remove}
      */
-    record Failed(long attempt) implements CandidacyEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.failed(this);
-        }
-    }
+    record Failed(long attempt) implements CandidacyEvent {}
 
     /** A {@link CandidacyEffect.Withdraw} has succeeded: the request was dropped before it was sent to the store. */
-    record Withdrawn() implements CandidacyEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.withdrawn(this);
-        }
-    }
+    record Withdrawn() implements CandidacyEvent {}
 
     /** The watched key may have changed. */
-    record Changed() implements CandidacyEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.changed(this);
-        }
-    }
+    record Changed() implements CandidacyEvent {}
 
     /**
      * The term ended before this state machine ended it: a guard has seen a larger token, or the work has read a clock
      * past the deadline.
      */
-    record TermOver(long token, TermEnd why) implements CandidacyEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.termOver(this);
-        }
-    }
+    record TermOver(long token, TermEnd why) implements CandidacyEvent {}
 
     /**
      * A term would be of no use now, because guards refuse this candidate or the election has moved away. The candidate
      * leaves the queue if it waits there, and does not enter again before the pause has passed.
      */
-    record HoldOff(long pauseNanos) implements CandidacyEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.holdOff(this);
-        }
-    }
+    record HoldOff(long pauseNanos) implements CandidacyEvent {}
 
     /** The drain timeout has passed, so the next candidate no longer waits for the work to return. */
-    record DrainOverdue() implements CandidacyEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.drainOverdue(this);
-        }
-    }
+    record DrainOverdue() implements CandidacyEvent {}
 
     /**
      * The work of the last term returned.
      *
      * @param done true if the campaign is over; false if the work must run again in another term
      */
-    record WorkReturned(boolean done) implements CandidacyEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.workReturned(this);
-        }
-    }
+    record WorkReturned(boolean done) implements CandidacyEvent {}
 
     /**
      * A timer has fired. The driver sends this event at the moment of the last {@link CandidacyEffect.WakeAt}; at any
      * other moment it does no harm.
      */
-    record Tick() implements CandidacyEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.tick(this);
-        }
-    }
+    record Tick() implements CandidacyEvent {}
 }

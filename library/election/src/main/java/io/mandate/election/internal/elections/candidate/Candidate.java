@@ -17,6 +17,7 @@ import io.mandate.election.internal.threads.InterruptibleRun;
 import io.mandate.election.internal.threads.SerialExecutor;
 import io.mandate.election.internal.threads.UserCodeExecutor;
 import io.mandate.election.internal.threads.WorkThreads;
+import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.spi.retry.LogText;
 import java.time.Duration;
@@ -57,6 +58,7 @@ public final class Candidate implements LeaseListener {
     private final boolean ofWorkload;
     private final TermLineage lineage = new TermLineage();
     private final AtomicReference<@Nullable Campaign> campaign = new AtomicReference<>();
+    private String ownKey = "";
     private @Nullable HeldTerm term;
     /** The latest term, even if it has ended, for as long as its work runs; null once the work has returned. */
     private @Nullable HeldTerm working;
@@ -70,8 +72,7 @@ public final class Candidate implements LeaseListener {
         this.loop = loop;
         this.options = settings.options();
         Candidacy candidacy = new Candidacy(candidacyOptions, loop.random());
-        CandidacyEffect.Handler effects = new Effects();
-        this.driver = loop.drive(candidacy::on, new CandidacyEvent.Tick(), effect -> effect.accept(effects));
+        this.driver = loop.drive(candidacy::on, new CandidacyEvent.Tick(), this::perform);
         this.history = history;
         this.workers = settings.workers();
         this.callbacks = new SerialExecutor(workers);
@@ -272,161 +273,145 @@ public final class Candidate implements LeaseListener {
         driver.on(event);
     }
 
-    private final class Effects implements CandidacyEffect.Handler {
-        private String ownKey = "";
-
-        @Override
-        public void enter(CandidacyEffect.Enter effect) {
-            ownKey = effect.key();
-            requests.enter(effect);
+    private void perform(CandidacyEffect effect) {
+        switch (effect) {
+            case CandidacyEffect.Enter enter -> enter(enter);
+            case CandidacyEffect.Poll poll -> requests.poll(poll);
+            case CandidacyEffect.Remove remove -> requests.remove(remove);
+            case CandidacyEffect.Withdraw _ -> withdraw();
+            case CandidacyEffect.Watch(String key) -> watch(key);
+            case CandidacyEffect.Unwatch _ -> requests.unwatch();
+            case CandidacyEffect.BeginTerm(long creation, HeldLease lease) -> beginTerm(creation, lease);
+            case CandidacyEffect.AskToFinish _ -> askToFinish();
+            case CandidacyEffect.Outranked(boolean outranked) -> outranked(outranked);
+            case CandidacyEffect.EndTerm(long _, TermEnd cause) -> endTerm(cause);
+            case CandidacyEffect.Left _ -> left();
+            case CandidacyEffect.WakeAt(Moment when) -> driver.wakeAt(when);
         }
+    }
 
-        @Override
-        public void poll(CandidacyEffect.Poll effect) {
-            requests.poll(effect);
+    private void enter(CandidacyEffect.Enter effect) {
+        ownKey = effect.key();
+        requests.enter(effect);
+    }
+
+    private void withdraw() {
+        if (requests.withdraw()) {
+            on(new CandidacyEvent.Withdrawn());
         }
+    }
 
-        @Override
-        public void remove(CandidacyEffect.Remove effect) {
-            requests.remove(effect);
+    private void watch(String key) {
+        requests.watch(key);
+        // A leader watches its own key, or the prefix of the election. Any other key belongs to a candidate that is
+        // ahead in the queue, so this candidate waits.
+        if (!ownKey.startsWith(key)) {
+            Optional.ofNullable(campaign.get()).ifPresent(Campaign::waits);
         }
+    }
 
-        @Override
-        public void withdraw(CandidacyEffect.Withdraw effect) {
-            if (requests.withdraw()) {
-                on(new CandidacyEvent.Withdrawn());
-            }
+    private void beginTerm(long creation, HeldLease lease) {
+        long token = admission.token(creation);
+        Campaign begins = campaign.get();
+        if (begins == null) {
+            throw new AssertionError("term " + token + " begins without a campaign");
         }
-
-        @Override
-        public void watch(CandidacyEffect.Watch effect) {
-            requests.watch(effect.key());
-            // A leader watches its own key, or the prefix of the election. Any other key belongs to a candidate that is
-            // ahead in the queue, so this candidate waits.
-            if (!ownKey.startsWith(effect.key())) {
-                Optional.ofNullable(campaign.get()).ifPresent(Campaign::waits);
-            }
-        }
-
-        @Override
-        public void unwatch(CandidacyEffect.Unwatch effect) {
-            requests.unwatch();
-        }
-
-        @Override
-        public void beginTerm(CandidacyEffect.BeginTerm effect) {
-            long creation = effect.token();
-            long token = admission.token(creation);
-            Campaign begins = campaign.get();
-            if (begins == null) {
-                throw new AssertionError("term " + token + " begins without a campaign");
-            }
-            HeldTerm begun = new HeldTerm(
-                    options,
-                    token,
-                    admission.originOfTerm(creation),
-                    effect.lease(),
-                    loop.scheduler(),
-                    workers,
-                    reports,
-                    refusals,
-                    lineage,
-                    refused -> loop.scheduler().execute(() -> termRefused(refused)),
-                    why -> loop.scheduler().execute(() -> on(new CandidacyEvent.TermOver(creation, why))));
-            lineage.began(begun.term());
-            term = begun;
-            working = begun;
-            tasks.termBegan();
-            loop.termBegan();
-            state = ElectionHealth.State.LEADING;
-            try {
-                LOG.info(
-                        "term-began election={} candidate={} token={}",
-                        LogText.word(options.name()),
-                        LogText.word(options.candidate()),
-                        token);
-                history.began(token, options.candidate(), wallTime());
-                callbacks.execute(() -> listener.began(begun.term()));
-                reports.began(begun.term());
-                begins.began(begun);
-            } catch (RuntimeException | Error defect) {
-                // Report the work as returned. No work has received the term, so nothing else would report that, and
-                // the candidate would never campaign again.
-                workReturned(begun, false);
-                throw defect;
-            }
-        }
-
-        @Override
-        public void askToFinish(CandidacyEffect.AskToFinish effect) {
-            HeldTerm asked = term;
-            if (asked != null) {
-                reports.handsOver();
-                asked.askToResign();
-                tasks.start();
-                if (working == asked) {
-                    startDrain(asked);
-                }
-                Optional.ofNullable(campaign.get()).ifPresent(Campaign::askedToFinish);
-            }
-        }
-
-        @Override
-        public void outranked(CandidacyEffect.Outranked effect) {
-            Optional.ofNullable(campaign.get()).ifPresent(leads -> leads.outranked(effect.outranked()));
-        }
-
-        @Override
-        public void endTerm(CandidacyEffect.EndTerm effect) {
-            HeldTerm over = term;
-            if (over == null) {
-                return;
-            }
-            term = null;
-            loop.termEnded();
-            state = ElectionHealth.State.CAMPAIGNING;
-            if (!options.releasesWhenDrainTimesOut()) {
-                stopDrain();
-            } else if (drain == null && working != null) {
-                startDrain(over);
-            }
-            TermEnd why = over.end(effect.why());
-            if (why == TermEnd.SUPERSEDED && over.refusal().isPresent()) {
-                on(new CandidacyEvent.HoldOff(refusals.pauseNanos(reports.termNanos(), loop.random())));
-            }
-            Campaign begun = campaign.get();
-            if (begun != null) {
-                begun.ended();
-            }
+        HeldTerm begun = new HeldTerm(
+                options,
+                token,
+                admission.originOfTerm(creation),
+                lease,
+                loop.scheduler(),
+                workers,
+                reports,
+                refusals,
+                lineage,
+                refused -> loop.scheduler().execute(() -> termRefused(refused)),
+                why -> loop.scheduler().execute(() -> on(new CandidacyEvent.TermOver(creation, why))));
+        lineage.began(begun.term());
+        term = begun;
+        working = begun;
+        tasks.termBegan();
+        loop.termBegan();
+        state = ElectionHealth.State.LEADING;
+        try {
             LOG.info(
-                    "term-ended election={} candidate={} token={} why={}",
+                    "term-began election={} candidate={} token={}",
                     LogText.word(options.name()),
                     LogText.word(options.candidate()),
-                    over.token(),
-                    why);
-            history.ended(over.token(), wallTime(), why);
-            reports.ended(over.term(), why);
-            callbacks.execute(() -> listener.ended(over.term(), why));
+                    token);
+            history.began(token, options.candidate(), wallTime());
+            callbacks.execute(() -> listener.began(begun.term()));
+            reports.began(begun.term());
+            begins.began(begun);
+        } catch (RuntimeException | Error defect) {
+            // Report the work as returned. No work has received the term, so nothing else would report that, and
+            // the candidate would never campaign again.
+            workReturned(begun, false);
+            throw defect;
         }
+    }
 
-        @Override
-        public void left(CandidacyEffect.Left effect) {
-            state = ElectionHealth.State.NOT_CAMPAIGNING;
-            // Cancel the last poll's timer, which would keep this candidate in memory. A later poll sets a new timer.
-            driver.stop();
-            if (closing != null) {
-                closing.cancel();
-                closing = null;
+    private void askToFinish() {
+        HeldTerm asked = term;
+        if (asked != null) {
+            reports.handsOver();
+            asked.askToResign();
+            tasks.start();
+            if (working == asked) {
+                startDrain(asked);
             }
-            Campaign over = campaign.getAndSet(null);
-            if (over != null) {
-                over.left(workers);
-            }
+            Optional.ofNullable(campaign.get()).ifPresent(Campaign::askedToFinish);
         }
+    }
 
-        @Override
-        public void wakeAt(CandidacyEffect.WakeAt effect) {
-            driver.wakeAt(effect.when());
+    private void outranked(boolean outranked) {
+        Optional.ofNullable(campaign.get()).ifPresent(leads -> leads.outranked(outranked));
+    }
+
+    private void endTerm(TermEnd cause) {
+        HeldTerm over = term;
+        if (over == null) {
+            return;
+        }
+        term = null;
+        loop.termEnded();
+        state = ElectionHealth.State.CAMPAIGNING;
+        if (!options.releasesWhenDrainTimesOut()) {
+            stopDrain();
+        } else if (drain == null && working != null) {
+            startDrain(over);
+        }
+        TermEnd why = over.end(cause);
+        if (why == TermEnd.SUPERSEDED && over.refusal().isPresent()) {
+            on(new CandidacyEvent.HoldOff(refusals.pauseNanos(reports.termNanos(), loop.random())));
+        }
+        Campaign begun = campaign.get();
+        if (begun != null) {
+            begun.ended();
+        }
+        LOG.info(
+                "term-ended election={} candidate={} token={} why={}",
+                LogText.word(options.name()),
+                LogText.word(options.candidate()),
+                over.token(),
+                why);
+        history.ended(over.token(), wallTime(), why);
+        reports.ended(over.term(), why);
+        callbacks.execute(() -> listener.ended(over.term(), why));
+    }
+
+    private void left() {
+        state = ElectionHealth.State.NOT_CAMPAIGNING;
+        // Cancel the last poll's timer, which would keep this candidate in memory. A later poll sets a new timer.
+        driver.stop();
+        if (closing != null) {
+            closing.cancel();
+            closing = null;
+        }
+        Campaign over = campaign.getAndSet(null);
+        if (over != null) {
+            over.left(workers);
         }
     }
 
