@@ -11,6 +11,7 @@ import io.mandate.election.internal.partitions.membership.Membership;
 import io.mandate.election.internal.partitions.membership.MembershipEffect;
 import io.mandate.election.internal.partitions.membership.MembershipEvent;
 import io.mandate.election.internal.threads.WorkThreads;
+import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.spi.retry.LogText;
 import io.mandate.election.spi.retry.SharedFuture;
@@ -88,9 +89,8 @@ public final class PartitionMembership implements AutoCloseable {
                 (partition, early) -> on(new MembershipEvent.PartitionReleased(partition, early)),
                 registration::setNotBegun);
         Membership membership = new Membership(options.decisions(store), random);
-        MembershipEffect.Handler effects = new Effects();
-        this.driver = new MachineDriver<>(
-                loop, new Mailbox(), membership::on, new MembershipEvent.Tick(), effect -> effect.accept(effects));
+        this.driver =
+                new MachineDriver<>(loop, new Mailbox(), membership::on, new MembershipEvent.Tick(), this::perform);
         this.participant = new Participant(
                 "workload " + keys.workload(),
                 true,
@@ -137,48 +137,24 @@ public final class PartitionMembership implements AutoCloseable {
         }
     }
 
-    private final class Effects implements MembershipEffect.Handler {
-        @Override
-        public void readWorkload(MembershipEffect.ReadWorkload effect) {
-            handle(reader.read(), workload -> workloadRead(effect.attempt(), workload));
+    private void perform(MembershipEffect effect) {
+        switch (effect) {
+            case MembershipEffect.ReadWorkload(long attempt) ->
+                handle(reader.read(), workload -> workloadRead(attempt, workload));
+            case MembershipEffect.WritePlan write -> writePlan(write);
+            case MembershipEffect.Campaign(List<Integer> partitions) -> partitions.forEach(elections::campaign);
+            case MembershipEffect.Resign(List<Integer> partitions) -> partitions.forEach(elections::resign);
+            case MembershipEffect.StandBy(List<Integer> partitions) -> elections.standBy(partitions);
+            case MembershipEffect.AnnounceLeaving _ -> registration.setDraining(true);
+            case MembershipEffect.Deregister _ -> deregister();
+            case MembershipEffect.WakeAt(Moment when) -> driver.wakeAt(when);
         }
+    }
 
-        @Override
-        public void writePlan(MembershipEffect.WritePlan effect) {
-            PartitionMembership.this.writePlan(effect);
-        }
-
-        @Override
-        public void campaign(MembershipEffect.Campaign effect) {
-            effect.partitions().forEach(elections::campaign);
-        }
-
-        @Override
-        public void resign(MembershipEffect.Resign effect) {
-            effect.partitions().forEach(elections::resign);
-        }
-
-        @Override
-        public void standBy(MembershipEffect.StandBy effect) {
-            elections.standBy(effect.partitions());
-        }
-
-        @Override
-        public void announceLeaving(MembershipEffect.AnnounceLeaving effect) {
-            registration.setDraining(true);
-        }
-
-        @Override
-        public void deregister(MembershipEffect.Deregister effect) {
-            driver.stop();
-            watches.forEach(Watch::close);
-            registration.close().whenComplete((left, failure) -> end());
-        }
-
-        @Override
-        public void wakeAt(MembershipEffect.WakeAt effect) {
-            driver.wakeAt(effect.when());
-        }
+    private void deregister() {
+        driver.stop();
+        watches.forEach(Watch::close);
+        registration.close().whenComplete((_, _) -> end());
     }
 
     private void workloadRead(long attempt, WorkloadReader.@Nullable Result workload) {

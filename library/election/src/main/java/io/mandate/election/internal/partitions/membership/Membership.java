@@ -136,7 +136,7 @@ public final class Membership {
      */
     public List<MembershipEffect> on(MembershipEvent event, Moment now) {
         Step step = new Step(now);
-        event.accept(step);
+        step.handle(event);
         step.reconcile();
         step.sendDueRequest();
         return step.effects;
@@ -152,20 +152,23 @@ public final class Membership {
     }
 
     private boolean isRegistered() {
-        return (state instanceof State.Joined joined && joined.registered)
-                || (state instanceof State.Leaving leaving && leaving.registered);
+        return switch (state) {
+            case State.Joined(boolean registered) -> registered;
+            case State.Leaving(boolean registered, Moment _) -> registered;
+            case State.Left _ -> false;
+        };
     }
 
     private void register(boolean registered) {
-        if (state instanceof State.Leaving leaving) {
-            become(new State.Leaving(registered, leaving.overdueAt));
-        } else if (state instanceof State.Joined) {
-            become(new State.Joined(registered));
+        switch (state) {
+            case State.Joined _ -> become(new State.Joined(registered));
+            case State.Leaving(boolean _, Moment overdueAt) -> become(new State.Leaving(registered, overdueAt));
+            case State.Left _ -> {}
         }
     }
 
     /** Handles one event at one moment, and collects its effects. */
-    private final class Step implements MembershipEvent.Handler {
+    private final class Step {
         private final Moment now;
         private final List<MembershipEffect> effects = new ArrayList<>();
 
@@ -173,8 +176,21 @@ public final class Membership {
             this.now = now;
         }
 
-        @Override
-        public void registered(MembershipEvent.Registered event) {
+        void handle(MembershipEvent event) {
+            switch (event) {
+                case MembershipEvent.Registered _ -> registered();
+                case MembershipEvent.Unregistered _ -> unregistered();
+                case MembershipEvent.WorkloadChanged _ -> workloadChanged();
+                case MembershipEvent.WorkloadRead(long attempt, WorkloadView found) -> workloadRead(attempt, found);
+                case MembershipEvent.PlanAnswered(long attempt) -> planAnswered(attempt);
+                case MembershipEvent.RequestFailed(long attempt) -> requestFailed(attempt);
+                case MembershipEvent.PartitionReleased(int partition, boolean early) -> released(partition, early);
+                case MembershipEvent.LeaveRequested _ -> leaveRequested();
+                case MembershipEvent.Tick _ -> {} // sendDueRequest runs after every event
+            }
+        }
+
+        private void registered() {
             register(true);
             othersBackAt = wasLost ? now.plusNanos(options.answerNanosMax()) : null;
             if (state instanceof State.Leaving) {
@@ -183,14 +199,12 @@ public final class Membership {
             readAt(now);
         }
 
-        @Override
-        public void unregistered(MembershipEvent.Unregistered event) {
+        private void unregistered() {
             register(false);
             wasLost = true;
         }
 
-        @Override
-        public void workloadChanged(MembershipEvent.WorkloadChanged event) {
+        private void workloadChanged() {
             if (awaited == 0) {
                 readAt(now);
             } else {
@@ -198,13 +212,11 @@ public final class Membership {
             }
         }
 
-        @Override
-        public void workloadRead(MembershipEvent.WorkloadRead event) {
-            if (event.attempt() != awaited) {
+        private void workloadRead(long attempt, WorkloadView found) {
+            if (attempt != awaited) {
                 return;
             }
             answered();
-            WorkloadView found = event.view();
             update(found);
             readAt(now.plusNanos(spread(options.pollNanos())));
             if (found.isPlanCurrent()) {
@@ -237,18 +249,16 @@ public final class Membership {
             effects.add(new MembershipEffect.WritePlan(attempts, found.planVersion(), found.nextPlan()));
         }
 
-        @Override
-        public void planAnswered(MembershipEvent.PlanAnswered event) {
-            if (event.attempt() == awaited) {
+        private void planAnswered(long attempt) {
+            if (attempt == awaited) {
                 answered();
                 changedMeanwhile = false;
                 readAt(now);
             }
         }
 
-        @Override
-        public void requestFailed(MembershipEvent.RequestFailed event) {
-            if (event.attempt() == awaited) {
+        private void requestFailed(long attempt) {
+            if (attempt == awaited) {
                 awaited = 0;
                 changedMeanwhile = false;
                 readAt(now.plusNanos(
@@ -256,27 +266,20 @@ public final class Membership {
             }
         }
 
-        @Override
-        public void partitionReleased(MembershipEvent.PartitionReleased event) {
-            held.remove(event.partition());
-            if (event.early()) {
-                pausedUntil.put(event.partition(), now.plusNanos(options.earlyReturnPauseNanos()));
+        private void released(int partition, boolean early) {
+            held.remove(partition);
+            if (early) {
+                pausedUntil.put(partition, now.plusNanos(options.earlyReturnPauseNanos()));
             }
         }
 
-        @Override
-        public void leaveRequested(MembershipEvent.LeaveRequested event) {
+        private void leaveRequested() {
             if (state instanceof State.Joined joined) {
                 become(new State.Leaving(joined.registered, now.plusNanos(options.handOverNanosMax())));
                 if (joined.registered) {
                     effects.add(new MembershipEffect.AnnounceLeaving());
                 }
             }
-        }
-
-        @Override
-        public void tick(MembershipEvent.Tick event) {
-            // Nothing to do here: on() sends any due request after every event.
         }
 
         /** Campaigns for the partitions that the plan gives to this member, and resigns the others. */

@@ -9,53 +9,16 @@ import java.util.List;
  * campaigning for partitions. Effects must be executed in order.
  */
 public sealed interface MembershipEffect {
-    /** Calls the handler's method of this effect. */
-    void accept(Handler handler);
-
-    /** One method for each effect, so that a new effect does not compile until it is handled. */
-    interface Handler {
-        void readWorkload(ReadWorkload effect);
-
-        void writePlan(WritePlan effect);
-
-        void campaign(Campaign effect);
-
-        void resign(Resign effect);
-
-        void standBy(StandBy effect);
-
-        void announceLeaving(AnnounceLeaving effect);
-
-        void deregister(Deregister effect);
-
-        void wakeAt(WakeAt effect);
-    }
-
     /** Read the plan, and then the members and the settings. */
-    record ReadWorkload(long attempt) implements MembershipEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.readWorkload(this);
-        }
-    }
+    record ReadWorkload(long attempt) implements MembershipEffect {}
 
     /** Replace the plan, if it still has this version. */
-    record WritePlan(long attempt, long expectedVersion, Plan plan) implements MembershipEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.writePlan(this);
-        }
-    }
+    record WritePlan(long attempt, long expectedVersion, Plan plan) implements MembershipEffect {}
 
     /** Campaign for these partitions. */
     record Campaign(List<Integer> partitions) implements MembershipEffect {
         public Campaign {
             partitions = List.copyOf(partitions);
-        }
-
-        @Override
-        public void accept(Handler handler) {
-            handler.campaign(this);
         }
     }
 
@@ -64,11 +27,6 @@ public sealed interface MembershipEffect {
         public Resign {
             partitions = List.copyOf(partitions);
         }
-
-        @Override
-        public void accept(Handler handler) {
-            handler.resign(this);
-        }
     }
 
     /** This member is now the standby of these partitions, and of no others. */
@@ -76,34 +34,14 @@ public sealed interface MembershipEffect {
         public StandBy {
             partitions = List.copyOf(partitions);
         }
-
-        @Override
-        public void accept(Handler handler) {
-            handler.standBy(this);
-        }
     }
 
     /** Tell the other members that this member takes no more partitions. */
-    record AnnounceLeaving() implements MembershipEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.announceLeaving(this);
-        }
-    }
+    record AnnounceLeaving() implements MembershipEffect {}
 
     /** The member has released all partitions: release its name. */
-    record Deregister() implements MembershipEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.deregister(this);
-        }
-    }
+    record Deregister() implements MembershipEffect {}
 
     /** Send a {@link MembershipEvent.Tick} at this time. This replaces the wake-up that was requested before. */
-    record WakeAt(Moment when) implements MembershipEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.wakeAt(this);
-        }
-    }
+    record WakeAt(Moment when) implements MembershipEffect {}
 }
