@@ -3,6 +3,7 @@ package io.mandate.election.internal.jobs.driver;
 import io.mandate.election.RunWork;
 import io.mandate.election.TermAction;
 import io.mandate.election.TermEnd;
+import io.mandate.election.internal.Refusal;
 import io.mandate.election.internal.elections.candidate.Campaign;
 import io.mandate.election.internal.elections.candidate.Candidate;
 import io.mandate.election.internal.elections.candidate.ElectionDriver;
@@ -17,6 +18,7 @@ import io.mandate.election.internal.jobs.machine.JobsEvent;
 import io.mandate.election.internal.jobs.machine.JobsMachine;
 import io.mandate.election.internal.jobs.triggers.Arrival;
 import io.mandate.election.internal.jobs.triggers.SlotPlanner;
+import io.mandate.election.internal.time.Moment;
 import io.mandate.election.internal.time.Scheduler;
 import io.mandate.election.spi.retry.LogText;
 import java.util.HashMap;
@@ -67,11 +69,8 @@ final class JobsDriver {
         this.scheduler = loop.scheduler();
         this.machine = new JobsMachine(
                 election.options().name(), election.ttl(), election.options().drainTimeout(), loop.random());
-        Effects effects = new Effects();
-        this.driver = loop.drive(
-                (event, now) -> machine.on(event, now, termIsOver()),
-                new JobsEvent.Tick(),
-                effect -> effect.accept(effects));
+        this.driver =
+                loop.drive((event, now) -> machine.on(event, now, termIsOver()), new JobsEvent.Tick(), this::perform);
         this.requests = new JobRequests(loop, driver::on);
         this.arrival = new Arrival(election);
     }
@@ -332,177 +331,124 @@ final class JobsDriver {
         }
     }
 
-    private final class Effects implements JobsEffect.Handler {
-        private OpenSchedule schedule(String job) {
-            return Objects.requireNonNull(open.get(job), "only an open job has effects");
+    private void perform(JobsEffect effect) {
+        switch (effect) {
+            case JobsEffect.Read read -> requests.read(read);
+            case JobsEffect.Write write -> requests.write(write);
+            case JobsEffect.FindLeader find -> requests.findLeader(find);
+            case JobsEffect.Offer offer -> requests.offer(keys(offer.job()), offer, schedule(offer.job()).reports);
+            case JobsEffect.WriteListing(String job) -> requests.writeListing(keys(job));
+            case JobsEffect.TouchListing(String job) -> requests.touchListing(keys(job));
+            case JobsEffect.ReadListings _ -> readListings();
+            case JobsEffect.Forgotten(String job) -> forgotten(schedule(job));
+            case JobsEffect.StartWork start -> startWork(start);
+            case JobsEffect.Plan plan -> plan(plan);
+            case JobsEffect.Replaced(String job, long token) -> lastRun(job).replacedBy(token);
+            case JobsEffect.Interrupt(String job, boolean isLate) -> interrupt(lastRun(job), isLate);
+            case JobsEffect.Report report -> report.line().accept(schedule(report.job()).reports);
+            case JobsEffect.Show(String job, JobHealth health) -> show(job, health);
+            case JobsEffect.Stop(String job) -> stop(job);
+            case JobsEffect.Campaign _ -> campaignAgain();
+            case JobsEffect.RequestHandOver(boolean asks) -> candidate.requestHandOver(asks);
+            case JobsEffect.EndTerm(Optional<Refusal> refusal) -> endTerm(refusal);
+            case JobsEffect.Resign _ -> resign();
+            case JobsEffect.Release _ -> candidate.workReturned(term(), false);
+            case JobsEffect.Rethrow(Error error) -> throw error;
+            case JobsEffect.Rethrow(Throwable defect) -> throw (RuntimeException) defect;
+            case JobsEffect.WakeAt(Moment when) -> driver.wakeAt(when);
         }
+    }
 
-        private HeldTerm term() {
-            return Objects.requireNonNull(lastTerm, "only a leader has this effect");
+    private OpenSchedule schedule(String job) {
+        return Objects.requireNonNull(open.get(job), "only an open job has effects");
+    }
+
+    private JobKeys keys(String job) {
+        return schedule(job).settings.keys();
+    }
+
+    private HeldTerm term() {
+        return Objects.requireNonNull(lastTerm, "only a leader has this effect");
+    }
+
+    private void forgotten(OpenSchedule partition) {
+        if (!partition.isHandedOver()) {
+            partition.reports.recordDeleted(partition.settings.keys().record());
+            partition.settings.whole().ifPresent(whole -> scheduler.execute(whole.forgotten()));
         }
+    }
 
-        @Override
-        public void forgotten(JobsEffect.Forgotten effect) {
-            OpenSchedule partition = schedule(effect.job());
-            if (!partition.isHandedOver()) {
-                partition.reports.recordDeleted(partition.settings.keys().record());
-                partition.settings.whole().ifPresent(whole -> scheduler.execute(whole.forgotten()));
+    private void readListings() {
+        if (!open.isEmpty()) {
+            changes().read();
+        }
+    }
+
+    private void startWork(JobsEffect.StartWork effect) {
+        ScheduledRun run = new ScheduledRun(schedule(effect.job()), term(), effect, election, driver::on);
+        lastRuns.put(effect.job(), run);
+        // The hand-over may have begun while the slot was being claimed.
+        if (!machine.keepsLeading() || schedule(effect.job()).drains) {
+            run.drains();
+        }
+        run.start(effect.overrunAfter());
+        if (run.lasts()) {
+            planner(effect.job()).began(effect.run());
+            if (schedule(effect.job()).drains) {
+                run.makeWay(true);
             }
         }
+    }
 
-        @Override
-        public void read(JobsEffect.Read effect) {
-            requests.read(effect);
+    private void plan(JobsEffect.Plan effect) {
+        planner(effect.job())
+                .plan(effect.record(), plan -> driver.on(new JobsEvent.Planned(effect.job(), effect.attempt(), plan)));
+    }
+
+    private SlotPlanner planner(String job) {
+        return Objects.requireNonNull(planners.get(job), "only a job with a trigger is planned");
+    }
+
+    private ScheduledRun lastRun(String job) {
+        return Objects.requireNonNull(lastRuns.get(job), "only work is interrupted");
+    }
+
+    private void interrupt(ScheduledRun run, boolean isLate) {
+        if (isLate) {
+            run.termEnded();
+        } else if (!run.lasts() || candidate.taskDrain().frameworkStops().isEmpty()) {
+            run.drainOverdue();
         }
+    }
 
-        @Override
-        public void write(JobsEffect.Write effect) {
-            requests.write(effect);
+    private void show(String job, JobHealth health) {
+        schedule(job).show(health.endsWithTerm() ? health.until(term().deadline()) : health);
+    }
+
+    private void stop(String job) {
+        OpenSchedule schedule = schedule(job);
+        open.remove(job);
+        lastRuns.remove(job);
+        planners.remove(job);
+        schedule.stopped();
+        if (candidate.campaign() instanceof Round round && !hasWork() && !machine.hasRun()) {
+            // This was the last schedule, so its close completes only when the candidate has left the election.
+            candidate.abandon(round);
+            round.left().thenRun(schedule::end);
+        } else {
+            schedule.end();
         }
+        endIfClosed();
+    }
 
-        @Override
-        public void findLeader(JobsEffect.FindLeader effect) {
-            requests.findLeader(effect);
-        }
+    private void endTerm(Optional<Refusal> refusal) {
+        refusal.ifPresent(term()::refused);
+        term().endHere(TermEnd.SUPERSEDED);
+    }
 
-        @Override
-        public void offer(JobsEffect.Offer effect) {
-            OpenSchedule job = schedule(effect.job());
-            requests.offer(job.settings.keys(), effect, job.reports);
-        }
-
-        @Override
-        public void writeListing(JobsEffect.WriteListing effect) {
-            requests.writeListing(schedule(effect.job()).settings.keys());
-        }
-
-        @Override
-        public void touchListing(JobsEffect.TouchListing effect) {
-            requests.touchListing(schedule(effect.job()).settings.keys());
-        }
-
-        @Override
-        public void readListings(JobsEffect.ReadListings effect) {
-            if (!open.isEmpty()) {
-                changes().read();
-            }
-        }
-
-        @Override
-        public void startWork(JobsEffect.StartWork effect) {
-            ScheduledRun run = new ScheduledRun(schedule(effect.job()), term(), effect, election, driver::on);
-            lastRuns.put(effect.job(), run);
-            // The hand-over may have begun while the slot was being claimed.
-            if (!machine.keepsLeading() || schedule(effect.job()).drains) {
-                run.drains();
-            }
-            run.start(effect.overrunAfter());
-            if (run.lasts()) {
-                planner(effect.job()).began(effect.run());
-                if (schedule(effect.job()).drains) {
-                    run.makeWay(true);
-                }
-            }
-        }
-
-        @Override
-        public void plan(JobsEffect.Plan effect) {
-            planner(effect.job())
-                    .plan(
-                            effect.record(),
-                            plan -> driver.on(new JobsEvent.Planned(effect.job(), effect.attempt(), plan)));
-        }
-
-        private SlotPlanner planner(String job) {
-            return Objects.requireNonNull(planners.get(job), "only a job with a trigger is planned");
-        }
-
-        @Override
-        public void replaced(JobsEffect.Replaced effect) {
-            lastRun(effect.job()).replacedBy(effect.token());
-        }
-
-        private ScheduledRun lastRun(String job) {
-            return Objects.requireNonNull(lastRuns.get(job), "only work is interrupted");
-        }
-
-        @Override
-        public void interrupt(JobsEffect.Interrupt effect) {
-            ScheduledRun run = lastRun(effect.job());
-            if (effect.isLate()) {
-                run.termEnded();
-            } else if (!run.lasts() || candidate.taskDrain().frameworkStops().isEmpty()) {
-                run.drainOverdue();
-            }
-        }
-
-        @Override
-        public void report(JobsEffect.Report effect) {
-            effect.line().accept(schedule(effect.job()).reports);
-        }
-
-        @Override
-        public void show(JobsEffect.Show effect) {
-            JobHealth health = effect.health();
-            schedule(effect.job()).show(health.endsWithTerm() ? health.until(term().deadline()) : health);
-        }
-
-        @Override
-        public void stop(JobsEffect.Stop effect) {
-            OpenSchedule schedule = schedule(effect.job());
-            open.remove(effect.job());
-            lastRuns.remove(effect.job());
-            planners.remove(effect.job());
-            schedule.stopped();
-            if (candidate.campaign() instanceof Round round && !hasWork() && !machine.hasRun()) {
-                // This was the last schedule, so its close completes only when the candidate has left the election.
-                candidate.abandon(round);
-                round.left().thenRun(schedule::end);
-            } else {
-                schedule.end();
-            }
-            endIfClosed();
-        }
-
-        @Override
-        public void campaign(JobsEffect.Campaign effect) {
-            campaignAgain();
-        }
-
-        @Override
-        public void requestHandOver(JobsEffect.RequestHandOver effect) {
-            candidate.requestHandOver(effect.asks());
-        }
-
-        @Override
-        public void endTerm(JobsEffect.EndTerm effect) {
-            effect.refusal().ifPresent(term()::refused);
-            term().endHere(TermEnd.SUPERSEDED);
-        }
-
-        @Override
-        public void resign(JobsEffect.Resign effect) {
-            if (candidate.campaign() instanceof Round round) {
-                candidate.abandon(round);
-            }
-        }
-
-        @Override
-        public void release(JobsEffect.Release effect) {
-            candidate.workReturned(term(), false);
-        }
-
-        @Override
-        public void rethrow(JobsEffect.Rethrow effect) {
-            if (effect.defect() instanceof Error error) {
-                throw error;
-            }
-            throw (RuntimeException) effect.defect();
-        }
-
-        @Override
-        public void wakeAt(JobsEffect.WakeAt effect) {
-            driver.wakeAt(effect.when());
+    private void resign() {
+        if (candidate.campaign() instanceof Round round) {
+            candidate.abandon(round);
         }
     }
 }

@@ -11,235 +11,75 @@ import java.util.function.Consumer;
 
 /** What the driver of a {@link JobsMachine} has to do, in the given order. */
 public sealed interface JobsEffect {
-    /** Calls the handler's method of this effect. */
-    void accept(Handler handler);
-
-    /** One method for each effect, so that a new one does not compile until it is handled. */
-    interface Handler {
-        void forgotten(Forgotten effect);
-
-        void read(Read effect);
-
-        void write(Write effect);
-
-        void findLeader(FindLeader effect);
-
-        void offer(Offer effect);
-
-        void writeListing(WriteListing effect);
-
-        void touchListing(TouchListing effect);
-
-        void readListings(ReadListings effect);
-
-        void startWork(StartWork effect);
-
-        void interrupt(Interrupt effect);
-
-        void replaced(Replaced effect);
-
-        void plan(Plan effect);
-
-        void report(Report effect);
-
-        void show(Show effect);
-
-        void stop(Stop effect);
-
-        void campaign(Campaign effect);
-
-        void requestHandOver(RequestHandOver effect);
-
-        void endTerm(EndTerm effect);
-
-        void resign(Resign effect);
-
-        void release(Release effect);
-
-        void rethrow(Rethrow effect);
-
-        void wakeAt(WakeAt effect);
-    }
-
     /** Read a record. */
-    record Read(String job, long attempt, String key) implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.read(this);
-        }
-    }
+    record Read(String job, long attempt, String key) implements JobsEffect {}
 
     /** Write a record by compare-and-set. */
-    record Write(String job, long attempt, String key, long version, String value) implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.write(this);
-        }
-    }
+    record Write(String job, long attempt, String key, long version, String value) implements JobsEffect {}
 
     /** Read the token of an election's first candidate. */
-    record FindLeader(String job, long attempt, String election) implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.findLeader(this);
-        }
-    }
+    record FindLeader(String job, long attempt, String election) implements JobsEffect {}
 
     /** Try once to write the job's record, and report its skipped slots on success. Nothing waits for the answer. */
-    record Offer(String job, long version, String value, JobStep.Note note) implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.offer(this);
-        }
-    }
+    record Offer(String job, long version, String value, JobStep.Note note) implements JobsEffect {}
 
     /** Create the key by which operators find the job. */
-    record WriteListing(String job) implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.writeListing(this);
-        }
-    }
+    record WriteListing(String job) implements JobsEffect {}
 
     /** Write the job's listing again, so that the other candidates read its record. */
-    record TouchListing(String job) implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.touchListing(this);
-        }
-    }
+    record TouchListing(String job) implements JobsEffect {}
 
     /** Read the listings of all jobs, and send {@link JobsEvent.Changed} for each that has changed. */
-    record ReadListings() implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.readListings(this);
-        }
-    }
+    record ReadListings() implements JobsEffect {}
 
     /**
      * Run the job's work in the current term. If {@code overrunAfter} is present and the work takes longer, report that
      * it keeps the next slot from running.
      */
-    record StartWork(String job, JobRun run, boolean isExtra, Optional<Duration> overrunAfter) implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.startWork(this);
-        }
-    }
+    record StartWork(String job, JobRun run, boolean isExtra, Optional<Duration> overrunAfter) implements JobsEffect {}
 
     /**
      * Interrupt the work: because its term is over if {@code isLate}, and otherwise because the drain timeout has
      * passed. The end of its term only withdraws a lasting run whose work has not begun.
      */
-    record Interrupt(String job, boolean isLate) implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.interrupt(this);
-        }
-    }
+    record Interrupt(String job, boolean isLate) implements JobsEffect {}
 
     /** Interrupt a lasting run, because the candidate with this token has begun another run of the job. */
-    record Replaced(String job, long token) implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.replaced(this);
-        }
-    }
+    record Replaced(String job, long token) implements JobsEffect {}
 
     /** Ask the job's trigger for the next slot. */
-    record Plan(String job, long attempt, JobRecord record) implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.plan(this);
-        }
-    }
+    record Plan(String job, long attempt, JobRecord record) implements JobsEffect {}
 
     /** Tell the log and the monitors. */
-    record Report(String job, Consumer<JobLog> line) implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.report(this);
-        }
-    }
+    record Report(String job, Consumer<JobLog> line) implements JobsEffect {}
 
     /** Publish the job's health to other threads. */
-    record Show(String job, JobHealth health) implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.show(this);
-        }
-    }
+    record Show(String job, JobHealth health) implements JobsEffect {}
 
     /** Complete the close of the job, which has no run in progress. */
-    record Stop(String job) implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.stop(this);
-        }
-    }
+    record Stop(String job) implements JobsEffect {}
 
     /** Campaign in the election, because a job has started and needs a term. */
-    record Campaign() implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.campaign(this);
-        }
-    }
+    record Campaign() implements JobsEffect {}
 
     /** Make or withdraw a hand-over request to the leader. */
-    record RequestHandOver(boolean asks) implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.requestHandOver(this);
-        }
-    }
+    record RequestHandOver(boolean asks) implements JobsEffect {}
 
     /** A job's record shows a later term, so end the present one. */
-    record EndTerm(Optional<Refusal> refusal) implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.endTerm(this);
-        }
-    }
+    record EndTerm(Optional<Refusal> refusal) implements JobsEffect {}
 
     /** Give up the term for another candidate. */
-    record Resign() implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.resign(this);
-        }
-    }
+    record Resign() implements JobsEffect {}
 
     /** Release the term, because no work is left that it has to wait for. */
-    record Release() implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.release(this);
-        }
-    }
+    record Release() implements JobsEffect {}
 
     /** Throw a job's unexpected exception to the loop's supervisor. The job is inactive until the term changes. */
-    record Rethrow(Throwable defect) implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.rethrow(this);
-        }
-    }
+    record Rethrow(Throwable defect) implements JobsEffect {}
 
     /** The record of a partition is gone, so its count must be admitted again before it runs. */
-    record Forgotten(String job) implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.forgotten(this);
-        }
-    }
+    record Forgotten(String job) implements JobsEffect {}
 
     /** Send a tick at this time, instead of the tick that was planned before. */
-    record WakeAt(Moment when) implements JobsEffect {
-        @Override
-        public void accept(Handler handler) {
-            handler.wakeAt(this);
-        }
-    }
+    record WakeAt(Moment when) implements JobsEffect {}
 }

@@ -14,179 +14,57 @@ import org.jspecify.annotations.Nullable;
  * are ignored.
  */
 public sealed interface JobsEvent {
-    /** Calls the handler's method of this event. */
-    void accept(Handler handler);
-
-    /** One method for each event, so that a new one does not compile until it is handled. */
-    interface Handler {
-        void termBegan(TermBegan event);
-
-        void outranked(Outranked event);
-
-        void askedToFinish(AskedToFinish event);
-
-        void drainOverdue(DrainOverdue event);
-
-        void termEnded(TermEnded event);
-
-        void termWorkChanged(TermWorkChanged event);
-
-        void opened(Opened event);
-
-        void ready(Ready event);
-
-        void closing(Closing event);
-
-        void changed(Changed event);
-
-        void answered(Answered event);
-
-        void leaderFound(LeaderFound event);
-
-        void failed(Failed event);
-
-        void listingFailed(ListingFailed event);
-
-        void planned(Planned event);
-
-        void stuck(Stuck event);
-
-        void returned(Returned event);
-
-        void tick(Tick event);
-    }
-
     /** The candidate leads. */
-    record TermBegan(JobTerm term) implements JobsEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.termBegan(this);
-        }
-    }
+    record TermBegan(JobTerm term) implements JobsEvent {}
 
     /** A candidate that requests a hand-over, or has a larger weight, has come or gone. */
-    record Outranked(boolean outranked) implements JobsEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.outranked(this);
-        }
-    }
+    record Outranked(boolean outranked) implements JobsEvent {}
 
     /** The candidate resigns, and waits for its work. */
-    record AskedToFinish() implements JobsEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.askedToFinish(this);
-        }
-    }
+    record AskedToFinish() implements JobsEvent {}
 
     /** The work has not returned within the drain timeout. */
-    record DrainOverdue() implements JobsEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.drainOverdue(this);
-        }
-    }
+    record DrainOverdue() implements JobsEvent {}
 
     /** The candidate leads no more. */
-    record TermEnded() implements JobsEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.termEnded(this);
-        }
-    }
+    record TermEnded() implements JobsEvent {}
 
     /** The work that was given to {@code Election.runInEveryTerm} has begun or returned. */
-    record TermWorkChanged(boolean running) implements JobsEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.termWorkChanged(this);
-        }
-    }
+    record TermWorkChanged(boolean running) implements JobsEvent {}
 
     /** The application has started a job. */
-    record Opened(JobSpec spec, boolean isReady) implements JobsEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.opened(this);
-        }
-    }
+    record Opened(JobSpec spec, boolean isReady) implements JobsEvent {}
 
     /** The job's {@code notBefore} stage has completed, so its initial delay begins. */
-    record Ready(String job) implements JobsEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.ready(this);
-        }
-    }
+    record Ready(String job) implements JobsEvent {}
 
     /**
      * The application closes a job.
      *
      * @param drains whether a run is interrupted after the drain timeout
      */
-    record Closing(String job, boolean drains) implements JobsEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.closing(this);
-        }
-    }
+    record Closing(String job, boolean drains) implements JobsEvent {}
 
     /** An operator may have changed the job's record. */
-    record Changed(String job) implements JobsEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.changed(this);
-        }
-    }
+    record Changed(String job) implements JobsEvent {}
 
     /** The store has answered a read or a write with the key's current entry, if it has one. */
-    record Answered(String job, long attempt, Optional<Entry> entry) implements JobsEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.answered(this);
-        }
-    }
+    record Answered(String job, long attempt, Optional<Entry> entry) implements JobsEvent {}
 
     /** The store has answered a {@code FindLeader} with the token of the election's leader; 0 if there is none. */
-    record LeaderFound(String job, long attempt, long token) implements JobsEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.leaderFound(this);
-        }
-    }
+    record LeaderFound(String job, long attempt, long token) implements JobsEvent {}
 
     /** A request has failed, and may have taken effect. */
-    record Failed(String job, long attempt, Throwable cause) implements JobsEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.failed(this);
-        }
-    }
+    record Failed(String job, long attempt, Throwable cause) implements JobsEvent {}
 
     /** The write of the key that lists the job has failed, so that key may not exist. */
-    record ListingFailed(String job) implements JobsEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.listingFailed(this);
-        }
-    }
+    record ListingFailed(String job) implements JobsEvent {}
 
     /** The job's trigger has named the next slot. The plan is empty if the trigger has failed. */
-    record Planned(String job, long attempt, Optional<JobStep.Note> plan) implements JobsEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.planned(this);
-        }
-    }
+    record Planned(String job, long attempt, Optional<JobStep.Note> plan) implements JobsEvent {}
 
     /** The work ignores its interruption. */
-    record Stuck(String job) implements JobsEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.stuck(this);
-        }
-    }
+    record Stuck(String job) implements JobsEvent {}
 
     /**
      * The work has returned. {@code continues} is true if it has made way for a hand-over, so that its slot goes on.
@@ -202,18 +80,8 @@ public sealed interface JobsEvent {
             WorkReport report,
             boolean isLate,
             Optional<Refusal> refusal)
-            implements JobsEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.returned(this);
-        }
-    }
+            implements JobsEvent {}
 
     /** Time has passed. */
-    record Tick() implements JobsEvent {
-        @Override
-        public void accept(Handler handler) {
-            handler.tick(this);
-        }
-    }
+    record Tick() implements JobsEvent {}
 }

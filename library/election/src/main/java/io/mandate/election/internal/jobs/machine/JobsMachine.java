@@ -31,7 +31,6 @@ public final class JobsMachine {
     /** The open jobs by name, in the order of their opening. */
     private final Map<String, Job> jobs = new LinkedHashMap<>();
 
-    private final Events events = new Events();
     private final Step step;
     private final HandOver handOver;
     private final Sweep sweep;
@@ -63,13 +62,36 @@ public final class JobsMachine {
             wakeAt = null;
         }
         Moment planned = wakeAt;
-        event.accept(events);
+        handle(event);
         wakeBy(unsettled ? now : handOver.wakeAt());
         wakeBy(sweep.plan());
         if (wakeAt != null && !wakeAt.equals(planned)) {
             effects.add(new JobsEffect.WakeAt(wakeAt));
         }
         return effects;
+    }
+
+    private void handle(JobsEvent event) {
+        switch (event) {
+            case JobsEvent.TermBegan(JobTerm begun) -> termBegan(begun);
+            case JobsEvent.Outranked(boolean outranked) -> outranked(outranked);
+            case JobsEvent.AskedToFinish _ -> askedToFinish();
+            case JobsEvent.DrainOverdue _ -> changeAll(this::drain);
+            case JobsEvent.TermEnded _ -> termEnded();
+            case JobsEvent.TermWorkChanged(boolean running) -> termWorkChanged(running);
+            case JobsEvent.Opened(JobSpec spec, boolean isReady) -> opened(spec, isReady);
+            case JobsEvent.Ready(String name) -> change(jobs.get(name), Job::ready);
+            case JobsEvent.Closing(String name, boolean drains) -> closing(name, drains);
+            case JobsEvent.Changed(String name) -> change(jobs.get(name), Job::changed);
+            case JobsEvent.Answered answered -> answered(answered);
+            case JobsEvent.LeaderFound found -> leaderFound(found);
+            case JobsEvent.Failed failed -> failed(failed);
+            case JobsEvent.ListingFailed(String name) -> change(jobs.get(name), job -> job.records.listingFailed());
+            case JobsEvent.Planned planned -> change(jobs.get(planned.job()), job -> job.planned(planned));
+            case JobsEvent.Stuck(String name) -> change(jobs.get(name), Job::stuck);
+            case JobsEvent.Returned work -> returned(work);
+            case JobsEvent.Tick _ -> tick();
+        }
     }
 
     /** Returns whether the candidate has a term from which it has not resigned. */
@@ -175,138 +197,92 @@ public final class JobsMachine {
         }
     }
 
-    private final class Events implements JobsEvent.Handler {
-        @Override
-        public void termBegan(JobsEvent.TermBegan event) {
-            handOver.termBegan();
-            sweep.termChanged(true);
-            term = event.term();
-            takeJobs(event.term());
-            unsettled = true;
-        }
+    private void termBegan(JobTerm begun) {
+        handOver.termBegan();
+        sweep.termChanged(true);
+        term = begun;
+        takeJobs(begun);
+        unsettled = true;
+    }
 
-        @Override
-        public void outranked(JobsEvent.Outranked event) {
-            handOver.outranked(event.outranked());
-            unsettled = true;
-        }
+    private void outranked(boolean outranked) {
+        handOver.outranked(outranked);
+        unsettled = true;
+    }
 
-        @Override
-        public void askedToFinish(JobsEvent.AskedToFinish event) {
-            handOver.askedToFinish();
-            unsettled = true;
-        }
+    private void askedToFinish() {
+        handOver.askedToFinish();
+        unsettled = true;
+    }
 
-        @Override
-        public void drainOverdue(JobsEvent.DrainOverdue event) {
-            changeAll(JobsMachine.this::drain);
-        }
+    private void termEnded() {
+        handOver.termEnded();
+        sweep.termChanged(false);
+        term = null;
+        changeAll(job -> job.termChanged(null));
+        unsettled = true;
+    }
 
-        @Override
-        public void termEnded(JobsEvent.TermEnded event) {
-            handOver.termEnded();
-            sweep.termChanged(false);
-            term = null;
-            changeAll(job -> job.termChanged(null));
-            unsettled = true;
-        }
+    private void termWorkChanged(boolean running) {
+        termWorkRuns = running;
+        unsettled = true;
+    }
 
-        @Override
-        public void termWorkChanged(JobsEvent.TermWorkChanged event) {
-            termWorkRuns = event.running();
-            unsettled = true;
+    private void opened(JobSpec spec, boolean isReady) {
+        String name = spec.name();
+        Job opened = new Job(spec, step, due -> handOver.allows(name, due));
+        jobs.put(name, opened);
+        if (isReady) {
+            change(opened, job -> job.start(term));
         }
+    }
 
-        @Override
-        public void opened(JobsEvent.Opened event) {
-            String name = event.spec().name();
-            Job opened = new Job(event.spec(), step, due -> handOver.allows(name, due));
-            jobs.put(name, opened);
-            if (event.isReady()) {
-                change(opened, job -> job.start(term));
+    private void closing(String name, boolean drains) {
+        change(jobs.get(name), job -> job.close(drains ? drainTimeout : null));
+        unsettled = true;
+    }
+
+    private void answered(JobsEvent.Answered event) {
+        change(awaiting(event.job(), event.attempt()), job -> job.answered(job.records.answered(event.entry()), term));
+    }
+
+    private void leaderFound(JobsEvent.LeaderFound event) {
+        change(
+                awaiting(event.job(), event.attempt()),
+                job -> job.answered(Optional.of(job.records.leaderFound(event.token())), term));
+    }
+
+    private void failed(JobsEvent.Failed event) {
+        change(awaiting(event.job(), event.attempt()), job -> {
+            job.records.failed(event.cause());
+            job.answered(Optional.empty(), term);
+        });
+    }
+
+    private void returned(JobsEvent.Returned event) {
+        if (!event.isLate()) {
+            handOver.workReturned(event.job());
+        }
+        change(jobs.get(event.job()), job -> job.returned(event, term));
+    }
+
+    private void tick() {
+        for (Job job : jobs.values()) {
+            if (step.isDue(job.wakeAt())) {
+                change(job, due -> due.woke(term));
+            }
+            if (step.isDue(job.drainAt())) {
+                change(job, this::drain);
             }
         }
-
-        @Override
-        public void ready(JobsEvent.Ready event) {
-            change(jobs.get(event.job()), Job::ready);
+        sweep.advance().forEach(outdated -> change(outdated, Job::changed));
+        if (unsettled || step.isDue(handOver.wakeAt())) {
+            settle();
         }
-
-        @Override
-        public void closing(JobsEvent.Closing event) {
-            change(jobs.get(event.job()), job -> job.close(event.drains() ? drainTimeout : null));
-            unsettled = true;
-        }
-
-        @Override
-        public void changed(JobsEvent.Changed event) {
-            change(jobs.get(event.job()), Job::changed);
-        }
-
-        @Override
-        public void answered(JobsEvent.Answered event) {
-            change(
-                    awaiting(event.job(), event.attempt()),
-                    job -> job.answered(job.records.answered(event.entry()), term));
-        }
-
-        @Override
-        public void leaderFound(JobsEvent.LeaderFound event) {
-            change(
-                    awaiting(event.job(), event.attempt()),
-                    job -> job.answered(Optional.of(job.records.leaderFound(event.token())), term));
-        }
-
-        @Override
-        public void failed(JobsEvent.Failed event) {
-            change(awaiting(event.job(), event.attempt()), job -> {
-                job.records.failed(event.cause());
-                job.answered(Optional.empty(), term);
-            });
-        }
-
-        @Override
-        public void planned(JobsEvent.Planned event) {
-            change(jobs.get(event.job()), job -> job.planned(event));
-        }
-
-        @Override
-        public void listingFailed(JobsEvent.ListingFailed event) {
-            change(jobs.get(event.job()), job -> job.records.listingFailed());
-        }
-
-        @Override
-        public void stuck(JobsEvent.Stuck event) {
-            change(jobs.get(event.job()), Job::stuck);
-        }
-
-        @Override
-        public void returned(JobsEvent.Returned event) {
-            if (!event.isLate()) {
-                handOver.workReturned(event.job());
-            }
-            change(jobs.get(event.job()), job -> job.returned(event, term));
-        }
-
-        @Override
-        public void tick(JobsEvent.Tick event) {
-            for (Job job : jobs.values()) {
-                if (step.isDue(job.wakeAt())) {
-                    change(job, due -> due.woke(term));
-                }
-                if (step.isDue(job.drainAt())) {
-                    change(job, JobsMachine.this::drain);
-                }
-            }
-            sweep.advance().forEach(outdated -> change(outdated, Job::changed));
-            if (unsettled || step.isDue(handOver.wakeAt())) {
-                settle();
-            }
-            wakeAt = null;
-            for (Job job : jobs.values()) {
-                wakeBy(job.wakeAt());
-                wakeBy(job.drainAt());
-            }
+        wakeAt = null;
+        for (Job job : jobs.values()) {
+            wakeBy(job.wakeAt());
+            wakeBy(job.drainAt());
         }
     }
 }
