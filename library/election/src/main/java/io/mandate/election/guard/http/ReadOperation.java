@@ -5,16 +5,13 @@ import io.mandate.election.guard.OutcomeUnknownException;
 import java.net.URI;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /** The state machine of one read of a guarded object. It retries with backoff if a response is lost. */
-final class ReadOperation
-        implements ObjectOperation<Optional<StoredObject>>, Reply.Handler<Step<Optional<StoredObject>>> {
+final class ReadOperation implements ObjectOperation<Optional<StoredObject>> {
     private final URI uri;
     private final ObjectGuardOptions options;
     private final RandomGenerator random;
     private long deadlineNanos;
-    private long nowNanos;
     private int losses;
 
     ReadOperation(URI uri, ObjectGuardOptions options, RandomGenerator random) {
@@ -31,8 +28,14 @@ final class ReadOperation
 
     @Override
     public Step<Optional<StoredObject>> next(Reply reply, long now) {
-        nowNanos = now;
-        return reply.handle(this);
+        return switch (reply) {
+            case Reply.Found(Version version) -> new Step.Done<>(Optional.of(version.object()));
+            case Reply.Missing _ -> new Step.Done<>(Optional.empty());
+            case Reply.Refused(RuntimeException problem) -> throw problem;
+            case Reply.Lost lost -> lost(lost, now);
+            case Reply.PartRead _ -> throw new AssertionError("a read was answered with a part");
+            case Reply.Stored _, Reply.ConditionFailed _ -> throw new AssertionError("a read was answered as a write");
+        };
     }
 
     @Override
@@ -40,38 +43,7 @@ final class ReadOperation
         return Optional.empty();
     }
 
-    @Override
-    public Step<Optional<StoredObject>> found(Version version) {
-        return new Step.Done<>(Optional.of(version.object()));
-    }
-
-    @Override
-    public Step<Optional<StoredObject>> partRead(Attributes part) {
-        throw new AssertionError("a read was answered with a part");
-    }
-
-    @Override
-    public Step<Optional<StoredObject>> missing() {
-        return new Step.Done<>(Optional.empty());
-    }
-
-    @Override
-    public Step<Optional<StoredObject>> stored(@Nullable String etag) {
-        throw new AssertionError("a read was answered as a write");
-    }
-
-    @Override
-    public Step<Optional<StoredObject>> conditionFailed(int status) {
-        throw new AssertionError("a read was answered as a write");
-    }
-
-    @Override
-    public Step<Optional<StoredObject>> refused(RuntimeException problem) {
-        throw problem;
-    }
-
-    @Override
-    public Step<Optional<StoredObject>> lost(Reply.Lost lost) {
+    private Step<Optional<StoredObject>> lost(Reply.Lost lost, long nowNanos) {
         losses++;
         long pauseNanos = Pauses.afterLoss(losses, random);
         if (losses > ObjectGuardOptions.LOSSES_MAX || nowNanos + pauseNanos - deadlineNanos >= 0) {

@@ -42,8 +42,7 @@ import org.jspecify.annotations.Nullable;
  * fail. It is also the only way to learn the outcome: while the condition holds, a read cannot show whether the write
  * was lost or will still arrive. (2) That version was replaced by another write, so our condition can never hold again.
  */
-final class WriteOperation
-        implements ObjectOperation<GuardedWrite<StoredObject>>, Reply.Handler<Step<GuardedWrite<StoredObject>>> {
+final class WriteOperation implements ObjectOperation<GuardedWrite<StoredObject>> {
     private enum Phase {
         READING,
         COMPLETING,
@@ -124,7 +123,15 @@ final class WriteOperation
     @Override
     public Step<GuardedWrite<StoredObject>> next(Reply reply, long now) {
         nowNanos = now;
-        return reply.handle(this);
+        return switch (reply) {
+            case Reply.Found(Version version) -> seen(version, version.lineage());
+            case Reply.Missing _ -> seen(null, Lineage.ABSENT);
+            case Reply.PartRead(Attributes part) -> partRead(part);
+            case Reply.Stored stored -> stored(stored.etag());
+            case Reply.ConditionFailed(int status) -> conditionFailed(status);
+            case Reply.Refused(RuntimeException problem) -> refused(problem);
+            case Reply.Lost lost -> lost(lost);
+        };
     }
 
     @Override
@@ -133,16 +140,6 @@ final class WriteOperation
         return outcomeUnknown || phase == Phase.SENDING || phase == Phase.LEARNING
                 ? Optional.of(unknown("the writer was interrupted before the answer came"))
                 : Optional.empty();
-    }
-
-    @Override
-    public Step<GuardedWrite<StoredObject>> found(Version version) {
-        return seen(version, version.lineage());
-    }
-
-    @Override
-    public Step<GuardedWrite<StoredObject>> missing() {
-        return seen(null, Lineage.ABSENT);
     }
 
     private Step<GuardedWrite<StoredObject>> seen(@Nullable Version version, Lineage lineage) {
@@ -187,11 +184,10 @@ final class WriteOperation
             return send(pauseNanos);
         }
         phase = Phase.COMPLETING;
-        return ask(new ObjectRequest(uri, null, unread.get(0)), pauseNanos);
+        return ask(new ObjectRequest(uri, null, unread.getFirst()), pauseNanos);
     }
 
-    @Override
-    public Step<GuardedWrite<StoredObject>> partRead(Attributes part) {
+    private Step<GuardedWrite<StoredObject>> partRead(Attributes part) {
         ObjectRequest.Upload upload = made().upload();
         attempt = new Attempt(
                 made().base(), upload.with(upload.codings(), upload.attributes().with(part)));
@@ -237,23 +233,20 @@ final class WriteOperation
         return "\"unknown-" + Lineage.id(Lineage.randomBytes(ids)) + "\"";
     }
 
-    @Override
-    public Step<GuardedWrite<StoredObject>> stored(@Nullable String etag) {
+    private Step<GuardedWrite<StoredObject>> stored(@Nullable String etag) {
         if (etag == null) {
             return read(Phase.LEARNING, 0);
         }
         return done(etag);
     }
 
-    @Override
-    public Step<GuardedWrite<StoredObject>> conditionFailed(int status) {
+    private Step<GuardedWrite<StoredObject>> conditionFailed(int status) {
         conflicts++;
         statusOfConflict = status;
         return read(Phase.CHECKING, Pauses.afterConflict(conflicts, random));
     }
 
-    @Override
-    public Step<GuardedWrite<StoredObject>> refused(RuntimeException problem) {
+    private Step<GuardedWrite<StoredObject>> refused(RuntimeException problem) {
         if (phase == Phase.LEARNING) {
             return done(unknownETag());
         }
@@ -267,8 +260,7 @@ final class WriteOperation
         throw unknown("the object could not be read: " + problem.getMessage());
     }
 
-    @Override
-    public Step<GuardedWrite<StoredObject>> lost(Reply.Lost lost) {
+    private Step<GuardedWrite<StoredObject>> lost(Reply.Lost lost) {
         if (phase == Phase.LEARNING) {
             return done(unknownETag());
         }
