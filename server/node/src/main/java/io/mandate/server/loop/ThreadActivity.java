@@ -21,8 +21,8 @@ final class ThreadActivity {
                 || !threads.isThreadCpuTimeSupported()) {
             return true;
         }
-        long allocated = threads.getThreadAllocatedBytes(thread.getId());
-        long cpu = threads.getThreadCpuTime(thread.getId());
+        long allocated = threads.getThreadAllocatedBytes(thread.threadId());
+        long cpu = threads.getThreadCpuTime(thread.threadId());
         boolean worked = allocated < 0 || allocated != allocatedBytes || cpu - cpuNanos > elapsedNanos / CORE_PARTS;
         allocatedBytes = allocated;
         cpuNanos = cpu;
